@@ -47,7 +47,7 @@ public final class JsonAddition {
             return amounts;
         }
         var members = new ObjectMembers();
-        object.members().forEach((name, value) -> members.put(name, negated(value)));
+        object.members().forEach((name, value) -> members.set(name, negated(value)));
         return new JsonObject(members);
     }
 
@@ -74,13 +74,11 @@ public final class JsonAddition {
         if (target != null && !(target instanceof JsonObject)) {
             throw new JsonPatchException("there is no object to add to at '" + at + "'");
         }
-        var members = new ObjectMembers();
-        if (target instanceof JsonObject object) {
-            members.putAll(object.members());
-        }
-        for (var amount : amounts.members().entrySet()) {
-            JsonNode before = members.get(amount.getKey());
-            members.put(amount.getKey(), add(before, amount.getValue(), new Place(at, amount.getKey()), digitsMax));
+        var members = target instanceof JsonObject object ? new ObjectMembers(object.members()) : new ObjectMembers();
+        ObjectMembers added = amounts.ordered();
+        for (int i = 0; i < added.size(); i++) {
+            String name = added.name(i);
+            members.set(name, add(members.get(name), added.value(i), new Place(at, name), digitsMax));
         }
         return new JsonObject(members);
     }

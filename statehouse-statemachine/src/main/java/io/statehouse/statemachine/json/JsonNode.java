@@ -3,7 +3,7 @@ package io.statehouse.statemachine.json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -58,18 +58,21 @@ public sealed interface JsonNode {
         public static final JsonObject EMPTY = new JsonObject(Map.of());
 
         public JsonObject {
-            members = Collections.unmodifiableMap(
-                    members instanceof ObjectMembers ? members : new ObjectMembers(members));
+            members = members instanceof ObjectMembers ? members : new ObjectMembers(members);
+        }
+
+        ObjectMembers ordered() {
+            return (ObjectMembers) members;
         }
 
         JsonObject with(String name, JsonNode value) {
             var changed = new ObjectMembers(members);
-            changed.put(name, value);
+            changed.set(name, value);
             return new JsonObject(changed);
         }
 
         JsonObject without(String name) {
-            var changed = new ObjectMembers(members);
+            var changed = new LinkedHashMap<>(members);
             changed.remove(name);
             return new JsonObject(changed);
         }

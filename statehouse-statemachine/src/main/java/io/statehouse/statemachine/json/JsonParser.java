@@ -82,7 +82,7 @@ public final class JsonParser {
             skipSpace();
             expect(':');
             skipSpace();
-            if (members.put(name, value(depth)) != null) {
+            if (!members.set(name, value(depth))) {
                 throw new JsonSyntaxException("a name twice in one object", nameAt);
             }
             skipSpace();

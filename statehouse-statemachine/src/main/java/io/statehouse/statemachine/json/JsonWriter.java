@@ -9,13 +9,18 @@ import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Map;
+import java.util.List;
 import java.util.TreeMap;
 
 /** Writes a tree as compact JSON: members in their order, numbers as they came, only what must be escaped escaped. */
 public final class JsonWriter {
-    /** Most values have no more, and the text need not grow. */
     private static final int USUAL_CHARS = 256;
+
+    /** A thread keeps its buffer for the next value unless it has grown beyond this. */
+    private static final int KEPT_CHARS_MAX = 4 << 10;
+
+    private static final ThreadLocal<StringBuilder> BUFFER =
+            ThreadLocal.withInitial(() -> new StringBuilder(USUAL_CHARS));
 
     private JsonWriter() {}
 
@@ -34,9 +39,16 @@ public final class JsonWriter {
     }
 
     private static String text(JsonNode node, boolean isSorted) {
-        var out = new StringBuilder(USUAL_CHARS);
-        append(out, node, isSorted);
-        return out.toString();
+        StringBuilder out = BUFFER.get();
+        try {
+            append(out, node, isSorted);
+            return out.toString();
+        } finally {
+            out.setLength(0);
+            if (out.capacity() > KEPT_CHARS_MAX) {
+                BUFFER.remove();
+            }
+        }
     }
 
     private static void append(StringBuilder out, JsonNode node, boolean isSorted) {
@@ -45,25 +57,30 @@ public final class JsonWriter {
             case JsonBoolean bool -> out.append(bool.value());
             case JsonNumber number -> out.append(number.text());
             case JsonString string -> appendString(out, string.value());
-            case JsonArray array -> {
-                String separator = "[";
-                for (var item : array.items()) {
-                    append(out.append(separator), item, isSorted);
-                    separator = ",";
-                }
-                out.append(array.items().isEmpty() ? "[]" : "]");
-            }
-            case JsonObject object -> {
-                String separator = "{";
-                Map<String, JsonNode> members = isSorted ? new TreeMap<>(object.members()) : object.members();
-                for (var member : members.entrySet()) {
-                    appendString(out.append(separator), member.getKey());
-                    append(out.append(':'), member.getValue(), isSorted);
-                    separator = ",";
-                }
-                out.append(members.isEmpty() ? "{}" : "}");
-            }
+            case JsonArray array -> appendItems(out, array.items(), isSorted);
+            case JsonObject object ->
+                appendMembers(
+                        out,
+                        isSorted ? new ObjectMembers(new TreeMap<>(object.members())) : object.ordered(),
+                        isSorted);
         }
+    }
+
+    private static void appendItems(StringBuilder out, List<JsonNode> items, boolean isSorted) {
+        out.append('[');
+        for (int i = 0; i < items.size(); i++) {
+            append(out.append(i == 0 ? "" : ","), items.get(i), isSorted);
+        }
+        out.append(']');
+    }
+
+    private static void appendMembers(StringBuilder out, ObjectMembers members, boolean isSorted) {
+        out.append('{');
+        for (int i = 0; i < members.size(); i++) {
+            appendString(out.append(i == 0 ? "" : ","), members.name(i));
+            append(out.append(':'), members.value(i), isSorted);
+        }
+        out.append('}');
     }
 
     private static void appendString(StringBuilder out, String value) {
@@ -76,7 +93,8 @@ public final class JsonWriter {
                 written = i + 1;
             }
         }
-        out.append(value, written, value.length()).append('"');
+        // A whole string is copied at once, a part of one character by character.
+        (written == 0 ? out.append(value) : out.append(value, written, value.length())).append('"');
     }
 
     private static void appendEscaped(StringBuilder out, char c) {

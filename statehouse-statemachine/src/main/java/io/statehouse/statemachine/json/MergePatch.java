@@ -2,6 +2,7 @@ package io.statehouse.statemachine.json;
 
 import io.statehouse.statemachine.json.JsonNode.JsonNull;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import java.util.LinkedHashMap;
 
 /** JSON Merge Patch, RFC 7396: members of the patch replace those of the target, null deletes them. */
 public final class MergePatch {
@@ -11,7 +12,7 @@ public final class MergePatch {
         if (!(patch instanceof JsonObject changes)) {
             return patch;
         }
-        var members = new ObjectMembers();
+        var members = new LinkedHashMap<String, JsonNode>();
         if (target instanceof JsonObject object) {
             members.putAll(object.members());
         }
