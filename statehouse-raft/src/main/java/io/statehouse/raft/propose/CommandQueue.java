@@ -26,7 +26,7 @@ public final class CommandQueue {
 
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition hasCommand = lock.newCondition();
+    private final Condition hasBatch = lock.newCondition();
 
     /**
      * By caller, in the order of their next turns; only callers with a command are in it. Guarded by the lock, as all below:
@@ -39,6 +39,14 @@ public final class CommandQueue {
 
     /** A batch was taken and is not yet {@link #settled}: it neither waits here nor is known as under way. */
     private boolean isTaken;
+
+    /** Commands that were proposed and are not answered yet. */
+    private int underWay;
+
+    /** The caps of the batch that the proposer waits for. */
+    private int commandsAwaited;
+
+    private long bytesAwaited;
 
     /** Null = open. Asked for each refusal, because who leads instead changes. */
     private @Nullable Supplier<LogException> closedBecause;
@@ -83,19 +91,26 @@ public final class CommandQueue {
             line.bytes += command.bytes();
             bytes += command.bytes();
             size++;
-            hasCommand.signal();
+            signalIfBatchIsReady();
             return null;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Waits for a command and takes it with those behind it, within the caps; one command always fits. */
+    /**
+     * Waits for a batch and takes it, within the caps; one command always fits.
+     *
+     * <p>While nothing is under way, one command is a batch. Otherwise it takes as many as are under way, or a full batch: an entry
+     * costs every member much more than a command does.
+     */
     public List<PendingCommand> take(int commandsMax, int batchBytesMax) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (size == 0) {
-                hasCommand.await();
+            commandsAwaited = commandsMax;
+            bytesAwaited = batchBytesMax;
+            while (!isBatchReady()) {
+                hasBatch.await();
             }
             var batch = new ArrayList<PendingCommand>(Math.min(commandsMax, size));
             long batchBytes = 0;
@@ -128,6 +143,16 @@ public final class CommandQueue {
         }
     }
 
+    private boolean isBatchReady() {
+        return size > 0 && (size >= Math.min(underWay, commandsAwaited) || bytes >= bytesAwaited);
+    }
+
+    private void signalIfBatchIsReady() {
+        if (isBatchReady()) {
+            hasBatch.signal();
+        }
+    }
+
     private void endTurn(String caller, Line line) {
         if (line.commands.isEmpty()) {
             waiting.remove(caller);
@@ -141,6 +166,17 @@ public final class CommandQueue {
         lock.lock();
         try {
             isTaken = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** So many more commands are under way, or fewer. */
+    void countUnderWay(int change) {
+        lock.lock();
+        try {
+            underWay += change;
+            signalIfBatchIsReady();
         } finally {
             lock.unlock();
         }

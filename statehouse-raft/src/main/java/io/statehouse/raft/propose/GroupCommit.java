@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the pending commands of many callers into Raft entries: one thread, which never waits for more commands.
+ * Turns the pending commands of many callers into Raft entries: one thread, which waits for no timer.
  *
  * <p>While some entries are under way the commands that arrive form the next one, so batches grow with the load by
  * themselves and a lone command goes at once. Ratis serialises appends in any case, so more threads would only queue.
@@ -123,8 +123,10 @@ public final class GroupCommit implements AutoCloseable {
         var times = new CommitTimes(observer, batchId, commands);
         var batch = new BatchInFlight(commands, times, () -> {
             inFlight.remove(batchId);
+            queue.countUnderWay(-commands.size());
             slots.release();
         });
+        queue.countUnderWay(commands.size());
         inFlight.put(batchId, batch);
         queue.settled();
         try {

@@ -10,6 +10,7 @@ import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.RaftOptions;
+import io.statehouse.raft.RaftSettings;
 import io.statehouse.raft.RunningMember;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.LogCodec;
@@ -89,6 +90,57 @@ class GroupCommitTest {
 
         assertThat(next().ids()).containsExactly("a");
         assertThat(next().ids()).containsExactly("b", "c");
+    }
+
+    @Test
+    void aSecondEntryLeavesWhenItIsAsLargeAsTheOneUnderWay() throws InterruptedException {
+        putThreeUnderWay();
+
+        begin("x");
+        begin("y");
+        assertNothingLeaves();
+        begin("z");
+
+        assertThat(next().ids()).containsExactly("x", "y", "z");
+    }
+
+    @Test
+    void aSmallerEntryLeavesWhenTheOneUnderWayHasEnded() throws InterruptedException {
+        var underWay = putThreeUnderWay();
+        begin("x");
+        assertNothingLeaves();
+
+        underWay.outcome().completeExceptionally(new IllegalStateException("lost"));
+        runAnswer();
+
+        assertThat(next().ids()).containsExactly("x");
+    }
+
+    @Test
+    void aFullEntryDoesNotWaitForMoreCommands() throws InterruptedException {
+        putThreeUnderWay();
+
+        var unused = proposals.propose(new PendingCommand(
+                "", LogCommands.put("x", "k", "1"), RaftSettings.ENTRY_BYTES_MAX / 2, new CompletableFuture<>()));
+
+        assertThat(next().ids()).containsExactly("x");
+    }
+
+    private Submitted putThreeUnderWay() throws InterruptedException {
+        onSubmission = () -> {
+            onSubmission = () -> {};
+            List.of("a", "b", "c").forEach(this::begin);
+        };
+        begin("first");
+        proposals.applied(next().batch(), List.of(COMMITTED));
+        runAnswer();
+        var three = next();
+        assertThat(three.ids()).containsExactly("a", "b", "c");
+        return three;
+    }
+
+    private void assertNothingLeaves() throws InterruptedException {
+        assertThat(submitted.poll(100, TimeUnit.MILLISECONDS)).isNull();
     }
 
     @Test
