@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
                 "Benchmarks on this machine. Everything is started on loopback, on fresh directories of one disk.",
         subcommands = {
             BatchCommand.class,
+            BuildsCommand.class,
             CompareCommand.class,
             CoreCommand.class,
             FailoverCommand.class,
@@ -21,7 +22,8 @@ import picocli.CommandLine.Command;
             GrowthCommand.class,
             LargeCommand.class,
             SessionBenchCommand.class,
-            TraceCommand.class
+            TraceCommand.class,
+            WarmupCommand.class
         },
         footer = {"", "Exit status: 0 measured, 1 not measured, 64 bad arguments."})
 public final class BenchMain {

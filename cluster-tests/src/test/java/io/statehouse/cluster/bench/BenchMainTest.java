@@ -28,7 +28,18 @@ class BenchMainTest {
         assertThat(bench()).isEqualTo(BenchMain.MEASURED);
 
         assertThat(text())
-                .contains("batch", "compare", "core", "failover", "greedy", "growth", "large", "session", "trace");
+                .contains(
+                        "batch",
+                        "builds",
+                        "compare",
+                        "core",
+                        "failover",
+                        "greedy",
+                        "growth",
+                        "large",
+                        "session",
+                        "trace",
+                        "warmup");
     }
 
     @ParameterizedTest
