@@ -3,15 +3,16 @@ package io.statehouse.statemachine.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.statehouse.proto.storage.v1.LogBatch;
 import io.statehouse.proto.storage.v1.LoggedCommand;
-import io.statehouse.proto.storage.v1.LoggedCondition;
 import io.statehouse.proto.storage.v1.LoggedCreateTimeline;
 import io.statehouse.proto.storage.v1.LoggedDeleteTimeline;
 import io.statehouse.proto.storage.v1.LoggedDigestCheck;
 import io.statehouse.proto.storage.v1.LoggedExpireDue;
-import io.statehouse.proto.storage.v1.LoggedOperation;
+import io.statehouse.proto.storage.v1.LoggedOrigin;
 import io.statehouse.proto.storage.v1.LoggedPart;
 import io.statehouse.proto.storage.v1.LoggedRaiseFeatureLevel;
 import io.statehouse.proto.storage.v1.LoggedResetLogTime;
@@ -20,34 +21,28 @@ import io.statehouse.proto.storage.v1.LoggedRetainDue;
 import io.statehouse.proto.storage.v1.LoggedRevokeToken;
 import io.statehouse.proto.storage.v1.LoggedSetQuota;
 import io.statehouse.proto.storage.v1.LoggedSetRetention;
-import io.statehouse.proto.storage.v1.LoggedTransaction;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.FeatureLevel;
-import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CheckDigest;
 import io.statehouse.statemachine.command.Command;
-import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
 import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.ExpireDue;
-import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
-import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
+import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.command.StorePart;
 import java.io.IOException;
@@ -59,20 +54,6 @@ import java.util.List;
 public final class LogCodec {
     /** "SHL1". */
     private static final int MAGIC = 0x53484C31;
-
-    /** What the value of a logged operation is for. */
-    private static final int PUT = 0;
-
-    private static final int APPEND = 1;
-    private static final int ADD = 2;
-    private static final int MERGE_PATCH = 3;
-    private static final int JSON_PATCH = 4;
-
-    /** There is none, but a release that does not know the purpose must stop, and not take it for a delete of one key. */
-    private static final int DELETE_PREFIX = 5;
-
-    private static final int PUT_IF_ABSENT = 6;
-    private static final int TOUCH = 7;
 
     private LogCodec() {}
 
@@ -131,7 +112,7 @@ public final class LogCodec {
                 .setTxnId(command.txnId().value())
                 .setTxnOwner(command.txnId().owner());
         return switch (command) {
-            case CommitTransaction commit -> stored.setTransaction(toStored(commit));
+            case CommitTransaction commit -> stored.setTransaction(TransactionCodec.toStored(commit));
             case StorePart part ->
                 stored.setStorePart(LoggedPart.newBuilder()
                         .setNamespace(part.namespace())
@@ -185,78 +166,24 @@ public final class LogCodec {
         return at == null ? stored : stored.setForkTs(at.value());
     }
 
-    /** What the log says of an operation, by which it is told from others. */
-    public static byte[] encode(KeyOperation operation) {
-        return toStored(operation).build().toByteArray();
-    }
-
-    private static LoggedOperation.Builder toStored(KeyOperation operation) {
-        LoggedOperation.Builder part = LoggedOperation.newBuilder().setKey(Stored.toStored(operation.key()));
-        return switch (operation) {
-            case KeyOperation.Put put -> toStored(put.value(), put.lifetime(), part);
-            case KeyOperation.Append append ->
-                toStored(append.value(), append.lifetime(), part).setPurpose(APPEND);
-            case KeyOperation.Edit edit ->
-                part.setJson(Stored.wrap(edit.argument())).setPurpose(purpose(edit.change()));
-            case KeyOperation.PutIfAbsent put ->
-                toStored(put.value(), put.lifetime(), part).setPurpose(PUT_IF_ABSENT);
-            case KeyOperation.Touch touch ->
-                toStored(Stored.json(ByteString.EMPTY), touch.lifetime(), part).setPurpose(TOUCH);
-            case KeyOperation.DeletePrefix all -> part.setJson(ByteString.EMPTY).setPurpose(DELETE_PREFIX);
-            case KeyOperation.Delete delete -> part;
-        };
-    }
-
-    private static LoggedTransaction.Builder toStored(CommitTransaction commit) {
-        LoggedTransaction.Builder stored = LoggedTransaction.newBuilder()
-                .setOrigin(Stored.toStored(commit.origin()))
-                .setMerge(commit.isMerge());
-        for (KeyOperation operation : commit.operations()) {
-            stored.addOperations(toStored(operation));
+    /** A command as the log stores it, without its transaction id and its origin: a retry may carry another trace. */
+    public static byte[] encodeRequest(SettingCommand command) {
+        LoggedCommand.Builder stored = toStored(command).clearTxnId().clearTxnOwner();
+        FieldDescriptor kind = LoggedCommand.getDescriptor()
+                .findFieldByNumber(stored.getCommandCase().getNumber());
+        Message.Builder request = ((Message) stored.getField(kind)).toBuilder();
+        for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
+            if (request.getField(field) instanceof LoggedOrigin) {
+                request.clearField(field);
+            }
         }
-        for (CommitCondition condition : commit.conditions()) {
-            stored.addConditions(toStored(condition));
-        }
-        for (RecordedRead read : commit.readSet()) {
-            stored.addReadSet(Stored.toStored(read));
-        }
-        return stored;
-    }
-
-    private static int purpose(KeyOperation.Change change) {
-        return switch (change) {
-            case ADD -> ADD;
-            case MERGE_PATCH -> MERGE_PATCH;
-            case JSON_PATCH -> JSON_PATCH;
-        };
-    }
-
-    private static LoggedOperation.Builder toStored(JsonBytes value, Lifetime lifetime, LoggedOperation.Builder part) {
-        part.setJson(Stored.wrap(value)).setInParts(value.isInParts());
-        return switch (lifetime) {
-            case Lifetime.Unbounded unbounded -> part;
-            case Lifetime.Lasting lasting -> part.setTtlMs(lasting.millis());
-            case Lifetime.Until until -> part.setExpiresMs(until.wallMillis());
-        };
-    }
-
-    private static LoggedCondition.Builder toStored(CommitCondition condition) {
-        LoggedCondition.Builder stored = LoggedCondition.newBuilder().setKey(Stored.toStored(condition.key()));
-        return switch (condition) {
-            case CommitCondition.VersionEquals wanted -> stored.setVersionEquals(wanted.version());
-            case CommitCondition.Exists exists -> stored.setExists(true);
-            case CommitCondition.Absent absent -> stored.setExists(false);
-            case CommitCondition.UnchangedSince since ->
-                stored.setUnchangedSince(since.commitTs().value());
-            case CommitCondition.AgentUnchangedSince since ->
-                stored.setAgentUnchangedSince(since.commitTs().value());
-        };
+        return stored.setField(kind, request.build()).build().toByteArray();
     }
 
     private static Command toCommand(LoggedCommand stored) {
         TxnId id = new TxnId(stored.getTxnId(), stored.getTxnOwner());
         return switch (stored.getCommandCase()) {
-            case TRANSACTION -> toCommit(id, stored.getTransaction());
+            case TRANSACTION -> TransactionCodec.toCommit(id, stored.getTransaction());
             case RESOLVE -> new ResolveTransaction(id);
             case CHECK_DIGEST -> toCheck(stored.getCheckDigest());
             case EXPIRE_DUE -> new ExpireDue();
@@ -324,61 +251,5 @@ public final class LogCodec {
         return new CheckDigest(
                 new CommitTs(stored.getCommitTs()),
                 StateDigest.ofBytes(stored.getDigest().toByteArray()));
-    }
-
-    private static CommitTransaction toCommit(TxnId id, LoggedTransaction stored) {
-        List<KeyOperation> operations = new ArrayList<>(stored.getOperationsCount());
-        for (LoggedOperation operation : stored.getOperationsList()) {
-            operations.add(toOperation(operation));
-        }
-        List<CommitCondition> conditions = new ArrayList<>(stored.getConditionsCount());
-        for (LoggedCondition condition : stored.getConditionsList()) {
-            conditions.add(toCondition(condition));
-        }
-        return new CommitTransaction(
-                id,
-                operations,
-                conditions,
-                Stored.toReads(stored.getReadSetList()),
-                Stored.toOrigin(stored.getOrigin()),
-                stored.getMerge());
-    }
-
-    private static KeyOperation toOperation(LoggedOperation stored) {
-        Key key = Stored.toKey(stored.getKey());
-        if (!stored.hasJson()) {
-            return new KeyOperation.Delete(key);
-        }
-        JsonBytes json = Stored.json(stored.getJson());
-        return switch (stored.getPurpose()) {
-            case PUT -> new KeyOperation.Put(key, json, toLifetime(stored));
-            case APPEND -> new KeyOperation.Append(key, json, toLifetime(stored));
-            case ADD -> new KeyOperation.Edit(key, KeyOperation.Change.ADD, json);
-            case MERGE_PATCH -> new KeyOperation.Edit(key, KeyOperation.Change.MERGE_PATCH, json);
-            case JSON_PATCH -> new KeyOperation.Edit(key, KeyOperation.Change.JSON_PATCH, json);
-            case PUT_IF_ABSENT -> new KeyOperation.PutIfAbsent(key, json, toLifetime(stored));
-            case TOUCH -> new KeyOperation.Touch(key, toLifetime(stored));
-            case DELETE_PREFIX -> new KeyOperation.DeletePrefix(key.agent(), key.name());
-            default -> throw unknown("an operation");
-        };
-    }
-
-    private static Lifetime toLifetime(LoggedOperation stored) {
-        if (stored.hasExpiresMs()) {
-            return new Lifetime.Until(stored.getExpiresMs());
-        }
-        return stored.getTtlMs() == 0 ? new Lifetime.Unbounded() : new Lifetime.Lasting(stored.getTtlMs());
-    }
-
-    private static CommitCondition toCondition(LoggedCondition stored) {
-        Key key = Stored.toKey(stored.getKey());
-        return switch (stored.getRequirementCase()) {
-            case VERSION_EQUALS -> new CommitCondition.VersionEquals(key, stored.getVersionEquals());
-            case EXISTS -> stored.getExists() ? new CommitCondition.Exists(key) : new CommitCondition.Absent(key);
-            case UNCHANGED_SINCE -> new CommitCondition.UnchangedSince(key, new CommitTs(stored.getUnchangedSince()));
-            case AGENT_UNCHANGED_SINCE ->
-                new CommitCondition.AgentUnchangedSince(key.agent(), new CommitTs(stored.getAgentUnchangedSince()));
-            case REQUIREMENT_NOT_SET -> throw unknown("a condition");
-        };
     }
 }

@@ -7,12 +7,11 @@ import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.LogCodec;
+import io.statehouse.statemachine.codec.TransactionCodec;
 import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
-import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
-import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.RecordedRead;
@@ -20,6 +19,7 @@ import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
+import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.state.Fingerprint;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,11 +48,10 @@ public final class Fingerprints {
     private static final byte MERGE_PATCH = 17;
     private static final byte JSON_PATCH = 18;
 
-    /** By the bytes of the log, as every operation is told that came later than those above. */
+    /** Later operations and commands are hashed as the log stores them, so a new one needs no tag. */
     private static final byte AS_LOGGED = 19;
 
-    private static final byte CREATE_TIMELINE = 30;
-    private static final byte DELETE_TIMELINE = 31;
+    private static final byte COMMAND_AS_LOGGED = 20;
 
     private Fingerprints() {}
 
@@ -80,12 +79,10 @@ public final class Fingerprints {
                         KeyCodec.ofNumber(set.quota().bytesMax()),
                         KeyCodec.ofNumber(set.quota().agentsMax()),
                         KeyCodec.ofNumber(set.quota().operationsPerSecondMax()));
-            case CreateTimeline create -> add(parts, create);
-            case DeleteTimeline delete ->
-                add(parts, DELETE_TIMELINE, KeyCodec.ofNamespace(delete.timeline(), delete.namespace()));
             case CreateToken create -> add(parts, create.token());
             // Which token has the name is what the node adds that logs it; a repetition may find another one, or none.
             case RevokeToken revoke -> add(parts, REVOKE_TOKEN, text(revoke.name()));
+            case SettingCommand later -> add(parts, COMMAND_AS_LOGGED, LogCodec.encodeRequest(later));
         }
         return Fingerprint.ofBytes(Arrays.copyOf(Sha256.of(parts.toArray(new byte[0][])), BYTES));
     }
@@ -133,7 +130,7 @@ public final class Fingerprints {
                         tag(edit.change()),
                         KeyCodec.ofKey(edit.key()),
                         edit.argument().sha256());
-            case KeyOperation.Computed later -> add(parts, AS_LOGGED, Sha256.of(LogCodec.encode(later)));
+            case KeyOperation.Computed later -> add(parts, AS_LOGGED, Sha256.of(TransactionCodec.encode(later)));
             case KeyOperation.Delete delete -> add(parts, DELETE, KeyCodec.ofKey(delete.key()));
         }
     }
@@ -158,20 +155,6 @@ public final class Fingerprints {
                 add(parts, PUT_UNTIL, put);
                 parts.add(KeyCodec.ofNumber(until.wallMillis()));
             }
-        }
-    }
-
-    private static void add(List<byte[]> parts, CreateTimeline create) {
-        CommitTs at = create.from().at();
-        byte[] parent = KeyCodec.ofNamespace(create.from().parent(), create.namespace());
-        add(
-                parts,
-                CREATE_TIMELINE,
-                KeyCodec.append(parent, create.name()),
-                KeyCodec.ofNumber(create.ttlMillis()),
-                KeyCodec.ofNumber(at == null ? -1 : at.value()));
-        if (create.isWithoutEffects()) {
-            parts.add(new byte[1]);
         }
     }
 
