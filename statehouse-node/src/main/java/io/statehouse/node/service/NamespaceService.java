@@ -53,7 +53,11 @@ public final class NamespaceService {
         policy.require(caller, Role.OPERATOR, set.namespace());
         guard.check(set);
         TxnId id = state.owners().owned(set.txnId(), set.namespace());
-        return propose(caller, Subject.of(set), new SetRetention(id, set.namespace(), set.policy()));
+        Subject subject = Subject.of("namespace", set.namespace())
+                .and("max_age_ms", set.policy().maxAgeMillis())
+                .and("max_commits", set.policy().maxCommits())
+                .and("keep_versions", set.policy().keepVersions());
+        return propose(caller, subject, new SetRetention(id, set.namespace(), set.policy()));
     }
 
     /** The same of a quota. */
@@ -62,7 +66,11 @@ public final class NamespaceService {
         guard.check(set.txnId());
         guard.checkNamespace(set.namespace());
         TxnId id = state.owners().owned(set.txnId(), set.namespace());
-        return propose(caller, Subject.of(set), new SetQuota(id, set.namespace(), set.quota()));
+        Subject subject = Subject.of("namespace", set.namespace())
+                .and("bytes_max", set.quota().bytesMax())
+                .and("agents_max", set.quota().agentsMax())
+                .and("operations_per_second_max", set.quota().operationsPerSecondMax());
+        return propose(caller, subject, new SetQuota(id, set.namespace(), set.quota()));
     }
 
     private CompletableFuture<Void> propose(CallContext caller, Subject subject, SettingCommand set) {

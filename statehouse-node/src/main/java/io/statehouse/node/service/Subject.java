@@ -3,10 +3,6 @@ package io.statehouse.node.service;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
-import io.statehouse.statemachine.Quota;
-import io.statehouse.statemachine.RetentionLimits;
-import io.statehouse.statemachine.command.SetQuota;
-import io.statehouse.statemachine.command.SetRetention;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +19,16 @@ public record Subject(String text) {
 
     /** Separates grants, ends a text, begins an escape. */
     private static final String ESCAPED = ",\"\\";
+
+    /** The first part. */
+    static Subject of(String name, String value) {
+        return new Subject(name + "=" + word(value));
+    }
+
+    /** The same with one more part. */
+    Subject and(String name, long value) {
+        return new Subject(text + " " + name + "=" + value);
+    }
 
     /** A token that is made. */
     static Subject made(AccessToken token) {
@@ -41,18 +47,6 @@ public record Subject(String text) {
         return new Subject("expired_token=" + word(token.name()) + " grants=" + grants(token.grants()));
     }
 
-    static Subject of(SetRetention set) {
-        RetentionLimits policy = set.policy();
-        return new Subject("namespace=" + word(set.namespace()) + " max_age_ms=" + policy.maxAgeMillis()
-                + " max_commits=" + policy.maxCommits() + " keep_versions=" + policy.keepVersions());
-    }
-
-    static Subject of(SetQuota set) {
-        Quota quota = set.quota();
-        return new Subject("namespace=" + word(set.namespace()) + " bytes_max=" + quota.bytesMax() + " agents_max="
-                + quota.agentsMax() + " operations_per_second_max=" + quota.operationsPerSecondMax());
-    }
-
     static Subject of(MembershipChange change) {
         return new Subject(
                 switch (change) {
@@ -67,7 +61,7 @@ public record Subject(String text) {
 
     /** The member that is to lead; empty = any other. */
     static Subject leader(String memberId) {
-        return new Subject("leader=" + (memberId.isEmpty() ? "any" : word(memberId)));
+        return of("leader", memberId.isEmpty() ? "any" : memberId);
     }
 
     private static String grants(List<Grant> grants) {

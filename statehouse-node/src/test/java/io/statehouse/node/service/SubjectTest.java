@@ -6,17 +6,11 @@ import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
-import io.statehouse.statemachine.Quota;
-import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.Role;
-import io.statehouse.statemachine.TxnId;
-import io.statehouse.statemachine.command.SetQuota;
-import io.statehouse.statemachine.command.SetRetention;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SubjectTest {
-    private static final TxnId ID = new TxnId("t");
     private static final AccessToken CI = new AccessToken(
             "ci",
             "5ec2e7".repeat(10),
@@ -35,15 +29,6 @@ class SubjectTest {
     }
 
     @Test
-    void limitsAreNamedWithTheirNamespace() {
-        assertThat(Subject.of(new SetRetention(ID, "builds", new RetentionLimits(1, 2, 3)))
-                        .text())
-                .isEqualTo("namespace=builds max_age_ms=1 max_commits=2 keep_versions=3");
-        assertThat(Subject.of(new SetQuota(ID, "builds", new Quota(1, 2, 3))).text())
-                .isEqualTo("namespace=builds bytes_max=1 agents_max=2 operations_per_second_max=3");
-    }
-
-    @Test
     void membersAreNamed() {
         var n4 = new Member("n4", "h4:1", "h4:2");
 
@@ -56,8 +41,7 @@ class SubjectTest {
     /** Else a namespace could say that something else was done. */
     @Test
     void aNamespaceStaysOneWordWhateverItIsCalled() {
-        assertThat(Subject.of(new SetRetention(ID, "a b,\"é\n", RetentionLimits.NONE))
-                        .text())
-                .startsWith("namespace=a\\u0020b\\u002c\\u0022\\u00e9\\u000a max_age_ms=0");
+        assertThat(Subject.of("namespace", "a b,\"é\n").and("max_age_ms", 0).text())
+                .isEqualTo("namespace=a\\u0020b\\u002c\\u0022\\u00e9\\u000a max_age_ms=0");
     }
 }
