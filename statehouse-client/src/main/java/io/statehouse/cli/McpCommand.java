@@ -23,7 +23,6 @@ final class McpCommand extends CliCommand {
 
     @Override
     void run() throws IOException {
-        session.requireMain();
         session.willLast();
         try (var bridge = session.client().agentLayer().mcp(this::print)) {
             var in = TextInput.of(session.in(), "stdin");

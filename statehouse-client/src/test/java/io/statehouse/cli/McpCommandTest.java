@@ -80,6 +80,22 @@ class McpCommandTest {
     }
 
     @Test
+    void aModelWorksOnTheTimelineOfTheCommand() {
+        String remember = "\"name\":\"remember\",\"arguments\":{\"key\":\"plan\",\"value\":2}";
+        try (var client =
+                StatehouseClient.connect(ClientOptions.of(node.address()).namespace("plans"))) {
+            client.put("shared", "plan", Json.of(1));
+            var shell = CommandShell.on(node.address());
+            shell.runWith("", "timeline", "create", "try", "--namespace", "plans");
+
+            shell.runWith(message(1, "tools/call", remember), "mcp", "--namespace", "plans", "--timeline", "try");
+
+            assertThat(client.onTimeline("try").get("shared", "plan").value()).isEqualTo(Json.of(2));
+            assertThat(client.get("shared", "plan").value()).isEqualTo(Json.of(1));
+        }
+    }
+
+    @Test
     void aSubscriptionIsHeardUntilItIsCancelled() throws InterruptedException {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         String watched = "\"notifications\":{\"resourceSubscriptions\":[\"statehouse://agents/ada\"]}," + META;

@@ -125,6 +125,11 @@ public final class AgentEngine {
                 : decisions.timeline(caller, namespace, name);
     }
 
+    /** Throws when the namespace does not have the timeline, which is not main. Waits. */
+    public void requireTimeline(CallContext caller, String namespace, TimelineId timeline) {
+        var unused = Decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
+    }
+
     /** What to say of a name that is no method's. */
     public String whyUnknown(String method) {
         String shown = method.substring(0, Math.min(method.length(), NAME_SHOWN_MAX));

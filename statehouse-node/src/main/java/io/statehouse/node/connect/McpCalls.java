@@ -8,7 +8,6 @@ import io.statehouse.proto.v1.McpRequest;
 import io.statehouse.proto.v1.McpResponse;
 import io.statehouse.proto.v1.McpServiceGrpc;
 import io.statehouse.proto.v1.WatchServiceGrpc;
-import io.statehouse.statemachine.command.CreateTimeline;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
@@ -64,7 +63,6 @@ public record McpCalls(ConnectCalls calls) {
                     "messages of MCP are sent by POST; a GET goes on with a stream that was broken, and names its last"
                             + " event by " + LAST_EVENT_ID);
         }
-        requireMain(request.getHeaders().get(TIMELINE));
         RequestHead head = RequestHead.post(request, false);
         if (!head.isJson()) {
             throw new HttpRefusal(HttpStatus.UNSUPPORTED_MEDIA_TYPE_415, Status.Code.UNKNOWN, "send application/json");
@@ -72,20 +70,8 @@ public record McpCalls(ConnectCalls calls) {
         return head;
     }
 
-    /** A call that passed over the name would write to main. */
-    private static void requireMain(@Nullable String timeline) throws HttpRefusal {
-        if (timeline != null && !timeline.isBlank() && !timeline.strip().equals(CreateTimeline.MAIN)) {
-            throw new HttpRefusal(
-                    HttpStatus.BAD_REQUEST_400,
-                    Status.Code.INVALID_ARGUMENT,
-                    "the header " + TIMELINE + " is " + timeline + "; MCP works on " + CreateTimeline.MAIN
-                            + " alone: leave the header out");
-        }
-    }
-
     /** Subscribes again to what the client had subscribed to, here or at another node, and sends what it has missed first. */
     private void resume(Exchange exchange, String lastEvent) throws HttpRefusal {
-        requireMain(exchange.request().getHeaders().get(TIMELINE));
         EventId last = EventId.parse(lastEvent);
         if (last == null) {
             throw new HttpRefusal(
@@ -95,6 +81,7 @@ public record McpCalls(ConnectCalls calls) {
         }
         McpRequest again = McpRequest.newBuilder()
                 .setNamespace(last.namespace())
+                .setTimeline(last.timeline())
                 .setJson(ByteString.copyFromUtf8(last.request()))
                 // The client asks again where a node cannot answer now, and must not take that for the end.
                 .setTxnId(LAST_EVENT_ID)
@@ -121,7 +108,8 @@ public record McpCalls(ConnectCalls calls) {
                 .setHeaders(McpHeaders.newBuilder()
                         .setProtocolVersion(header(headers, "MCP-Protocol-Version"))
                         .setMethod(header(headers, "Mcp-Method"))
-                        .setName(header(headers, "Mcp-Name")))
+                        .setName(header(headers, "Mcp-Name"))
+                        .setTimelineName(header(headers, TIMELINE)))
                 .build();
     }
 

@@ -65,7 +65,9 @@ final class McpEvents implements Framing {
         this.last = last;
         this.nanos = nanos;
         this.stream = EventId.stream(
-                namespace, response.getSubscription().getAcknowledgment().toStringUtf8());
+                response.getSubscription().getTimeline(),
+                namespace,
+                response.getSubscription().getAcknowledgment().toStringUtf8());
     }
 
     /** What must be watched. */
@@ -76,6 +78,7 @@ final class McpEvents implements Framing {
                 .toList();
         WatchRequest.Builder watch = WatchRequest.newBuilder()
                 .setNamespace(namespace)
+                .setTimeline(response.getSubscription().getTimeline())
                 .setAgentId(agents.isEmpty() ? NO_AGENT : agents.size() == 1 ? agents.getFirst() : "")
                 // No value is looked at: so they are not copied within this process, and the parts of large ones are
                 // not read.

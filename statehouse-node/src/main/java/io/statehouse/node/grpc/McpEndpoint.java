@@ -37,6 +37,7 @@ record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThre
 
     private static McpServer.Message message(McpRequest request) {
         return new McpServer.Message(
+                ApiMapper.timeline(request.getTimeline()),
                 ApiMapper.namespace(request.getNamespace()),
                 request.getJson().toByteArray(),
                 request.getTxnId().isEmpty() ? null : new TxnId(request.getTxnId()),
@@ -45,7 +46,8 @@ record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThre
     }
 
     private static McpServer.Headers headers(McpHeaders headers) {
-        return new McpServer.Headers(headers.getProtocolVersion(), headers.getMethod(), headers.getName());
+        return new McpServer.Headers(
+                headers.getProtocolVersion(), headers.getMethod(), headers.getName(), headers.getTimelineName());
     }
 
     private static McpResponse response(McpServer.Answer answer) {
@@ -62,8 +64,9 @@ record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThre
     }
 
     private static McpSubscription subscription(Subscription subscription) {
-        McpSubscription.Builder wire =
-                McpSubscription.newBuilder().setAcknowledgment(ByteString.copyFromUtf8(subscription.acknowledgment()));
+        McpSubscription.Builder wire = McpSubscription.newBuilder()
+                .setTimeline(subscription.timeline().id())
+                .setAcknowledgment(ByteString.copyFromUtf8(subscription.acknowledgment()));
         for (Subscription.Notification notification : subscription.notifications()) {
             McpNotification.Builder one = McpNotification.newBuilder()
                     .setAgentId(notification.agent())

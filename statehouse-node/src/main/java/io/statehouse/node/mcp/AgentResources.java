@@ -6,10 +6,10 @@ import io.statehouse.node.service.Decisions;
 import io.statehouse.node.service.OwnAgents;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.node.service.SharedAgents;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -31,7 +31,7 @@ final class AgentResources {
 
     private static final long BYTES_MAX = 1 << 20;
 
-    /** Who has missed more is faster when it reads the resources. */
+    /** A client that has missed more is faster when it reads the resources. */
     private static final long MISSED_COMMITS_MAX = 1_000_000;
 
     private static final String JSON = "application/json";
@@ -49,7 +49,7 @@ final class AgentResources {
                 asked,
                 view -> OwnAgents.list(
                         view,
-                        TimelineId.MAIN,
+                        asked.timeline(),
                         asked.namespace(),
                         new PageRequest("", cursor.isEmpty() ? null : cursor, AGENTS_PER_PAGE, BYTES_MAX)));
         Stream<DocumentBuilder> agents = page.items().stream()
@@ -90,7 +90,7 @@ final class AgentResources {
     }
 
     private static @Nullable String text(StateView view, McpServer.Asked asked, ResourceUri address) {
-        Agent agent = new Agent(asked.namespace(), address.agent());
+        Agent agent = SharedAgents.agent(asked.timeline(), asked.namespace(), address.agent());
         if (address.key() != null) {
             StoredEntry entry = view.find(agent.key(address.key()));
             JsonBytes value = entry == null ? null : entry.value();

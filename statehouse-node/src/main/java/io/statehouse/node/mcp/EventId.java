@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
+import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonParser;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param next the first commit of which the client may not have heard
  * @param told how many notifications, in the order of the subscription, are settled for that commit
- * @param stream what the client has subscribed to, as {@link #stream(String, String)} writes it
+ * @param stream what the client has subscribed to, as {@link #stream(int, String, String)} writes it
  */
 public record EventId(long next, int told, String stream) {
     /** A client sends it back in a header, and a node takes 8 KiB of headers. */
@@ -35,13 +36,17 @@ public record EventId(long next, int told, String stream) {
     /**
      * Writes what a client has subscribed to.
      *
+     * @param timeline its number, which comes first unless it is 0, main
      * @return null when that is too long for an id
      */
-    public static @Nullable String stream(String namespace, String acknowledgment) {
+    public static @Nullable String stream(int timeline, String namespace, String acknowledgment) {
         JsonBytes json = JsonBytes.ofTrusted(acknowledgment.getBytes(StandardCharsets.UTF_8));
         DocumentBuilder params = DocumentBuilder.parse(json).object("params");
         DocumentBuilder meta = params.object("_meta");
         List<JsonNode> items = new ArrayList<>();
+        if (timeline != 0) {
+            items.add(new JsonNumber(Integer.toString(timeline)));
+        }
         items.add(DocumentBuilder.string(namespace));
         items.add(meta.node(Subscription.SUBSCRIPTION_ID));
         items.add(meta.node(Subscription.CLUSTER_ID));
@@ -62,13 +67,30 @@ public record EventId(long next, int told, String stream) {
         try {
             EventId id = new EventId(Long.parseLong(fields[0]), Integer.parseInt(fields[1]), fields[2]);
             List<JsonNode> items = id.items();
-            return id.next > 0 && items.size() >= HEAD_ITEMS && items.getFirst() instanceof JsonString ? id : null;
+            return id.next > 0
+                            && id.timeline() >= 0
+                            && items.size() >= HEAD_ITEMS
+                            && items.getFirst() instanceof JsonString
+                    ? id
+                    : null;
         } catch (NumberFormatException e) {
             return null;
         }
     }
 
+    /** The number of the subscription's timeline; 0 = main. */
+    public int timeline() {
+        List<JsonNode> all = decoded();
+        return !all.isEmpty() && all.getFirst() instanceof JsonNumber number ? Integer.parseInt(number.text()) : 0;
+    }
+
+    /** The items that follow the timeline. */
     private List<JsonNode> items() {
+        List<JsonNode> all = decoded();
+        return all.subList(timeline() == 0 ? 0 : 1, all.size());
+    }
+
+    private List<JsonNode> decoded() {
         try {
             return JsonParser.parse(Base64.getUrlDecoder().decode(stream), 1) instanceof JsonArray array
                     ? array.items()

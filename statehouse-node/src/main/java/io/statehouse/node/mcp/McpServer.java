@@ -11,6 +11,7 @@ import io.statehouse.node.service.Refusals;
 import io.statehouse.node.service.ServiceException;
 import io.statehouse.node.service.StateService;
 import io.statehouse.proto.text.TextInput;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNull;
@@ -49,6 +50,7 @@ public final class McpServer {
     private static final Set<ErrorKind> PASSING =
             EnumSet.of(ErrorKind.NOT_LEADER, ErrorKind.NOT_READY, ErrorKind.OVERLOADED, ErrorKind.OUTCOME_UNKNOWN);
 
+    private final AgentEngine agents;
     private final McpTools tools;
     private final AgentResources resources;
     private final Supplier<String> clusterId;
@@ -65,6 +67,7 @@ public final class McpServer {
 
     /** @param depthMax deepest nesting of a value */
     public McpServer(Foundations foundations, int depthMax, String version) {
+        this.agents = foundations.agents();
         this.tools = new McpTools(foundations.agents(), foundations.history(), foundations.provenance(), depthMax);
         this.resources = new AgentResources(foundations.state());
         this.clusterId = foundations.clusterId();
@@ -79,12 +82,14 @@ public final class McpServer {
     /**
      * A message as it came.
      *
+     * @param timeline main = the one that the headers name, if any
      * @param txnId under which the message can be repeated and changes nothing twice; null = none was chosen
      * @param headers null = it did not come over HTTP
      * @param next goes on with a subscription that was broken, from this commit; 0 = it begins
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and nobody changes it
     public record Message(
+            TimelineId timeline,
             String namespace,
             byte[] json,
             @Nullable TxnId txnId,
@@ -92,7 +97,7 @@ public final class McpServer {
             long next) {}
 
     /** What HTTP's headers say of a message; empty where there is none. */
-    public record Headers(String protocolVersion, String method, String name) {}
+    public record Headers(String protocolVersion, String method, String name, String timelineName) {}
 
     /**
      * What is sent back.
@@ -105,7 +110,11 @@ public final class McpServer {
 
     /** A request that is sound so far. */
     record Asked(
-            CallContext caller, String namespace, @Nullable TxnId txnId, DocumentBuilder params) {}
+            CallContext caller,
+            TimelineId timeline,
+            String namespace,
+            @Nullable TxnId txnId,
+            DocumentBuilder params) {}
 
     /** What a failure says to the sender of a message. Thrown instead where a sender who can repeat the message does so. */
     static ServiceException refusal(Throwable failure, @Nullable TxnId txnId) {
@@ -131,7 +140,7 @@ public final class McpServer {
             DocumentBuilder params = request.object("params");
             String method = request.text("method");
             boolean isNewest = Revision.isNewest(method, params, message.headers());
-            Asked asked = new Asked(caller, message.namespace(), message.txnId(), params);
+            Asked asked = new Asked(caller, timeline(caller, message), message.namespace(), message.txnId(), params);
             if (isNewest && method.equals(Subscription.METHOD)) {
                 String present = clusterId.get();
                 if (message.next() != 0) {
@@ -139,7 +148,7 @@ public final class McpServer {
                     resources.requireRecent(asked, message.next());
                 }
                 String end = response(id, Subscription.tagged(id, complete(method, DocumentBuilder.empty())));
-                return new Answer(end, OK, Subscription.of(id, params, present));
+                return new Answer(end, OK, Subscription.of(id, asked, present));
             }
             DocumentBuilder result = result(method, asked, isNewest);
             return new Answer(response(id, isNewest ? complete(method, result) : result), OK, null);
@@ -148,6 +157,17 @@ public final class McpServer {
         } catch (RuntimeException | Error e) {
             return refuse(id, McpError.of(refusal(e, message.txnId())));
         }
+    }
+
+    /** The timeline that a message names by number or by header. Throws when the namespace does not have it. */
+    private TimelineId timeline(CallContext caller, Message message) {
+        String namespace = message.namespace();
+        if (message.timeline().equals(TimelineId.MAIN)) {
+            Headers headers = message.headers();
+            return agents.timeline(caller, namespace, headers == null ? "" : headers.timelineName());
+        }
+        agents.requireTimeline(caller, namespace, message.timeline());
+        return message.timeline();
     }
 
     /** @param begun the cluster in which a subscription began; empty = an earlier release did not say it */

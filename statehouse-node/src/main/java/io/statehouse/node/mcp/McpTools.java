@@ -8,7 +8,6 @@ import io.statehouse.node.service.ProvenanceService;
 import io.statehouse.node.service.ServiceException;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonBoolean;
@@ -98,7 +97,7 @@ final class McpTools {
         boolean isWrite = tool.method().isWrite();
         try {
             var call = new AgentEngine.Call(
-                    TimelineId.MAIN,
+                    asked.timeline(),
                     asked.namespace(),
                     METHOD + name,
                     asked.txnId() == null ? engine.newTxnId() : asked.txnId(),

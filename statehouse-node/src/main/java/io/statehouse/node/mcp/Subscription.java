@@ -2,6 +2,7 @@ package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.service.LimitGuard;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import java.util.ArrayList;
@@ -11,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a client wants to hear of. The transport watches the agents, and sends what is ready here.
  *
+ * @param timeline is watched
  * @param acknowledgment is sent first
  */
-public record Subscription(String acknowledgment, List<Notification> notifications) {
+public record Subscription(TimelineId timeline, String acknowledgment, List<Notification> notifications) {
     /** What a client subscribes by. */
     static final String METHOD = "subscriptions/listen";
 
@@ -39,10 +41,10 @@ public record Subscription(String acknowledgment, List<Notification> notificatio
     public record Notification(String agent, @Nullable String key, String json) {}
 
     /** Takes what can be heard of here; of all else the client reads in the acknowledgment that it is not there. */
-    static Subscription of(JsonNode id, DocumentBuilder params, String clusterId) {
+    static Subscription of(JsonNode id, McpServer.Asked asked, String clusterId) {
         List<JsonNode> taken = new ArrayList<>();
         List<Notification> notifications = new ArrayList<>();
-        for (JsonNode resource : resources(params)) {
+        for (JsonNode resource : resources(asked.params())) {
             ResourceUri address = resource instanceof JsonString uri ? ResourceUri.parse(uri.value()) : null;
             if (address != null) {
                 taken.add(resource);
@@ -58,7 +60,10 @@ public record Subscription(String acknowledgment, List<Notification> notificatio
         DocumentBuilder meta = DocumentBuilder.empty().with(CLUSTER_ID, clusterId);
         var acknowledged =
                 tagged(id, DocumentBuilder.empty().with("notifications", filter).with("_meta", meta));
-        return new Subscription(notification("notifications/subscriptions/acknowledged", acknowledged), notifications);
+        return new Subscription(
+                asked.timeline(),
+                notification("notifications/subscriptions/acknowledged", acknowledged),
+                notifications);
     }
 
     private static List<JsonNode> resources(DocumentBuilder params) {

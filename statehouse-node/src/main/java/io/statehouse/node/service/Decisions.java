@@ -146,12 +146,9 @@ public final class Decisions {
     }
 
     /** The timeline that is asked about, which is not main. Fails where the namespace does not have it. */
-    public CompletableFuture<LivingTimeline> timeline(Asked asked) {
+    public CompletableFuture<LivingTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
         return state.look(
-                asked.caller(),
-                asked.namespace(),
-                ReadPoint.ANY,
-                past -> past.machine().timeline(asked.timeline(), asked.namespace()));
+                caller, namespace, ReadPoint.ANY, past -> past.machine().timeline(timeline, namespace));
     }
 
     /** The timeline of a name, which is not main. */

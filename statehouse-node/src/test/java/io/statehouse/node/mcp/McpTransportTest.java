@@ -186,18 +186,6 @@ class McpTransportTest {
     }
 
     @Test
-    void aMessageForAnotherTimelineIsRefused() {
-        try (var main = new McpClient(node.httpPort(), "Statehouse-Timeline", "main");
-                var elsewhere = new McpClient(node.httpPort(), "Statehouse-Timeline", "try")) {
-            assertThat(main.ask("tools/list", "", "").statusCode()).isEqualTo(200);
-            var refused = elsewhere.ask("tools/list", "", "");
-
-            assertThat(refused.statusCode()).isEqualTo(400);
-            assertThat(refused.body()).contains("the header Statehouse-Timeline is try");
-        }
-    }
-
-    @Test
     void namespacesAreApart() {
         client.tool("remember", "{\"key\":\"apart\",\"value\":1}");
         try (var elsewhere = new McpClient(node.httpPort(), "Statehouse-Namespace", "elsewhere")) {

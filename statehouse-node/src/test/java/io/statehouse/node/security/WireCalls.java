@@ -31,6 +31,7 @@ import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.GetStatesRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.LargeValueServiceGrpc;
+import io.statehouse.proto.v1.McpRequest;
 import io.statehouse.proto.v1.McpServiceGrpc;
 import io.statehouse.proto.v1.MemberServiceGrpc;
 import io.statehouse.proto.v1.PutPartRequest;
@@ -123,6 +124,7 @@ final class WireCalls {
                         .setTxnId(id)
                         .build();
             case "Query", "Execute" -> agent(namespace, id);
+            case "HandleMcp" -> ping(namespace);
             case "GetPart" -> getPart(namespace);
             case "PutPart" -> putPart(namespace, id);
             case "CreateToken" -> createToken(namespace, id);
@@ -148,6 +150,13 @@ final class WireCalls {
                 .setMethod("lease.get")
                 .setParams(ByteString.copyFromUtf8("{\"resource\":\"k\"}"))
                 .setTxnId(id)
+                .build();
+    }
+
+    private static McpRequest ping(String namespace) {
+        return McpRequest.newBuilder()
+                .setNamespace(namespace)
+                .setJson(ByteString.copyFromUtf8("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"ping\"}"))
                 .build();
     }
 

@@ -87,7 +87,7 @@ public final class MethodCall {
 
     /** Fails where the namespace does not have the timeline of the call, which is not main. */
     public CompletableFuture<LivingTimeline> timelineFound() {
-        return decisions.timeline(asked);
+        return decisions.timeline(asked.caller(), asked.namespace(), asked.timeline());
     }
 
     /** Whether an effect on the world outside may be granted on the timeline of the call. Waits. */
