@@ -1,11 +1,17 @@
 package io.statehouse.cluster.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.statehouse.client.Approval;
+import io.statehouse.client.Approvals;
+import io.statehouse.client.Budgets;
 import io.statehouse.client.Event;
 import io.statehouse.client.Json;
 import io.statehouse.client.Operation;
 import io.statehouse.client.ReplayQuery;
+import io.statehouse.client.Spend;
+import io.statehouse.client.Spender;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.cluster.Await;
 import io.statehouse.cluster.Ground;
@@ -43,6 +49,7 @@ class BackupCase {
     private static final long COMMITS_BEFORE = 50;
     private static final int LARGE = 3 << 20;
     private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration LONG = Duration.ofHours(1);
 
     private static ProcessCluster cluster;
     private static long acknowledged;
@@ -60,16 +67,20 @@ class BackupCase {
         backup = directory.resolve("backup");
         runbook = Runbook.in(directory).with("BACKUP", backup);
         cluster = ProcessCluster.start("BackupCase");
+        // Before the load: the story has no commits of timelines, so the points to restore to must lie behind them.
+        try (var client = cluster.client()) {
+            Await.until(
+                    "large values and timelines are taken",
+                    SOON,
+                    () -> client.admin().clusterStatus().featureLevel() >= FeatureLevel.TIMELINES);
+            branchApproveAndSpend(client);
+        }
         var tally = new CallTally();
         try (var history = HistoryWriter.create(directory.resolve("load" + HistoryReader.SUFFIX), System::nanoTime)) {
             var traffic = load(history, tally);
             try {
                 awaitCommits(tally, COMMITS_BEFORE);
                 try (var client = cluster.client()) {
-                    Await.until(
-                            "large values are taken",
-                            SOON,
-                            () -> client.admin().clusterStatus().featureLevel() >= FeatureLevel.LARGE_VALUES);
                     // It is kept in parts, which belong to a backup like all else.
                     acknowledged = client.put("before", "backup", LargeWriter.value(LARGE, 1))
                             .commitTs();
@@ -85,6 +96,18 @@ class BackupCase {
         try (var client = cluster.client()) {
             story = story(client);
         }
+    }
+
+    private static void branchApproveAndSpend(StatehouseClient client) {
+        client.put("ada", "goal", Json.of("inherited"));
+        client.timelines().create("try");
+        client.put("ada", "plan", Json.of("on main"));
+        client.onTimeline("try").put("ada", "plan", Json.of("on try"));
+        Approvals approvals = client.agentLayer().approvals("ada");
+        approvals.approve(approvals.request("order", "buy", Json.EMPTY_OBJECT, "", LONG), "bob", "fine");
+        Budgets budgets = client.agentLayer().budgets();
+        budgets.set("agent:ada", Budgets.Period.TOTAL, Spend.NONE.calls(2));
+        budgets.settle(budgets.reserve(Spender.agent("ada"), Spend.NONE.calls(1), LONG), Spend.NONE.calls(1));
     }
 
     @AfterAll
@@ -144,6 +167,24 @@ class BackupCase {
         }
     }
 
+    @Test
+    void timelinesApprovalsAndBudgetsAreRestored() throws Exception {
+        Path place = directory.resolve("agents");
+        restore(place.resolve("n1"), "n1");
+
+        try (var node = SingleNode.in(place, Map.of()).found();
+                var client = node.client()) {
+            assertThat(client.get("ada", "plan").value()).isEqualTo(Json.of("on main"));
+            assertThat(client.onTimeline("try").get("ada", "plan").value()).isEqualTo(Json.of("on try"));
+            assertThat(client.onTimeline("try").get("ada", "goal").value()).isEqualTo(Json.of("inherited"));
+            assertThat(client.agentLayer().approvals("ada").get("order").status())
+                    .isEqualTo(Approval.Status.APPROVED);
+            assertThatThrownBy(() ->
+                            client.agentLayer().budgets().reserve(Spender.agent("ada"), Spend.NONE.calls(2), LONG))
+                    .hasMessageContaining("1 of 2 calls left");
+        }
+    }
+
     /** {@code RestoreTest} has the first and the last one. */
     @Test
     void everyPointInTimeIsThePrefixUpToIt() throws Exception {
@@ -174,7 +215,8 @@ class BackupCase {
         try (var node = SingleNode.in(place, Map.of()).found();
                 var client = node.client()) {
             assertThat(story(client)).isEqualTo(prefix);
-            assertThat(client.put("new", "key", Json.EMPTY_OBJECT).commitTs()).isEqualTo(prefix.size() + 1);
+            assertThat(client.put("new", "key", Json.EMPTY_OBJECT).commitTs())
+                    .isEqualTo(prefix.getLast().commitTs() + 1);
         }
     }
 

@@ -15,12 +15,18 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.CreateTimeline;
+import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.LoggedBatch;
+import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.Stamp;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -118,6 +124,25 @@ class LogCodecTest {
             assertThat(commit.neededLevel()).as(added.toString()).isEqualTo(7);
             assertThat(LogCodec.decode(ByteBuffer.wrap(entry)).commands()).containsExactly(commit);
         }
+    }
+
+    @Test
+    void everyCommandThatNamesATimelineWaitsForTheLevelOfTimelines() {
+        TxnId id = new TxnId("t");
+        Key main = new Agent("n", "a").key("k");
+        Key branch = new Agent(new TimelineId(1), "n", "a").key("k");
+        List<KeyOperation> onMain = List.of(new KeyOperation.Delete(main));
+        CommitOrigin none = CommitOrigin.NONE;
+
+        assertThat(List.<Command>of(
+                        new CreateTimeline(
+                                id, "n", "try", new CreateTimeline.Fork(TimelineId.MAIN, null), 0, false, none),
+                        new DeleteTimeline(id, "n", new TimelineId(1), none),
+                        new CommitTransaction(id, List.of(new KeyOperation.Delete(branch)), List.of(), List.of(), none),
+                        new CommitTransaction(id, onMain, List.of(new CommitCondition.Exists(branch)), List.of(), none),
+                        new CommitTransaction(id, onMain, List.of(), List.of(new RecordedRead(branch, 1)), none),
+                        new CommitTransaction(id, onMain, List.of(), List.of(), none, true)))
+                .allSatisfy(command -> assertThat(command.neededLevel()).isEqualTo(9));
     }
 
     private static LoggedCommand command(LoggedTransaction transaction) {
