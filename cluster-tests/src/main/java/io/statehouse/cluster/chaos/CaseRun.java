@@ -5,7 +5,7 @@ import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.ProcessCluster;
 import io.statehouse.cluster.Seed;
 import io.statehouse.cluster.chaos.scenario.ChaosCase;
-import io.statehouse.cluster.chaos.scenario.Marks;
+import io.statehouse.cluster.chaos.scenario.HistoryMarks;
 import io.statehouse.cluster.chaos.scenario.Scene;
 import io.statehouse.cluster.chaos.scenario.Sentry;
 import io.statehouse.cluster.chaos.scenario.Site;
@@ -109,7 +109,7 @@ final class CaseRun {
                     cluster.nodes().stream().collect(Collectors.toMap(NodeProcess::api, NodeProcess::id));
             var tally = new CallTally();
             var setting = new Traffic.Setting(nodes, history, tally, seed::random, subject.isEachNodeAsked());
-            var stage = new Scene.Stage(cluster, site, new Marks(history), tally, setting::outsider);
+            var stage = new Scene.Stage(cluster, site, new HistoryMarks(history), tally, setting::outsider);
             cluster.awaitLeader();
             var traffic = Traffic.start(workloads, setting);
             try {

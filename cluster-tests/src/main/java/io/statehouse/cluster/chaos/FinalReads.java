@@ -5,7 +5,7 @@ import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.VerifyResult;
 import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.ProcessCluster;
-import io.statehouse.cluster.chaos.scenario.Marks;
+import io.statehouse.cluster.chaos.scenario.HistoryMarks;
 import io.statehouse.cluster.chaos.verdict.Judge;
 import io.statehouse.cluster.chaos.workload.CallTally;
 import io.statehouse.cluster.chaos.workload.RecordedClient;
@@ -88,7 +88,7 @@ final class FinalReads {
             history.write(new ReplicaSeen(node.id(), at, proof.chainHash(), proof.digest()));
             if (!proof.intact()) {
                 String damage = node.id() + " at commit " + proof.firstBadTs() + ": " + proof.reason();
-                new Marks(history).seen(Judge.DAMAGE, damage);
+                new HistoryMarks(history).seen(Judge.DAMAGE, damage);
             }
         });
     }

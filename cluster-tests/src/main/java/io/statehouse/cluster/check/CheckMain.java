@@ -27,7 +27,7 @@ public final class CheckMain {
         }
         CheckReport report;
         try {
-            report = new Checks(Budget.standard()).check(HistoryReader.read(Path.of(arguments[0])));
+            report = new Checks(SearchBudget.standard()).check(HistoryReader.read(Path.of(arguments[0])));
         } catch (HistoryFormatException e) {
             out.println("UNDECIDED  this is no history: " + e.getMessage());
             return UNDECIDED;

@@ -34,7 +34,7 @@ public final class Checks {
 
     private final Map<String, Checker> checkers = new LinkedHashMap<>();
 
-    public Checks(Budget budget) {
+    public Checks(SearchBudget budget) {
         checkers.put("linearizable", new LinearizabilityChecker(budget));
         checkers.put("set", new SetChecker());
         checkers.put("append", new AppendChecker());

@@ -26,7 +26,7 @@ class SeededBugTest {
     private static final long SEED = Long.getLong("statehouse.seed", 1);
 
     /** Its clock stands still, so that a busy machine leaves nothing undecided. */
-    private static final Budget BUDGET = new Budget(1_000_000, Duration.ofMinutes(1), () -> 0L);
+    private static final SearchBudget BUDGET = new SearchBudget(1_000_000, Duration.ofMinutes(1), () -> 0L);
 
     @ParameterizedTest
     @EnumSource(value = Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)

@@ -35,7 +35,7 @@ public final class Scene {
 
     /** What stays the same over the phases of a run. */
     public record Stage(
-            ProcessCluster cluster, Site site, Marks marks, CallTally tally, Supplier<RecordedClient> clients) {}
+            ProcessCluster cluster, Site site, HistoryMarks marks, CallTally tally, Supplier<RecordedClient> clients) {}
 
     /** A scene that is over after {@code time}, counted from now. */
     public Scene(Stage stage, RandomGenerator random, Duration time) {
@@ -72,7 +72,7 @@ public final class Scene {
         return stage.site().network();
     }
 
-    public Marks marks() {
+    public HistoryMarks marks() {
         return stage.marks();
     }
 

@@ -2,9 +2,9 @@ package io.statehouse.cluster.chaos.verdict;
 
 import io.statehouse.cluster.chaos.verdict.RunTimeline.FaultSpan;
 import io.statehouse.cluster.chaos.verdict.RunTimeline.Phase;
-import io.statehouse.cluster.check.Budget;
 import io.statehouse.cluster.check.CheckReport;
 import io.statehouse.cluster.check.Checks;
+import io.statehouse.cluster.check.SearchBudget;
 import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
@@ -51,7 +51,7 @@ public final class Judge {
     /** Judges a history by the demands on every run and these. */
     public static Judgement judge(History history, List<Acceptance> demands) {
         Facts facts = new Facts(history);
-        CheckReport checks = new Checks(Budget.standard()).check(history);
+        CheckReport checks = new Checks(SearchBudget.standard()).check(history);
         List<Ruling> rulings = new ArrayList<>();
         rulings.add(completion(facts));
         rulings.addAll(checkers(checks));

@@ -1,9 +1,9 @@
 package io.statehouse.cluster.check.linear;
 
 import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Budget;
 import io.statehouse.cluster.check.Checker;
 import io.statehouse.cluster.check.Findings;
+import io.statehouse.cluster.check.SearchBudget;
 import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
 public final class LinearizabilityChecker implements Checker {
     private static final int LAST_SHOWN = 6;
 
-    private final Budget budget;
+    private final SearchBudget budget;
 
-    public LinearizabilityChecker(Budget budget) {
+    public LinearizabilityChecker(SearchBudget budget) {
         this.budget = budget;
     }
 

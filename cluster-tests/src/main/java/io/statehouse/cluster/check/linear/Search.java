@@ -1,6 +1,6 @@
 package io.statehouse.cluster.check.linear;
 
-import io.statehouse.cluster.check.Budget;
+import io.statehouse.cluster.check.SearchBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -25,7 +25,7 @@ final class Search<S, O> {
 
     private final Model<S, O> model;
     private final List<Timed<O>> operations;
-    private final Budget budget;
+    private final SearchBudget budget;
     private final long deadline;
 
     /** Event 2i is the call of operation i, event 2i + 1 its return; the last event is the head of the list. */
@@ -52,7 +52,7 @@ final class Search<S, O> {
         OUT_OF_BUDGET
     }
 
-    Search(Model<S, O> model, List<Timed<O>> operations, Budget budget, long deadline) {
+    Search(Model<S, O> model, List<Timed<O>> operations, SearchBudget budget, long deadline) {
         this.model = model;
         this.operations = operations;
         this.budget = budget;

@@ -7,10 +7,10 @@ import static io.statehouse.cluster.check.Script.ts;
 import static io.statehouse.cluster.check.Script.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.Budget;
 import io.statehouse.cluster.check.Checker;
 import io.statehouse.cluster.check.CpuTime;
 import io.statehouse.cluster.check.Script;
+import io.statehouse.cluster.check.SearchBudget;
 import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Load;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LinearizabilityCheckerTest {
     private static final Key K = key("k");
-    private static final Checker CHECKER = new LinearizabilityChecker(Budget.standard());
+    private static final Checker CHECKER = new LinearizabilityChecker(SearchBudget.standard());
     private static final Request READ = new Request.Read(K, RequestedPoint.LATEST);
     private static final Response NOTHING = new Response.Found(null, 0, ts(0), ts(0));
 
@@ -254,7 +254,7 @@ class LinearizabilityCheckerTest {
     @Test
     void anEmptyBudgetIsNoPass() {
         script.at(0, 10).ok(put("1"), committed(1, 1)).at(5, 20).ok(READ, found("1", 1, 1));
-        Budget none = new Budget(1, Duration.ofMinutes(1), System::nanoTime);
+        SearchBudget none = new SearchBudget(1, Duration.ofMinutes(1), System::nanoTime);
 
         assertThat(new LinearizabilityChecker(none).check(script.history())).isInstanceOf(Verdict.Undecided.class);
     }
@@ -265,7 +265,7 @@ class LinearizabilityCheckerTest {
             script.at(0, 0).unknown(put("u" + write));
         }
         script.at(1, 2).ok(READ, found("never written", 9, 9));
-        Budget late = new Budget(Long.MAX_VALUE, Duration.ZERO, System::nanoTime);
+        SearchBudget late = new SearchBudget(Long.MAX_VALUE, Duration.ZERO, System::nanoTime);
 
         assertThat(new LinearizabilityChecker(late).check(script.history())).isInstanceOf(Verdict.Undecided.class);
     }

@@ -2,7 +2,7 @@ package io.statehouse.cluster.check.linear;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.Budget;
+import io.statehouse.cluster.check.SearchBudget;
 import io.statehouse.cluster.check.linear.RegisterOperation.Answer;
 import io.statehouse.cluster.check.linear.RegisterOperation.Get;
 import io.statehouse.cluster.check.linear.RegisterOperation.RefusedWrite;
@@ -44,7 +44,7 @@ class SearchTest {
 
     private static boolean search(List<Timed<RegisterOperation>> history) {
         Search<RegisterState, RegisterOperation> search =
-                new Search<>(new RegisterModel(), history, Budget.standard(), Long.MAX_VALUE);
+                new Search<>(new RegisterModel(), history, SearchBudget.standard(), Long.MAX_VALUE);
         return search.run() == Search.End.FOUND;
     }
 

@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
  * @param time for the whole check
  * @param nanos the clock that measures it
  */
-public record Budget(long statesMax, Duration time, LongSupplier nanos) {
+public record SearchBudget(long statesMax, Duration time, LongSupplier nanos) {
     private static final long STATES = 1_000_000;
     private static final Duration TIME = Duration.ofMinutes(5);
 
-    public static Budget standard() {
-        return new Budget(STATES, TIME, System::nanoTime);
+    public static SearchBudget standard() {
+        return new SearchBudget(STATES, TIME, System::nanoTime);
     }
 }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Marks what happens beside the calls on the time axis of the history; {@link RunTimeline} reads it back. */
-public final class Marks {
+public final class HistoryMarks {
     private final HistoryWriter history;
     private final AtomicInteger faults = new AtomicInteger();
     private volatile long healedNanos;
 
-    public Marks(HistoryWriter history) {
+    public HistoryMarks(HistoryWriter history) {
         this.history = history;
     }
 
