@@ -101,7 +101,7 @@ final class SessionImport {
         }
     }
 
-    /** Who may write is said with the last events: from then on the session is guarded. */
+    /** The writer is named with the last events: from then on the session is guarded. */
     private static Map<String, Object> imported(Json session, List<Json> events, boolean isLast) {
         Map<String, Object> params = new HashMap<>();
         params.put("session", session);

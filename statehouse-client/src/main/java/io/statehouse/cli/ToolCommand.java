@@ -84,13 +84,13 @@ final class ToolCommand {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key under which the tool was called.")
         String key = "";
 
-        @Option(names = "--succeeded", description = "It happened. Who calls again gets its output.")
+        @Option(names = "--succeeded", description = "It happened. A repeated call gets its output.")
         boolean hasSucceeded;
 
         @Option(
                 names = "--failed",
                 description =
-                        "It did not happen. Who calls again gets the error, or calls the tool if attempts are left.")
+                        "It did not happen. A repeated call gets the error, or runs the tool if attempts are left.")
         boolean hasFailed;
 
         @Option(

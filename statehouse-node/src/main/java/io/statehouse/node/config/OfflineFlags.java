@@ -42,7 +42,7 @@ final class OfflineFlags {
                 described(
                         usual.get(),
                         "Proves the Raft log of a node that does not run, as its start does.",
-                        "A last record that a crash cut short, and that nobody acknowledged, is taken off. Everything else"
+                        "A last record that a crash cut short, and that was never acknowledged, is taken off. Everything else"
                                 + " that is not as it must be is refused with 66, and nothing is changed."));
         main.addSubcommand(VERIFY_AUDIT, verifyAudit(usual.get()));
     }

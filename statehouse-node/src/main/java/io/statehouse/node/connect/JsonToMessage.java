@@ -112,7 +112,7 @@ record JsonToMessage(JsonForm form) {
     }
 
     /**
-     * Who names no format reads values under the name, and with the digits, with which they are written. For the published
+     * A caller that names no format reads values under the name, and with the digits, with which they are written. For the published
      * clients it is a Struct, whose numbers are doubles.
      */
     private static void preferJson(Message.Builder builder, Set<FieldDescriptor> given) {

@@ -48,7 +48,7 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
                 params);
         var answer = engine.begin(
                 caller, call, mayWrite, waiters.of(caller.authority().account()));
-        // Who has chosen no id must hear which one to ask for.
+        // A caller that chose no id needs the generated one to ask for the outcome.
         return mayWrite && request.getTxnId().isEmpty()
                 ? answer.exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(Refusals.naming(call.txnId(), Refusals.of(failure))))

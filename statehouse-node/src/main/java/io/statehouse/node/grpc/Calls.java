@@ -192,7 +192,7 @@ final class Calls implements ServerInterceptor {
                 ? shares.adminCalls()
                 : method.getType() == MethodType.SERVER_STREAMING ? shares.feeds() : shares.calls();
         boolean changesNothing = rule.isRead() && (role == null || role == Role.READER);
-        // Who calls in this JVM sends the request with the call.
+        // A client in this JVM sends the request with the call.
         boolean isHere = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress;
         return new ServedCall.Charge(
                 authority.account(),

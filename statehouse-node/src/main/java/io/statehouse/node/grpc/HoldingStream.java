@@ -57,7 +57,7 @@ abstract class HoldingStream<H, M> {
         observer.onNext(message);
     }
 
-    /** Sends the last message. Who has it may begin the next such call at once, so what is held is free before. */
+    /** Sends the last message. Its reader may begin the next such call at once, so what is held is free before. */
     void finish(H from, M message) {
         release(from);
         observer.onNext(message);

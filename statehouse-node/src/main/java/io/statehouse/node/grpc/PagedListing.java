@@ -164,7 +164,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
         return page.next() == null || left <= 0 ? "" : new PageToken(view.at(), page.next(), left).encode();
     }
 
-    /** Who does not page gets all or an error, never a part that looks like all. */
+    /** A caller that does not page gets all or an error, never a part that looks like all. */
     void requireWhole(@Nullable String next) {
         if (next != null) {
             requireRoom(-1, room.messageBytes());

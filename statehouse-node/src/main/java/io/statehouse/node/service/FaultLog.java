@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Writes down the faults of this node: in a minute each kind once with its stack, some more times in a line, so that each caller finds his
+ * Writes down the faults of this node: in a minute each kind once with its stack, some more times in a line, so that each caller finds its
  * own, and then how many more there were. Callers can repeat what causes one as often as they like, and the log may lie on the disk of the data.
  */
 public final class FaultLog {

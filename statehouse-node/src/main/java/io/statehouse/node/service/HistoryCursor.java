@@ -19,7 +19,7 @@ public final class HistoryCursor {
     private @Nullable JournalQuery rest;
     private long eventsLeft;
 
-    /** Who asks for the last ten events does not wait for hundreds. */
+    /** A request for the last ten events does not wait for hundreds. */
     private final PageSize size;
 
     /**

@@ -181,9 +181,9 @@ public final class KeyRemovals {
             return List.copyOf(byKey.getOrDefault(key, Set.of()));
         }
 
-        /** The state cannot be asked any more. Who waits hears why. */
+        /** The state cannot be asked any more. Waiting calls fail with the reason. */
         private void fail(Throwable failure) {
-            // Who waits from now on is none of these, and tries again.
+            // A call that begins to wait later is not among these, and tries again.
             callers.remove(caller, this);
             List<Wait> failed = new ArrayList<>();
             synchronized (this) {

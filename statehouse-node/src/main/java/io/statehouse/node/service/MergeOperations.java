@@ -53,7 +53,7 @@ final class MergeOperations {
         this.bytesMax = limits.transactionBytesMax();
     }
 
-    /** The merge that a caller asks for; a conflict that he has not decided is refused. */
+    /** The merge that a caller asks for; a conflict that it has not decided is refused. */
     static CommitTransaction transaction(
             PastViews past, MergeService.Request request, MergeService.Compared found, Limits limits) {
         request.choices().requireKnown(found.changes());

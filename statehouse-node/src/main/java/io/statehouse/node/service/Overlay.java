@@ -46,7 +46,8 @@ public final class Overlay {
         long version = before == null ? 1 : before.version() + 1;
         return switch (operation) {
             case KeyOperation.Put put -> new StoredEntry(put.value(), version, CommitTs.ZERO, 0, txnId);
-            case KeyOperation.Computed computed -> throw new IllegalArgumentException("nobody stages " + computed);
+            case KeyOperation.Computed computed ->
+                throw new IllegalArgumentException("this operation cannot be staged: " + computed);
             case KeyOperation.Delete delete -> new StoredEntry(null, version, CommitTs.ZERO, 0, txnId);
         };
     }

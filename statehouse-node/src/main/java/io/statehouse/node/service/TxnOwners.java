@@ -47,8 +47,8 @@ final class TxnOwners {
     }
 
     /**
-     * All that an id may stand for to a caller: what was done in the namespaces where he has a role, or in none, and what has changed nothing
-     * and looked at those that he may read.
+     * All that an id may stand for to a caller: what was done in the namespaces where it has a role, or in none, and what has changed nothing
+     * and looked at those that it may read.
      */
     List<TxnId> all(CallContext caller, Role role, TxnId id) {
         SortedSet<String> namespaces = granted(caller, role);

@@ -64,7 +64,7 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * Spreads a count over all bits, as SplittableRandom does. Who samples by the id's last bits must get a fair share, also of
+     * Spreads a count over all bits, as SplittableRandom does. A collector that samples by the id's last bits must get a fair share, also of
      * calls that take turns: in equal steps, however large, each kind of them would have last bits of its own.
      */
     private static long mixed(long count) {

@@ -200,7 +200,8 @@ public final class JournalCodec {
                         .setValueCommitment(JournalRecord.commitment(
                                 salt, position, put.value().sha256()));
             case KeyEvent.EntryDeleted deleted -> stored.setExpired(deleted.isExpiry());
-            case KeyEvent.EntryErased erased -> throw new IllegalArgumentException("nobody commits an erased version");
+            case KeyEvent.EntryErased erased ->
+                throw new IllegalArgumentException("an erased version cannot be committed");
         };
     }
 }
