@@ -9,7 +9,7 @@ import io.statehouse.cluster.bench.trace.LoneCaller;
 import io.statehouse.cluster.bench.trace.Marks;
 import io.statehouse.cluster.bench.trace.Marks.Mark;
 import io.statehouse.cluster.bench.trace.Place;
-import io.statehouse.cluster.bench.trace.Role;
+import io.statehouse.cluster.bench.trace.ProcessRole;
 import io.statehouse.cluster.bench.trace.ThreadTimes;
 import io.statehouse.cluster.bench.trace.TraceAgent;
 import java.io.IOException;
@@ -83,33 +83,34 @@ final class TraceCommand extends Benchmark {
     }
 
     /** One of the processes, and what it had taken before. */
-    private record Traced(Role role, String name, ThreadTimes before) {}
+    private record Traced(ProcessRole role, String name, ThreadTimes before) {}
 
     private static List<Traced> processes(ProcessCluster cluster, LoneCaller caller) {
         NodeProcess leader = cluster.awaitLeader();
         List<Traced> processes = new ArrayList<>();
-        processes.add(new Traced(Role.CLIENT, "client", ThreadTimes.of(caller.pid())));
-        processes.add(new Traced(Role.LEADER, "leader " + leader, ThreadTimes.of(leader.pid())));
+        processes.add(new Traced(ProcessRole.CLIENT, "client", ThreadTimes.of(caller.pid())));
+        processes.add(new Traced(ProcessRole.LEADER, "leader " + leader, ThreadTimes.of(leader.pid())));
         cluster.nodes().stream()
                 .filter(node -> !node.equals(leader))
-                .forEach(node ->
-                        processes.add(new Traced(Role.FOLLOWER, "follower " + node, ThreadTimes.of(node.pid()))));
+                .forEach(node -> processes.add(
+                        new Traced(ProcessRole.FOLLOWER, "follower " + node, ThreadTimes.of(node.pid()))));
         return processes;
     }
 
     /** With the follower that answers first, for whom the commit waits. */
     private static CommitTrace trace(Path directory, List<Traced> processes, long sinceNanos) {
-        Map<Role, List<Mark>> marks = new EnumMap<>(Role.class);
+        Map<ProcessRole, List<Mark>> marks = new EnumMap<>(ProcessRole.class);
         List<CommitTrace> traces = new ArrayList<>();
         for (Traced process : processes) {
             marks.put(
                     process.role(),
                     Marks.read(TraceAgent.marks(directory, process.before().pid())));
-            if (process.role() == Role.FOLLOWER) {
+            if (process.role() == ProcessRole.FOLLOWER) {
                 traces.add(CommitTrace.of(marks, sinceNanos));
             }
         }
-        return Collections.min(traces, Comparator.comparingDouble(trace -> trace.micros(Role.FOLLOWER, Place.REPLY)));
+        return Collections.min(
+                traces, Comparator.comparingDouble(trace -> trace.micros(ProcessRole.FOLLOWER, Place.REPLY)));
     }
 
     private static Report report(CommitTrace trace, Map<String, Map<String, ThreadTimes.Used>> threads) {

@@ -24,14 +24,14 @@ public record CommitTrace(int commits, List<Step> steps) {
      * @param micros since the call, for half of the commits at most
      * @param microsOfMost for nine of ten at most
      */
-    public record Step(Role role, String thread, Place place, double micros, double microsOfMost) {}
+    public record Step(ProcessRole role, String thread, Place place, double micros, double microsOfMost) {}
 
     /** Begin and end of one call. */
     private record Call(long began, long ended) {}
 
     /** Of the marks of each process since a moment; the client's tell when a commit began and ended, one at a time. */
-    public static CommitTrace of(Map<Role, List<Mark>> marks, long sinceNanos) {
-        List<Call> calls = calls(marks.getOrDefault(Role.CLIENT, List.of())).stream()
+    public static CommitTrace of(Map<ProcessRole, List<Mark>> marks, long sinceNanos) {
+        List<Call> calls = calls(marks.getOrDefault(ProcessRole.CLIENT, List.of())).stream()
                 .filter(call -> call.began() >= sinceNanos)
                 .toList();
         List<Step> steps = new ArrayList<>();
@@ -54,7 +54,7 @@ public record CommitTrace(int commits, List<Step> steps) {
         return calls;
     }
 
-    private static List<Step> steps(Role role, List<Mark> marks, List<Call> calls) {
+    private static List<Step> steps(ProcessRole role, List<Mark> marks, List<Call> calls) {
         Map<Place, List<Long>> nanos = new EnumMap<>(Place.class);
         Map<Place, String> threads = new EnumMap<>(Place.class);
         int next = 0;
@@ -88,7 +88,7 @@ public record CommitTrace(int commits, List<Step> steps) {
     }
 
     /** When a role comes to a place, in µs after the call; infinite = it does not. */
-    public double micros(Role role, Place place) {
+    public double micros(ProcessRole role, Place place) {
         return steps.stream()
                 .filter(step -> step.role() == role && step.place() == place)
                 .mapToDouble(Step::micros)

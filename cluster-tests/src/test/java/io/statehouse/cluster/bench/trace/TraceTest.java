@@ -66,15 +66,15 @@ class TraceTest {
                 new Mark(26_000, Place.SEND, "in one commit only"),
                 new Mark(45_000, Place.FORCE, WORKER));
 
-        CommitTrace trace = CommitTrace.of(Map.of(Role.CLIENT, client, Role.LEADER, leader), 0);
+        CommitTrace trace = CommitTrace.of(Map.of(ProcessRole.CLIENT, client, ProcessRole.LEADER, leader), 0);
 
         assertThat(trace.commits()).isEqualTo(3);
         assertThat(trace.steps())
                 .containsExactly(
-                        new CommitTrace.Step(Role.CLIENT, "main", Place.CALL, 0, 0),
-                        new CommitTrace.Step(Role.LEADER, WORKER, Place.FORCE, 4, 4),
-                        new CommitTrace.Step(Role.CLIENT, "main", Place.ANSWERED, 10, 10));
-        assertThat(CommitTrace.of(Map.of(Role.CLIENT, client), 20_000).commits())
+                        new CommitTrace.Step(ProcessRole.CLIENT, "main", Place.CALL, 0, 0),
+                        new CommitTrace.Step(ProcessRole.LEADER, WORKER, Place.FORCE, 4, 4),
+                        new CommitTrace.Step(ProcessRole.CLIENT, "main", Place.ANSWERED, 10, 10));
+        assertThat(CommitTrace.of(Map.of(ProcessRole.CLIENT, client), 20_000).commits())
                 .isEqualTo(2);
     }
 

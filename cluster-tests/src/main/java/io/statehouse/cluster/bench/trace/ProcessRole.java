@@ -1,7 +1,7 @@
 package io.statehouse.cluster.bench.trace;
 
 /** What a process does for a commit. */
-public enum Role {
+public enum ProcessRole {
     /** Makes it and waits. */
     CLIENT,
     /** Takes it and answers. */
