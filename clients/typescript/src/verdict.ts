@@ -60,7 +60,7 @@ const BEFORE_THE_HANDLER: Readonly<Record<string, string>> = {
 /** By the limit that was passed, or else by the code. */
 const REMEDIES: Readonly<Record<string, string>> = {
   readSetMax: "read fewer keys in one transaction; a scan reads all that it finds",
-  LIMIT_EXCEEDED: "divide it among several keys or commits, or raise the limit of the nodes",
+  LIMIT_EXCEEDED: "divide it among several keys or commits",
   UNAUTHENTICATED: "pass the option token, or set STATEHOUSE_TOKEN",
   UNSUPPORTED: "the node is older than this client; upgrade the cluster",
 };

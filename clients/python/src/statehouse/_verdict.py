@@ -98,7 +98,7 @@ _BEFORE_THE_HANDLER = {
 _UNCONNECTED = ("failed to connect to all addresses", "errors resolving", "DNS resolution failed")
 
 _REMEDIES = {
-    "LIMIT_EXCEEDED": "divide it among several keys or commits, or raise the limit of the nodes",
+    "LIMIT_EXCEEDED": "divide it among several keys or commits",
     "UNAUTHENTICATED": "pass token=… or set STATEHOUSE_TOKEN",
     "UNSUPPORTED": "the node is older than this client; upgrade the cluster",
 }

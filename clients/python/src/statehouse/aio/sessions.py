@@ -32,7 +32,7 @@ class AsyncSessions:
         writers: Literal["append", "reject", "fenced"] = "append",
         id: str | None = None,
     ) -> SessionInfo:
-        """Begins a session; the id of a session is used once.
+        """Begins a session. `session_id` is its id, which is used once; `id` is the transaction id of this call.
 
         `writers` says what a second writer does: appends too, is refused, or takes over and fences the first one. In the
         last two cases a writer opens the session with `open_writer` and names its lease with each event.
