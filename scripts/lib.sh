@@ -248,7 +248,7 @@ copy_manual() {
   cp -R "$STATEHOUSE_ROOT/docs" "$1/"
   for page in "$STATEHOUSE_ROOT"/docs/*.md; do
     sed -E -e 's#/scripts/(statehoused|statehousectl|cluster|certs|quickstart|warm)#/bin/\1#g' \
-      -e 's#dist/client\.args#lib/client.args#g' \
+      -e 's#dist/client\.args#lib/client.args#g' -e 's#PWD/scripts:#PWD/bin:#' -e '/^[$] \.\/scripts\/build$/d' \
       -e 's,\[([^]]*)\]\(\.\./([^)#]*)[^)]*\),\1 (`\2` in the sources),g' "$page" >"$1/docs/${page##*/}"
   done
 }

@@ -52,6 +52,7 @@ class LinksTest {
                 .contains("./bin/quickstart")
                 .doesNotContain("./scripts/quickstart");
         assertThat(Files.readString(archive.resolve("docs/clients.md"))).contains("\njava @lib/client.args ");
+        assertThat(Files.readString(archive.resolve("docs/security.md"))).doesNotContain("/scripts");
     }
 
     private static void requireLinks(Path folder) throws IOException {
