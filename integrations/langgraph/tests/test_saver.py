@@ -85,11 +85,32 @@ def test_channels_of_differences(either: Saver) -> None:
     lines = [f"{number}" * 100 for number in range(14)]
     assert graph.invoke({"count": 0}, thread("t1"))["lines"] == lines[:7]
     if isinstance(either, StatehouseSaver):
-        # What the newest checkpoint is made of stays.
         either.prune(["t1"])
-        assert 1 < len(list(either.list(thread("t1")))) < 7
+        assert len(list(either.list(thread("t1")))) == 1
     assert graph.get_state(thread("t1")).values["lines"] == lines[:7]
     assert graph.invoke({"lines": []}, thread("t1"))["lines"] == lines
+
+
+@pytest.mark.parametrize("order", ["abc", "bac", "cab", "bca"])
+def test_channels_of_differences_outlive_the_runs_before_them(saver: StatehouseSaver, order: str) -> None:
+    """Each checkpoint that stays has the state that it had, and the last deletion leaves nothing."""
+    graph = logger(saver)
+    for run in "abc":
+        graph.invoke({"lines": [run]}, {**thread("t1"), "metadata": {"run_id": run}})
+
+    def states(name: str) -> list[tuple[str, Any]]:
+        return [(state.metadata["run_id"], state.values) for state in graph.get_state_history(thread(name))]
+
+    left = states("t1")
+    assert len(left[0][1]["lines"]) == 24
+    for run in order:
+        saver.delete_for_runs([run])
+        left = [state for state in left if state[0] != run]
+        assert states("t1") == left
+        if left:
+            saver.copy_thread("t1", run)
+            assert graph.invoke({"lines": []}, thread(run))["lines"][:-7] == left[0][1]["lines"]
+    assert list(saver._db.keys("t1")) == []
 
 
 class Array(deque[int]):

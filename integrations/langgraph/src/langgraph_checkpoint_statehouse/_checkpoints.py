@@ -121,6 +121,10 @@ class Checkpoints:
                 _reads.scan(place.agent, place.writes, seen.since),
             ]
             entry, writes = yield questions
+            if not entry.exists:
+                entry = yield _reads.get(place.agent, place.ancestor, seen.since)
+            if not entry.exists:
+                break
             for write in reversed(self.pending(writes)):
                 if write[1] in left:
                     told[write[1]]["writes"].insert(0, write)

@@ -4,6 +4,7 @@ A thread is an agent. Its keys, with the namespace of the checkpoints between th
 
     h//                      the newest checkpoint, and how many items each channel has had
     c//CHECKPOINT            a checkpoint with its small values
+    a//CHECKPOINT            the parent and the seeds of a deleted checkpoint that a delta channel is still rebuilt from
     i//CHANNEL/NUMBER        an item: a larger value, or an element of a list such as a message
     w//CHECKPOINT/TASK/INDEX what a task wrote before its step was over
     deleted                  there once the thread has been deleted
@@ -85,6 +86,11 @@ class Place:
     def checkpoint(self) -> str:
         """The key of this checkpoint."""
         return self._key("c", self.id)
+
+    @property
+    def ancestor(self) -> str:
+        """The key of what delta channels need of this checkpoint once it is deleted."""
+        return self._key("a", self.id)
 
     @property
     def writes(self) -> str:

@@ -117,7 +117,7 @@ def delete_for_runs(codec: Codec, run_ids: Iterable[str]) -> Flow[None]:
 
     if runs:
         for name in (yield lambda db: db.agents()):
-            yield from _retain(name, others)
+            yield from _retain(codec, name, others)
 
 
 def prune(codec: Codec, thread_ids: Iterable[str], strategy: str) -> Flow[None]:
@@ -126,57 +126,77 @@ def prune(codec: Codec, thread_ids: Iterable[str], strategy: str) -> Flow[None]:
         raise ValueError(f"strategy is {strategy!r}; it must be 'keep_latest' or 'delete'")
 
     def latest(records: Records, newest: Mapping[str, str]) -> set[Place]:
-        heads = [place for place in records if newest.get(place.namespace) == place.id]
-        return {kept for head in heads for kept in _with_history(codec, records, head)}
+        return {place for place in records if newest.get(place.namespace) == place.id}
 
     for thread_id in thread_ids:
-        yield from delete(thread_id) if strategy == "delete" else _retain(agent(thread_id), latest)
+        yield from delete(thread_id) if strategy == "delete" else _retain(codec, agent(thread_id), latest)
 
 
-def _with_history(codec: Codec, records: Records, place: Place) -> set[Place]:
-    """A checkpoint, and the ancestors whose writes make up a channel that it does not hold itself."""
-    kept = {place}
-    metadata = codec.decode(records[place].value["metadata"])
-    channels = set(metadata.get("counters_since_delta_snapshot") or ()) - records[place].value["values"].keys()
-    while channels and (parent := place.at(records[place].value["parent"])) in records:
-        place = parent
-        kept.add(place)
-        channels -= records[place].value["values"].keys()
-    return kept
-
-
-def _retain(name: str, choice: Choice) -> Flow[None]:
-    """Deletes the checkpoints of a thread that are not chosen, and the items that no other names."""
-    of_gone: set[str] = set()
+def _retain(codec: Codec, name: str, choice: Choice) -> Flow[None]:
+    """Deletes the checkpoints of a thread that are not chosen, and the items and writes that the others do not need."""
+    unneeded: set[Place] = set()
     while True:
         heads = yield lambda db: db.scan(name, "h/")
-        records = {Place.of_key(name, one.key): one for one in (yield lambda db: db.scan(name, "c/"))}
+        records = yield from _records(name, "c/")
         kept = choice(records, {Place.of_key(name, head.key).namespace: head.value["id"] for head in heads})
         if len(kept) == len(records):
             return
         gone = sorted(records.keys() - kept, key=lambda place: place.id)
-        of_gone |= {place.writes for place in gone}
+        read = records[gone[0]].read_ts
+        known = (yield from _records(name, "a/")) | records
+        ancestors = _ancestors(codec, known, kept)
+        unneeded = (unneeded | known.keys()) - kept - ancestors.keys()
         operations, conditions = _heads(name, heads, kept)
         # Together with the heads go the newest, so that no head names what is gone.
         room = max(_KEYS_MAX - len(operations), 0)
         older = gone[: max(len(gone) - room, 0)]
-        yield from _delete(name, (place.checkpoint for place in older), records[gone[0]].read_ts)
         latest = [Delete(name, place.checkpoint) for place in gone[len(older) :]]
         try:
+            # These come first, so that a reader finds each ancestor under one key or the other.
+            for piece in _pieces(Put(name, place.ancestor, ancestors[place]) for place in gone if place in ancestors):
+                yield commit(piece, [Unchanged(name, DELETED, read)])
+            yield from _delete(name, (place.checkpoint for place in older), read)
             since = (yield commit([*latest, *operations], conditions)).commit_ts
         except Conflict:
-            # A run has gone on meanwhile.
+            # A run has gone on meanwhile, or the thread was deleted.
             continue
         break
     named = {
         place.item(channel, number)
-        for place in kept
-        for channel, value in records[place].value["values"].items()
+        for place, record in (ancestors | {place: records[place].value for place in kept}).items()
+        for channel, value in record["values"].items()
         for number in items(value)
     }
-    writes = [key for key in (yield keys(name, "w/")) if key.rsplit("/", 2)[0] + "/" in of_gone]
+    listed = [*(yield keys(name, "a/")), *(yield keys(name, "w/"))]
+    rest = [key for key in listed if Place.of_key(name, key) in unneeded]
     unnamed = [key for key in (yield keys(name, "i/")) if key not in named]
-    yield from _delete(name, [*writes, *unnamed], since)
+    yield from _delete(name, [*rest, *unnamed], since)
+
+
+def _records(name: str, prefix: str) -> Flow[Records]:
+    return {Place.of_key(name, one.key): one for one in (yield lambda db: db.scan(name, prefix))}
+
+
+def _ancestors(codec: Codec, known: Records, kept: set[Place]) -> dict[Place, dict[str, Any]]:
+    """The other checkpoints that the delta channels of those that stay are rebuilt from, each with its parent and its seeds."""
+    needed: defaultdict[Place, set[str]] = defaultdict(set)
+    for place in kept:
+        record = known[place].value
+        counted = codec.decode(record["metadata"]).get("counters_since_delta_snapshot") or ()
+        channels = set(counted) - record["values"].keys()
+        # A channel that a checkpoint is known to be needed for has been followed from there already.
+        while (place := place.at(record["parent"])) in known and (channels := channels - needed[place]):
+            needed[place] |= channels
+            record = known[place].value
+            channels -= record["values"].keys()
+    return {
+        place: {
+            "parent": known[place].value["parent"],
+            "values": {name: value for name, value in known[place].value["values"].items() if name in channels},
+        }
+        for place, channels in needed.items()
+        if channels and place not in kept
+    }
 
 
 def _heads(name: str, heads: Iterable[Entry], kept: set[Place]) -> tuple[list[Operation], list[Condition]]:
