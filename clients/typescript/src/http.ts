@@ -47,8 +47,14 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
   [/ENOTFOUND|EAI_AGAIN|dns error/i, "the host name does not resolve"],
   // Without `connect` it was a connection that stood, and carried the call.
   [/connect (EHOSTUNREACH|ENETUNREACH)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
-  [/HPE_INVALID_CONSTANT|invalid HTTP version/i, "what listens there speaks no HTTP; use the port of http.addr, 3030"],
-  [/WRONG_VERSION_NUMBER|InvalidContentType/, "the node speaks no TLS; write http:// before its address"],
+  [
+    /HPE_INVALID_CONSTANT|Malformed_HTTP_Response|invalid HTTP version/i,
+    "what listens there speaks no HTTP; use the port of http.addr, 3030",
+  ],
+  [
+    /WRONG_VERSION_NUMBER|InvalidContentType|Does the server speak TLS/,
+    "the node speaks no TLS; write http:// before its address",
+  ],
   [
     /CERT|SELF_SIGNED|UnknownIssuer/,
     "the node's certificate is not believed; in Node name its authority with NODE_EXTRA_CA_CERTS",
@@ -162,7 +168,7 @@ export async function unary(
         // A little less, so that the node's own answer to a call that is late still arrives: it says more than silence.
         "connect-timeout-ms": String(Math.ceil(Math.min(timeoutMs, TIMER_MS_MAX) * 0.95)),
       },
-      body: request.text,
+      body: sentOnce(request.text),
       signal: guard.signal,
       redirect: "manual",
     });
@@ -183,6 +189,12 @@ export async function unary(
     guard.end();
   }
 }
+
+/**
+ * A body that the platform does not send twice. When a connection that was used before breaks, Deno sends a text again and tells
+ * only of that try: a write that a dying node has applied would seem to have found no connection.
+ */
+const sentOnce = (text: string): string | Blob => ("Deno" in globalThis ? new Blob([text]) : text);
 
 /** Asks for a stream of answers. The node may be silent for `silenceMs` while the next one is waited for. */
 export async function* stream(

@@ -48,6 +48,8 @@ test("a failure is understood as every platform tells it", async () => {
     [broken(new Error("read EHOSTUNREACH"), "EHOSTUNREACH"), /read EHOSTUNREACH/, OutcomeUnknown],
     [new TypeError("client error (Connect): tcp connect error: Connection refused (os error 111)"), /refused;/, Unavailable],
     [Object.assign(new Error("Unable to connect."), { code: "ConnectionRefused" }), /refused;/, Unavailable],
+    [Object.assign(new Error(), { code: "Malformed_HTTP_Response" }), /speaks no HTTP/, Unavailable],
+    [new Error("EPROTO: The TLS handshake failed. Does the server speak TLS on this port?"), /speaks no TLS/, Unavailable],
     // A browser does not say why, so the write may have been applied.
     [new TypeError("Failed to fetch"), /http\.origins/, OutcomeUnknown],
   ];

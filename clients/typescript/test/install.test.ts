@@ -1,6 +1,8 @@
 /** The package that is shipped runs the examples of its README in Node, and in whatever STATEHOUSE_TEST_RUNTIMES names. */
 
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { address } from "./common.js";
 import { PRINTED, Shipped } from "./shipped.js";
@@ -8,11 +10,41 @@ import { PRINTED, Shipped } from "./shipped.js";
 /** Commands that run a file, such as `bun` or `deno run --allow-all`, separated by commas. */
 const RUNTIMES = [process.execPath, ...(process.env.STATEHOUSE_TEST_RUNTIMES ?? "").split(",")].filter(Boolean);
 
-test("the examples of the README run", async () => {
+/** A node dies when it has read a write from a connection that was used before. Some platforms then send the request again. */
+const DYING = `
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { Statehouse } from "statehouse-client";
+
+let requests = 0;
+const server = createServer(async (request, response) => {
+  await once(request.resume(), "end");
+  if (++requests === 1) {
+    response.end("{}");
+  } else {
+    server.close();
+    response.destroy();
+  }
+});
+await once(server.listen(0, "127.0.0.1"), "listening");
+const addresses = "http://127.0.0.1:" + server.address().port;
+await (await fetch(addresses)).text();
+const stop = new AbortController();
+const failing = (...request) => fetch(...request).catch((error) => {
+  setTimeout(() => stop.abort());
+  throw error;
+});
+const db = new Statehouse({ addresses, fetch: failing });
+console.log(await db.put("ada", "plan", 1, { signal: stop.signal }).catch((error) => error.name));
+`;
+
+test("the examples of the README run, and a write that a dying node has read is in doubt", async () => {
   const shipped = Shipped.at(await address());
+  writeFileSync(join(shipped.folder, "dying.js"), DYING);
   for (const runtime of RUNTIMES) {
     const [command = "", ...args] = runtime.split(" ");
     assert.match(shipped.run(command, ...args, "example.js"), PRINTED, runtime);
+    assert.equal(shipped.run(command, ...args, "dying.js"), "OutcomeUnknown\n", runtime);
   }
   assert.equal(shipped.run(process.execPath, "first.js"), "400\n");
 
