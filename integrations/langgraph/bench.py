@@ -2,19 +2,23 @@
 
 Beside LangGraph's own savers it measures three nodes that it starts, or the cluster that STATEHOUSE_ADDRESS names. PostgreSQL
 is compared where it is installed, as by Debian's package `postgresql`. The savers take turns. Each step adds a message of 2 kB
-and is on disk before the next one begins. What is stored are the values, with every version that is kept.
+of random letters and is on disk before the next one begins. What is stored are the values, with every version that is kept.
+Its own nodes first get a minute of load, so that their JVMs have compiled, and are called at the leader and through a follower.
 """
 
 import json
 import os
+import random
 import shutil
 import statistics
+import string
 import subprocess
 import sys
 import tempfile
 import time
 import uuid
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from itertools import pairwise
 from pathlib import Path
@@ -25,13 +29,15 @@ from graphs import talker, thread
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.checkpoint.sqlite import SqliteSaver
-from nodes import Cluster, free_port
+from nodes import Cluster, free_port, leader
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
 ROUNDS = 5
 MESSAGE = 2_000
 READY_SECONDS = 60
+PRIMING_SECONDS = 60
+PRIMING_RUNS = 4
 OWNER = "postgres"
 
 
@@ -86,14 +92,36 @@ def postgres(folder: Path, programs: Path) -> Iterator[str]:
         server.wait()
 
 
+def statehouse(stack: ExitStack, addresses: str) -> StatehouseSaver:
+    """A saver in a namespace of its own."""
+    return stack.enter_context(StatehouseSaver(addresses, namespace=f"bench-{uuid.uuid4()}", timeout=60))
+
+
+def own_nodes(stack: ExitStack) -> dict[str, Any]:
+    """Savers at the leader and at a follower of three nodes with the JVM's own settings, after some load."""
+    cluster = stack.enter_context(Cluster(3, {"STATEHOUSE_JVM_OPTS": "-Xmx1g"}))
+    end = time.monotonic() + PRIMING_SECONDS
+
+    def prime(run: int) -> None:
+        saver = statehouse(stack, cluster.nodes[run % len(cluster.nodes)].api)
+        while time.monotonic() < end:
+            step(saver, 10)
+
+    with ThreadPoolExecutor(PRIMING_RUNS) as pool:
+        list(pool.map(prime, range(PRIMING_RUNS)))
+    leading = leader(cluster)
+    following = next(node for node in cluster.nodes if node is not leading)
+    return {"Statehouse": statehouse(stack, leading.api), "forwarded": statehouse(stack, following.api)}
+
+
 def savers(stack: ExitStack) -> dict[str, Any]:
     """What is compared."""
     folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-    addresses = os.environ.get("STATEHOUSE_ADDRESS") or stack.enter_context(Cluster(3)).addresses
+    addresses = os.environ.get("STATEHOUSE_ADDRESS")
     found: dict[str, Any] = {
         "memory": InMemorySaver(),
         "SQLite": stack.enter_context(SqliteSaver.from_conn_string(str(folder / "checkpoints.db"))),
-        "Statehouse": stack.enter_context(StatehouseSaver(addresses, namespace=f"bench-{uuid.uuid4()}", timeout=60)),
+        **({"Statehouse": statehouse(stack, addresses)} if addresses else own_nodes(stack)),
     }
     if there := programs():
         address = stack.enter_context(postgres(folder, there))
@@ -104,7 +132,7 @@ def savers(stack: ExitStack) -> dict[str, Any]:
 
 def stored(name: str, saver: Any) -> float:
     """Megabytes of the values of all runs until now."""
-    if name == "Statehouse":
+    if isinstance(saver, StatehouseSaver):
         changes = (change for event in saver._db.replay() for change in event.operations)
         return sum(len(json.dumps(change.value, ensure_ascii=False).encode()) for change in changes) / 1e6
     sizes = (saver.conn.execute(f"SELECT sum({size}) AS bytes FROM {table}").fetchone() for table, size in VALUES[name])
@@ -114,9 +142,9 @@ def stored(name: str, saver: Any) -> float:
 def step(saver: Any, steps: int) -> float:
     """The median time between the beginnings of two steps of a run, in milliseconds."""
     began: list[float] = []
-    agent = talker(
-        saver, steps, lambda number: f"{number:04}".ljust(MESSAGE, "x"), lambda _: began.append(time.perf_counter())
-    )
+    # PostgreSQL would compress a letter that repeats to nearly nothing.
+    messages = ["".join(random.choices(string.ascii_letters, k=MESSAGE)) for _ in range(steps)]
+    agent = talker(saver, steps, lambda number: messages[number - 1], lambda _: began.append(time.perf_counter()))
     agent.invoke({"count": 0}, thread(str(uuid.uuid4())), durability="sync")
     return 1_000 * statistics.median(after - before for before, after in pairwise(began))
 

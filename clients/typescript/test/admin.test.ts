@@ -84,7 +84,7 @@ test("where no token is asked for, a client has none", async () => {
 test("members and leadership are changed as the contract says", async () => {
   const asked: unknown[] = [];
   const answer: Fetch = async (url, { body }) => {
-    asked.push([url.replace(/.*\//, ""), JSON.parse(String(body))]);
+    asked.push([url.replace(/.*\//, ""), JSON.parse(await new Response(body).text())]);
     return Response.json({ leaderId: "n2", aheadMs: "5000" });
   };
   const admin = new Admin({ fetch: answer });

@@ -144,7 +144,7 @@ test("a result is told for as long as its claim lives", async (t) => {
   let tries = 0;
   t.mock.method(performance, "now", () => now);
   const answer = async (_: string, { body }: RequestInit): Promise<Response> => {
-    if (JSON.parse(String(body)).method === "tools.claim") {
+    if (JSON.parse(await new Response(body).text()).method === "tools.claim") {
       return Response.json({ result: { key: "k", token: 1, attempt: 1 } });
     }
     now += 1000;

@@ -14,11 +14,12 @@ async function measure(name, callers, call) {
         }
       }),
     );
-  await round(calls / 4);
-  const before = process.cpuUsage();
+  await round(calls);
+  const [before, began] = [process.cpuUsage(), performance.now()];
   await round(calls);
   const { user, system } = process.cpuUsage(before);
-  console.log(`${name}, ${callers} at once: ${Math.round((user + system) / calls)} µs`);
+  const rate = Math.round((1000 * calls) / (performance.now() - began));
+  console.log(`${name}, ${callers} at once: ${Math.round((user + system) / calls)} µs, ${rate} calls/s`);
 }
 
 for (const callers of [1, 32]) {
