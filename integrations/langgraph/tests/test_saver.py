@@ -95,14 +95,15 @@ def test_channels_of_differences(either: Saver) -> None:
 def test_channels_of_differences_outlive_the_runs_before_them(saver: StatehouseSaver, order: str) -> None:
     """Each checkpoint that stays has the state that it had, and the last deletion leaves nothing."""
     graph = logger(saver)
-    for run in "abc":
-        graph.invoke({"lines": [run]}, {**thread("t1"), "metadata": {"run_id": run}})
+    # Seven writes to a run and four to a snapshot: no run ends with one.
+    for number, run in enumerate("abc"):
+        graph.invoke({"count": 7 * number}, {**thread("t1"), "metadata": {"run_id": run}})
 
     def states(name: str) -> list[tuple[str, Any]]:
         return [(state.metadata["run_id"], state.values) for state in graph.get_state_history(thread(name))]
 
     left = states("t1")
-    assert len(left[0][1]["lines"]) == 24
+    assert len(left[0][1]["lines"]) == 21
     for run in order:
         saver.delete_for_runs([run])
         left = [state for state in left if state[0] != run]
