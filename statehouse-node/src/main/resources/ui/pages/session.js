@@ -216,12 +216,27 @@ function MomentOf({ ns, event, agent }) {
         : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>This event as it was committed</a>`;
 }
 
-/** @param {{ ns: string, event: any, agent: string | undefined }} props */
-function EventDetail({ ns, event, agent }) {
+/**
+ * The tokens and the cost of a session up to and including an event.
+ *
+ * @param {any[]} events from the session's first
+ * @param {any} event
+ */
+function spentUntil(events, event) {
+    const until = events.slice(0, events.indexOf(event) + 1);
+    const sum = (/** @type {string} */ name) => until.reduce((all, one) => all + Number(one.metadata[name] ?? 0), 0);
+    const tokens = sum("tokens_in") + sum("tokens_out");
+    const cost = sum("cost_usd");
+    return [tokens && many(tokens, "token"), cost && `$${cost.toLocaleString("en", { minimumFractionDigits: 2, maximumFractionDigits: 9 })}`].filter(Boolean).join(", ");
+}
+
+/** @param {{ ns: string, event: any, agent: string | undefined, spent: string }} props */
+function EventDetail({ ns, event, agent, spent }) {
     const more = Object.entries(event.metadata).filter(([name]) => name !== "extra");
     return html`<section class="card panel detail"><header><h2 class="cut">${printable(titleOf(event.type))}</h2></header>
         <div class="scroll"><span class="soft number">${moment(event.ms, zone.value, Date.now())}</span><div><h3>Payload</h3><${Box} text=${event.payload} name=${`event-${event.sequence_number}`} /></div>
             ${more.length > 0 && html`<dl>${more.map(([name, value]) => html`<dt>${name.replaceAll("_", " ")}</dt><dd class="mono">${printable(String(value))}</dd>`)}</dl>`}
+            ${spent && html`<div><h3>Spent so far</h3><span class="number">${spent}</span></div>`}
             <${MomentOf} ns=${ns} event=${event} agent=${agent} /></div></section>`;
 }
 
@@ -287,6 +302,6 @@ export function Session({ query }) {
             <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">$${String(tokens.cost_usd)}</b> <span class="soft">cost</span></span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
                     <${Chart} calls=${calls} start=${data.events[0].ms} end=${data.events.at(-1).ms} chosen=${event?.ms} /></section>`}
                 ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : trouble ? html`<${Trouble} answer=${trouble} />` : own.isCurrent && !own.data ? html`<${Empty}>No session of events has the label <code class="mono">session_id</code> with this id.<//>` : html`<${Loading} />`}</div>
-            ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Choose an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
+            ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Choose an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
         </div><//>`;
 }

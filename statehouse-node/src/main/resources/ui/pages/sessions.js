@@ -57,7 +57,7 @@ function Row({ ns, row, index }) {
     return html`<a class="row-agent" role="listitem" data-index=${index} href=${href("session", { ns, id: row.id })}>
     <span class="cut">${printable(row.name)} ${row.agent && html`<span class="faint">${printable(row.agent)}</span>`}</span>
     <span>${status && html`<span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status}</span>`} ${totals?.errors && html`<span class="chip minus">${many(Number(totals.errors), "error")}</span>`}</span>
-    <span class="number soft">${events === undefined ? "" : many(Number(events), "event")}${Number(cost) > 0 && html`<br />$${String(cost)}`}</span>
+    <span class="number soft">${events === undefined ? "" : many(Number(events), "event")}${Number(cost) > 0 && ` · $${String(cost)}`}</span>
     <span class="soft"><${Ago} ms=${row.ms} /></span></a>`;
 }
 

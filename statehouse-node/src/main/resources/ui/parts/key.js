@@ -107,8 +107,8 @@ function Versions({ who, name, at }) {
     return html`<${Shown} answer=${answer}>${(/** @type {any} */ data) => html`<div class="scroll"><table class="versions"><tbody>${data.versions.map((/** @type {any} */ version, /** @type {number} */ index) => html`<tr aria-current=${Number(version.commitTs) === at ? "true" : undefined}>
             <td class="mono">v${version.version}</td>
             <td><button class="link number" onClick=${() => choose({ at: version.commitTs, view: undefined })}>${moment(Number(version.wallTimeMs), zone.value, now.value)}</button></td>
-            <td class="soft">${printable(version.origin.actor)} ${labelsOf(version)}</td>
+            <td class="soft cut">${printable(version.origin.actor)} ${labelsOf(version)}</td>
             <td class="mono cut">${version.exists ? briefStart(version, 120) : html`<span class="faint">${version.txnId === `expiry-${version.commitTs}` ? "expired" : "deleted"}</span>`}</td>
-            <td>${!isKept && version.exists && (token || place.value.query.at || index > 0) && html`<${CopyButton} text=${shell("revert", [who.agent, name], { "to-version": version.version })}>Copy the command that restores it<//>`}</td></tr>`)}</tbody></table>${data.versions.length === 0 && html`<${Empty}>No older version is kept.<//>`}
+            <td>${!isKept && version.exists && (token || place.value.query.at || index > 0) && html`<${CopyButton} text=${shell("revert", [who.agent, name], { "to-version": version.version })}>Copy restore command<//>`}</td></tr>`)}</tbody></table>${data.versions.length === 0 && html`<${Empty}>No older version is kept.<//>`}
         ${(token || data.nextPageToken) && html`<div class="steps">${token && html`<button class="button" onClick=${() => setToken("")}>Newest</button>`}<button class="button" disabled=${!data.nextPageToken} onClick=${() => setToken(data.nextPageToken)}>Older</button></div>`}</div>`}<//>`;
 }

@@ -13,7 +13,7 @@ const GAP_PX = 6;
 
 /** Narrower pages have the parts below each other, without lines. */
 const LINES_MIN_PX = 700;
-const SELF_PX = 214;
+const SELF_PX = 230;
 const READERS_PX = 262;
 const SPACE_PX = 54;
 const PAD_PX = 14;
@@ -60,13 +60,15 @@ function SourceNode({ source, event }) {
     </a>`;
 }
 
-/** @param {{ reader: import("../explain.js").Reader }} props */
-function ReaderNode({ reader }) {
+/** @param {{ reader: import("../explain.js").Reader, event: any }} props */
+function ReaderNode({ reader, event }) {
     const written = reader.commit?.versions[0]?.ref;
     const actor = reader.commit?.origin?.actor;
+    const when = reader.commit ? `${lasting(Number(reader.commit.wallTimeMs) - Number(event.wallTimeMs))} later` : `at ${reader.commitTs.toLocaleString("en")}`;
+    const says = `${when}, read ${printable(reader.ref.key)}${actor && actor !== written?.agentId ? `, by ${printable(actor)}` : ""}`;
     return html`<a class="node" href=${href("transaction", { ns: reader.ref.namespace, id: reader.txnId })}>
-        <span class="mono cut">${written ? `${printable(written.agentId)} ${printable(written.key)}` : printable(reader.txnId)}</span><span />
-        <small class="cut">${actor ? `by ${printable(actor)}, ` : ""}read ${printable(reader.ref.key)} at ${reader.commitTs.toLocaleString("en")}</small>
+        <span class="mono cut">${written ? `${printable(written.agentId)} ${printable(written.key)}` : printable(reader.txnId)}</span><span class="mono faint">${written && `v${written.version}`}</span>
+        <small class="cut">${says}</small>
     </a>`;
 }
 
@@ -79,7 +81,7 @@ function Self({ event, name, version }) {
     const labels = labelsOf(event);
     const actor = event.origin?.actor;
     return html`<div class="node self"><b class="mono cut">${printable(name)}</b><span class="mono faint">${version}</span>
-        <small class="cut">${actor ? `by ${printable(actor)}` : event.operations[0]?.expired ? "its deadline had come" : "no actor recorded"}${labels && `, ${labels}`}</small><span />
+        <small class="cut">${actor ? `by ${printable(actor)}` : event.operations[0]?.expired ? "its deadline had come" : "no actor recorded"}${labels && `, ${labels}`}</small>
         <small class="mono faint cut">txn ${printable(event.txnId)}</small></div>`;
 }
 
@@ -110,7 +112,7 @@ function Graph({ explained, name, version }) {
         ${width >= LINES_MIN_PX && html`<${Lines} explained=${explained} width=${width} height=${height} />`}
         <div class="stack" aria-label="Had read">${sources.map(source => html`<${SourceNode} source=${source} event=${event} />`)}${sources.length === 0 && html`<${Unrecorded} />`}</div>
         <div class="stack"><${Self} event=${event} name=${name} version=${version} /></div>
-        <div class="stack" aria-label="Read later by">${readers.map(reader => html`<${ReaderNode} reader=${reader} />`)}${readers.length === 0 && html`<p class="faint">No later transaction recorded a read of it.</p>`}</div>
+        <div class="stack" aria-label="Read later by">${readers.map(reader => html`<${ReaderNode} reader=${reader} event=${event} />`)}${readers.length === 0 && html`<p class="faint">No later transaction recorded a read of it.</p>`}</div>
     </div>`;
 }
 
@@ -142,6 +144,7 @@ export function Knew({ subject, name = "", most = 3, isWhole = false }) {
         <header><h2>What it knew when it decided</h2>${known && warning(known)}<span class="grow" />
             ${namespacesOf(caller.value?.token).length > 0 && html`<span class="faint">as far as your token grants it</span>`}
             ${known?.sourceCount > most && html`<span class="faint">${most} of ${known.sourceCount} sources</span>`}
+            ${known?.hasMoreReaders && html`<span class="faint">more than ${known.readers.length} readers</span>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>
         ${subject && html`<${Shown} answer=${answer}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
     </section>`;

@@ -97,6 +97,28 @@ class DashboardCase extends BrowserCase {
         assertThat(browser.complaints()).isEmpty();
     }
 
+    @Test
+    void readersAreToldApartAndNoneIsLeftOutSilently() {
+        try (var client = connect()) {
+            var price = new StateKey("readers", "feed", "price");
+            client.commit(Commit.builder().put(price, Json.of(1)).build());
+            for (int i = 1; i <= 4; i++) {
+                var order = new StateKey("readers", "desk", "order");
+                client.commit(
+                        Commit.builder().read(price, 1).put(order, Json.of(i)).build());
+            }
+        }
+        open("agent?ns=readers&agent=feed");
+        browser.await("desk order");
+        assertThat(browser.text())
+                .contains("more than 3 readers")
+                .containsPattern("desk order\\s+v2\\s+.+ later, read price");
+
+        browser.ask("document.querySelector('.why header a').click()");
+        browser.awaitTrue("document.querySelectorAll('a.node').length === 4");
+        assertThat(browser.text()).doesNotContain("more than");
+    }
+
     /** Variables of the shell may name others. */
     @Test
     void aCommandThatWritesNamesWhereItDoes() {

@@ -236,7 +236,8 @@ class DashboardCommitsCase extends BrowserCase {
     void anOlderVersionIsRestoredByTheCommandThatIsCopiedBesideIt() throws Exception {
         try (var client = connect()) {
             client.put("cleo", "plan", Json.of("walk"));
-            client.put("cleo", "plan", Json.of("fly"));
+            var far = Commit.builder().put("cleo", "plan", Json.of("fly far ".repeat(20)));
+            client.commit(far.actor("travel-agent").label("step", "decision").build());
 
             open("agent?agent=cleo&key=plan&view=versions");
             browser.awaitTrue("document.querySelectorAll('.versions tr').length === 2");
@@ -245,6 +246,10 @@ class DashboardCommitsCase extends BrowserCase {
             assertThat(browser.ask("document.querySelectorAll('.versions .button').length"))
                     .as("the newest one is there already")
                     .isEqualTo("1");
+            assertThat(browser.ask(
+                            "document.querySelector('.versions .button').getBoundingClientRect().right < innerWidth"))
+                    .as("a long value leaves room for the button")
+                    .isEqualTo("true");
 
             String command = copiedBy(".versions .button");
             assertThat(command).startsWith("statehousectl revert cleo plan --to-version 1 --namespace default ");

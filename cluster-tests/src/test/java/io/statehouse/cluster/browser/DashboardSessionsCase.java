@@ -111,6 +111,24 @@ class DashboardSessionsCase extends BrowserCase {
     }
 
     @Test
+    void anEventSaysWhatWasSpentUntilThen() {
+        try (var client = connect()) {
+            var agents = client.agentLayer();
+            agents.execute("events.create_session", Map.of("id", "metered"));
+            for (String cost : List.of("0.1", "0.2", "0.4")) {
+                var used = Map.of("tokens_in", 500, "tokens_out", 7, "cost_usd", Json.parse(cost));
+                agents.execute(
+                        "events.append",
+                        Map.of("session_id", "metered", "type", "llm_response", "payload", "rye", "metadata", used));
+            }
+        }
+
+        open("session?id=metered&event=2");
+        browser.await("Payload");
+        assertThat(browser.ask("document.querySelector('.detail').innerText")).contains("1,014 tokens, $0.30\n");
+    }
+
+    @Test
     void theListSaysWhatASessionCostAndWhatFailed() {
         try (var client = connect()) {
             var agents = client.inNamespace("spent").agentLayer();

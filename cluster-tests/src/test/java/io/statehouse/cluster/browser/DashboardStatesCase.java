@@ -179,6 +179,10 @@ class DashboardStatesCase extends BrowserCase {
             assertThat(browser.ask("document.documentElement.scrollWidth <= innerWidth"))
                     .as(where + " fits")
                     .isEqualTo("true");
+            assertThat(browser.ask(
+                            "[...document.querySelectorAll('nav')].every(nav => nav.scrollWidth <= nav.clientWidth)"))
+                    .as(where + " shows the links to all pages")
+                    .isEqualTo("true");
         }
         browser.show(1280, 800, "light");
     }
