@@ -22,10 +22,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,13 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The dashboard asks no more about a long past than about a short one.
  *
- * <p>{@code -Dstatehouse.commits=1000000} makes it as long as that, and prints how long the first view and a frame take.
+ * <p>{@code -Dstatehouse.commits=1000000} makes it as long as that, and prints the times of the first view and of a drag.
  */
 @Tag("cluster")
 class DashboardScaleCase {
     private static final int COMMITS = Integer.getInteger("statehouse.commits", 30_000);
     private static final int KEYS = 2_000;
     private static final int IN_FLIGHT = 4_096;
+    private static final int RELOADS = 3;
     private static final Duration WEEK = Duration.ofDays(7);
     private static final String AGENT = "crawler";
 
@@ -63,6 +66,21 @@ class DashboardScaleCase {
         })()
         """;
 
+    /** Bytes that the browser has received, with headers. */
+    private static final String WIRE = """
+        (() => {
+          const all = [...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")];
+          const sum = part => all.filter(one => one.name.includes(part)).reduce((bytes, one) => bytes + one.transferSize, 0);
+          return `${sum("/ui/")} bytes of files, ${sum("/statehouse.v1.")} of answers`;
+        })()
+        """;
+
+    private static final String SPREAD = """
+        (millis => {
+          const at = part => Math.round(millis.toSorted((one, other) => one - other)[Math.floor((millis.length - 1) * part)]);
+          return `${millis.length}, median ${at(0.5)} ms, 95% below ${at(0.95)} ms, longest ${at(1)} ms`;
+        })""";
+
     private static final String CALLS =
             "performance.getEntriesByType('resource').filter(one => one.name.includes('/statehouse.v1.'))";
 
@@ -83,9 +101,8 @@ class DashboardScaleCase {
             fill(log, time);
             browser.show(1280, 800, "light");
             browser.runBefore(STOPWATCH);
-            browser.open("http://127.0.0.1:" + node.httpPort() + "/ui/agent?agent=" + AGENT);
-            browser.awaitTrue("window.shownMs > 0");
-            String first = browser.ask("Math.round(shownMs)");
+            String cold = firstView(browser, node);
+            String wire = browser.ask(WIRE);
 
             assertThat(Integer.parseInt(browser.ask(CALLS + ".length")))
                     .as("calls of the first view")
@@ -94,21 +111,43 @@ class DashboardScaleCase {
                     .as("bytes of the first view")
                     .isLessThan(100_000);
 
-            browser.ask(FRAMES);
-            int middle = Integer.parseInt(
-                    browser.ask("Math.round(document.querySelector('.rail').getBoundingClientRect().top + 40)"));
-            browser.drag(1200, 300, middle, 150);
-            browser.awaitTrue("new URLSearchParams(location.search).has('at')");
-            browser.awaitSettled();
+            List<String> warm = Stream.generate(() -> firstView(browser, node))
+                    .limit(RELOADS)
+                    .toList();
 
+            dragBack(browser);
             int at = Integer.parseInt(browser.ask("new URLSearchParams(location.search).get('at')"));
             assertThat(at).as("the moment that was dragged to").isBetween(COMMITS / 20, COMMITS / 2);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%,d commits: first view %s ms (%s), again %s ms%nwhile dragging: frames %s; calls %s%n",
+                    COMMITS,
+                    cold,
+                    wire,
+                    warm,
+                    spread(browser, "frames_"),
+                    spread(browser, CALLS + ".map(one => one.duration)"));
             awaitSeenWithinItsHour(browser);
             assertThat(browser.complaints()).isEmpty();
-            System.out.printf(
-                    "%,d commits: first view %s ms, frames while dragging: median %s ms, 95%% below %s ms, longest %s ms%n",
-                    COMMITS, first, frame(browser, 0.5), frame(browser, 0.95), frame(browser, 1));
         }
+    }
+
+    /** Returns the milliseconds from the navigation until the rail, the value and its sources are shown. */
+    private static String firstView(Browser browser, TestNode node) {
+        browser.open("http://127.0.0.1:" + node.httpPort() + "/ui/agent?agent=" + AGENT);
+        browser.awaitTrue("window.shownMs > 0");
+        return browser.ask("Math.round(shownMs)");
+    }
+
+    /** Drags along the rail; the frames and calls that the page has noted afterwards are those of the drag. */
+    private static void dragBack(Browser browser) {
+        browser.ask("performance.clearResourceTimings()");
+        browser.ask(FRAMES);
+        int middle = Integer.parseInt(
+                browser.ask("Math.round(document.querySelector('.rail').getBoundingClientRect().top + 40)"));
+        browser.drag(1200, 300, middle, 150);
+        browser.awaitTrue("new URLSearchParams(location.search).has('at')");
+        browser.awaitSettled();
     }
 
     /** A part of time is one around the moment that is looked at, however long ago that was. */
@@ -122,9 +161,8 @@ class DashboardScaleCase {
                 + ".some(({ x }) => x > 0 && x < innerWidth)");
     }
 
-    private static String frame(Browser browser, double part) {
-        return browser.ask("Math.round(frames_.toSorted((one, other) => one - other)[Math.floor((frames_.length - 1) * "
-                + part + ")])");
+    private static String spread(Browser browser, String millis) {
+        return browser.ask(SPREAD + "(" + millis + ")");
     }
 
     /** Commits of one put each, over a week. */
