@@ -27,7 +27,7 @@ from statehouse import (
 def badly(db: Client, *fates: Fate) -> Iterator[Client]:
     """The client of a proxy by which the first calls fare so."""
     with proxy(db.options.addresses[0], *fates) as address:
-        # However busy the machine is, each call has one try for each fate.
+        # However busy the machine is, each call has one try for each scripted outcome.
         with Client(address, namespace=db.options.namespace, timeout=60, retry=Retry(try_timeout=60)) as other:
             yield other
 

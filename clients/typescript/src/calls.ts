@@ -46,7 +46,7 @@ export type Params = Readonly<Record<string, unknown>>;
 const WAIT_MARGIN = 1.2;
 /** How much of a large request travels at least in a millisecond, so that its way is not taken for silence. */
 const CHARS_PER_MS = 1000;
-/** Writes whose answer says more than the fate of their id. */
+/** Writes whose answer says more than the outcome of their id. */
 const UNTOLD: ReadonlySet<string> = new Set(["HistoryService/Revert", "TimelineService/MergeTimeline"]);
 /**
  * Why the agent layer refuses by what it reads. For other reasons a node may refuse before it sees how far an earlier try got.

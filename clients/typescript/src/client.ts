@@ -128,7 +128,7 @@ export class Statehouse {
     return answers.fate(id, await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o));
   }
 
-  /** Settles what became of the id of a commit or a revert: one without a fate is aborted for good. */
+  /** Resolves the id of a commit or a revert: one without an outcome is aborted for good. */
   async resolve(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return answers.fate(id, await this.calls.ask("StatehouseService/ResolveTransaction", { txnId: id }, o, { id }));
   }

@@ -59,7 +59,7 @@ def _commit(id: str, answer: Any, replayed: bool) -> Commit:
 
 
 def repeated(kind: Any, fate: Any, changed_keys: Sequence[str]) -> Any:
-    """What a write was answered, as a message of this kind, from its fate."""
+    """What a write was answered, as a message of this kind, from its outcome."""
     told = {field.name: value for field, value in fate.ListFields()}
     told |= {"changed_keys": changed_keys, "replayed": True}
     return kind(**{name: value for name, value in told.items() if name in kind.DESCRIPTOR.fields_by_name})

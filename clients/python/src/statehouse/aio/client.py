@@ -175,7 +175,7 @@ class AsyncClient(AsyncHistory):
         return _answers.fate(id, await self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     async def resolve(self, id: str) -> Fate:
-        """Settles what became of the id of a commit or a revert: one without a fate is aborted for good."""
+        """Resolves the id of a commit or a revert: one without an outcome is aborted for good."""
         return _answers.fate(id, await self._calls.ask(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
 
     async def scan(

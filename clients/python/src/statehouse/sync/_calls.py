@@ -25,7 +25,7 @@ _SECONDS_PER_BYTE = 2e-6
 """So much longer a node may be silent about a large request: a busy one would never get to the end of it."""
 
 _UNTOLD = (_wire.EXECUTE, _wire.MERGE_TIMELINE)
-"""Calls whose answer cannot be made from the fate of their id: the agent layer commits under ids of its own."""
+"""Calls whose answer does not follow from the outcome of their id: the agent layer commits under ids of its own."""
 
 _BY_STATE = ("KEY_NOT_FOUND", "QUOTA_EXCEEDED", "RULE_BROKEN")
 """Why the agent layer refuses by what it reads.

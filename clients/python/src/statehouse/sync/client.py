@@ -176,7 +176,7 @@ class Client(History):
         return _answers.fate(id, self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     def resolve(self, id: str) -> Fate:
-        """Settles what became of the id of a commit or a revert: one without a fate is aborted for good."""
+        """Resolves the id of a commit or a revert: one without an outcome is aborted for good."""
         return _answers.fate(id, self._calls.ask(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
 
     def scan(

@@ -17,7 +17,7 @@ public record TransactionFate(
         @Nullable CommitResult result,
         StatehouseException.@Nullable Refused refusal,
         String changed) {
-    /** The fate of an id under which nothing was administered. */
+    /** The outcome of an id under which nothing was administered. */
     public TransactionFate(
             String transactionId,
             Status status,
@@ -28,7 +28,7 @@ public record TransactionFate(
 
     /** What is known of a transaction id. */
     public enum Status {
-        /** No fate is known: never seen, still on its way, or forgotten (the server keeps ids for 24 hours). */
+        /** No outcome is known: never seen, still on its way, or forgotten (the server keeps ids for 24 hours). */
         UNKNOWN,
         /** Staged on a node by one of the published verbs; neither committed nor aborted. */
         STAGED,

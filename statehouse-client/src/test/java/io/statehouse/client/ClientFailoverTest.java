@@ -179,7 +179,7 @@ class ClientFailoverTest {
     }
 
     @Test
-    void aResolvedIdThatHadNoFateIsAbortedAndALateCommitOfItRefused() {
+    void aResolvedIdThatHadNoOutcomeIsAbortedAndALateCommitOfItRefused() {
         try (var cluster = new FakeCluster(1);
                 var client = cluster.connect()) {
             String id = client.newTransactionId();

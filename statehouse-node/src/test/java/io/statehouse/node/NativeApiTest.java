@@ -198,7 +198,7 @@ class NativeApiTest extends NativeSession {
     }
 
     @Test
-    void theFateOfAnIdCanBeAskedAndSettled() {
+    void theOutcomeOfAnIdCanBeAskedAndSettled() {
         String committed = UUID.randomUUID().toString();
         CommitResponse commit = commit(
                 committed, Transaction.newBuilder().addOperations(put("k", "1")).build());

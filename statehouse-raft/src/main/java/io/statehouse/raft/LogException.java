@@ -85,7 +85,7 @@ public abstract sealed class LogException extends RuntimeException {
         }
     }
 
-    /** The command was handed to replication and its fate is not known; ask for its transaction id. */
+    /** The command was handed to replication and its outcome is unknown; ask for its transaction id. */
     public static final class OutcomeUnknown extends LogException {
         public OutcomeUnknown(String message, @Nullable Throwable cause) {
             super(message, cause);

@@ -33,7 +33,7 @@ class StaleReadTest {
     Path directory;
 
     @Test
-    void aLeaderThatWasCutOffAnswersNoReadAndCannotTellTheFateOfAWrite() throws Exception {
+    void aLeaderThatWasCutOffAnswersNoReadAndCannotTellTheOutcomeOfAWrite() throws Exception {
         try (var cluster = LocalCluster.start(
                 directory,
                 3,

@@ -60,7 +60,7 @@ class ResolutionTest {
     }
 
     @Test
-    void whatWasFencedWithoutAFateStaysUnknown() {
+    void whatWasFencedWithoutAnOutcomeStaysUnknown() {
         script.at(2, 3).ok(new Request.Resolve(txn("t")), new Response.Fate(Response.Fate.UNKNOWN, ts(0)));
 
         assertThat(resolved(script).outcome()).isEqualTo(Outcome.UNKNOWN);

@@ -229,7 +229,7 @@ public final class StateService {
         return repeatedOnLeader(caller, () -> fates.end(caller, id), peer -> peers.resolve(peer, id, caller));
     }
 
-    /** The fate of an id as of now; unlike other reads it is also answered when the caller's time is over. */
+    /** The outcome of an id as of now; unlike other reads it is also answered when the caller's time is over. */
     public CompletableFuture<TransactionOutcome> fate(CallContext caller, TxnId id) {
         policy.require(caller, Role.READER, null);
         guard.check(id);

@@ -164,7 +164,7 @@ public final class TransactionService {
     }
 
     /**
-     * What to say of a fate that was just settled. Aborted is how a transaction ends that had no other fate; an id older than
+     * The refusal for an id that was just resolved. A transaction without another outcome is aborted; an id older than
      * ids are remembered cannot commit any more either.
      */
     private static ServiceException unless(TransactionOutcome fate, TxnId id, ServiceException ifAborted) {

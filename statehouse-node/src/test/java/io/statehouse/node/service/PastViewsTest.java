@@ -53,7 +53,7 @@ class PastViewsTest {
 
     /** Else a repetition would find its commit, and nothing of what it wrote, and be told that another had used its id. */
     @Test
-    void whatIsCommittedAfterTheLookHasBegunHasNoFateInIt() {
+    void whatIsCommittedAfterTheLookHasBegunHasNoOutcomeInIt() {
         TxnId id = new TxnId("id");
 
         PastViews before = new PastViews(machine);

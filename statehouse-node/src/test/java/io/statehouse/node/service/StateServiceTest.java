@@ -79,7 +79,7 @@ class StateServiceTest {
     }
 
     @Test
-    void theFateOfAnIdIsToldWhenTheTimeOfTheCallIsOver() {
+    void theOutcomeOfAnIdIsToldWhenTheTimeOfTheCallIsOver() {
         var late = new CallContext(caller.authority(), CallContext.Hop.FREE, System.nanoTime());
 
         assertThat(late.isLate()).isTrue();

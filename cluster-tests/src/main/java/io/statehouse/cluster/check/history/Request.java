@@ -30,7 +30,7 @@ public sealed interface Request {
         };
     }
 
-    /** The id whose fate tells what became of this request; null when there is none. */
+    /** The id whose outcome tells what became of this request; null when there is none. */
     default @Nullable TxnId resolvable() {
         return this instanceof Execute execute && execute.isAboutTimeline() ? execute.txnId() : commits();
     }
@@ -84,7 +84,7 @@ public sealed interface Request {
         }
     }
 
-    /** Asks for the fate of a transaction, and aborts it if it has none. */
+    /** Asks for the outcome of a transaction, and aborts it if it has none. */
     record Resolve(TxnId txnId) implements Request {}
 
     /** Opens a staged transaction. */

@@ -63,7 +63,7 @@ public sealed interface Response {
     }
 
     /**
-     * The fate of a transaction.
+     * The outcome of a transaction.
      *
      * @param status COMMITTED, ABORTED, REFUSED or UNKNOWN
      * @param commitTs zero unless committed

@@ -77,7 +77,7 @@ public final class IdempotencyChecker implements Checker {
         }
     }
 
-    /** Refusals for other reasons, such as an id in use for other contents, say nothing of the id's own fate. */
+    /** Refusals for other reasons, such as an id in use for other contents, say nothing of the id's own outcome. */
     private static boolean isDecision(Call call) {
         return call.response() instanceof Response.Committed || call.response() instanceof Response.Conflict;
     }

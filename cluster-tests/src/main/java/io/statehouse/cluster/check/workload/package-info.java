@@ -1,4 +1,4 @@
-/** Judgements of what single workloads promise: nothing lost, nothing made up, sums kept, fates kept, watches complete. */
+/** Checks of what single workloads promise: no lost or invented writes, kept sums and outcomes, complete watches. */
 @NullMarked
 package io.statehouse.cluster.check.workload;
 

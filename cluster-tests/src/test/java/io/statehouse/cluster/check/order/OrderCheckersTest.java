@@ -165,7 +165,7 @@ class OrderCheckersTest {
     }
 
     @Test
-    void aRefusalBecauseTheIdIsInUseSaysNothingOfTheIdsFate() {
+    void aRefusalBecauseTheIdIsInUseSaysNothingOfTheIdsOutcome() {
         script.at(0, 1).ok(put("a", "k"), committed(1, 1)).journal(1, "a", "k", "1");
         script.at(2, 3).fail(put("a", "l"), new Response.Refused("TXN_ID_REUSED", ""));
 
