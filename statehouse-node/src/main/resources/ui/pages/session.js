@@ -216,6 +216,9 @@ function MomentOf({ ns, event, agent }) {
         : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>This event as it was committed</a>`;
 }
 
+/** @param {any} event only these count in the totals of the node */
+const isMetered = event => event.type === "llm_request" || event.type === "llm_response";
+
 /**
  * The tokens and the cost of a session up to and including an event.
  *
@@ -223,7 +226,7 @@ function MomentOf({ ns, event, agent }) {
  * @param {any} event
  */
 function spentUntil(events, event) {
-    const until = events.slice(0, events.indexOf(event) + 1);
+    const until = events.slice(0, events.indexOf(event) + 1).filter(isMetered);
     const sum = (/** @type {string} */ name) => until.reduce((all, one) => all + Number(one.metadata[name] ?? 0), 0);
     const tokens = sum("tokens_in") + sum("tokens_out");
     const cost = sum("cost_usd");
@@ -291,7 +294,7 @@ export function Session({ query }) {
     const execution = goals.flatMap((/** @type {any} */ one) => one.executions).find((/** @type {any} */ one) => one.id === query.run);
     const tokens = about.data?.tokens;
     const total = tokens ? Number(tokens.in) + Number(tokens.out) : 0;
-    const calls = (data?.events ?? []).filter((/** @type {any} */ one) => one.metadata.tokens_in || one.metadata.tokens_out).map((/** @type {any} */ one) => ({ ms: one.ms, tokensIn: Number(one.metadata.tokens_in ?? 0), tokensOut: Number(one.metadata.tokens_out ?? 0), cost: Number(one.metadata.cost_usd ?? 0) }));
+    const calls = (data?.events ?? []).filter(isMetered).filter((/** @type {any} */ one) => one.metadata.tokens_in || one.metadata.tokens_out).map((/** @type {any} */ one) => ({ ms: one.ms, tokensIn: Number(one.metadata.tokens_in ?? 0), tokensOut: Number(one.metadata.tokens_out ?? 0), cost: Number(one.metadata.cost_usd ?? 0) }));
     const head = html`<h1 class="cut"><span class="faint">${printable(ns)} /</span> ${printable(about.data?.name || own.data || id)}</h1>${audit.data && html`<span class="chip accent">${audit.data.session.status}</span>`}
         <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${many(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${many(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${many(Number(about.data.errors), "error")}</span>`}`}</div>`;
     // Events may belong to no session of goals.

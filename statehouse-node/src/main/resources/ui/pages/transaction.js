@@ -11,7 +11,7 @@ import { Empty, Shown } from "../parts/states.js";
 const SOURCES_MAX = 12;
 
 const WORDS = {
-    UNKNOWN: "No fate is known of this id: it was never seen, is still on its way, or was forgotten.",
+    UNKNOWN: "No outcome is known for this id: it was never seen, is still on its way, or was forgotten.",
     STAGED: "It is staged: begun, and neither committed nor aborted yet.",
     ABORTED: "It was aborted; nothing of it was applied.",
     REFUSED: "It was refused; nothing of it was applied.",

@@ -144,7 +144,7 @@ export function Knew({ subject, name = "", most = 3, isWhole = false }) {
         <header><h2>What it knew when it decided</h2>${known && warning(known)}<span class="grow" />
             ${namespacesOf(caller.value?.token).length > 0 && html`<span class="faint">as far as your token grants it</span>`}
             ${known?.sourceCount > most && html`<span class="faint">${most} of ${known.sourceCount} sources</span>`}
-            ${known?.hasMoreReaders && html`<span class="faint">more than ${known.readers.length} readers</span>`}
+            ${known?.hasMoreReaders && html`<span class="faint">first ${known.readers.length} readers</span>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>
         ${subject && html`<${Shown} answer=${answer}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
     </section>`;

@@ -111,7 +111,7 @@ class DashboardCase extends BrowserCase {
         open("agent?ns=readers&agent=feed");
         browser.await("desk order");
         assertThat(browser.text())
-                .contains("more than 3 readers")
+                .contains("first 3 readers")
                 .containsPattern("desk order\\s+v2\\s+.+ later, read price");
 
         browser.ask("document.querySelector('.why header a').click()");

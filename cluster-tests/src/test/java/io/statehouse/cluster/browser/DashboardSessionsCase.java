@@ -115,6 +115,9 @@ class DashboardSessionsCase extends BrowserCase {
         try (var client = connect()) {
             var agents = client.agentLayer();
             agents.execute("events.create_session", Map.of("id", "metered"));
+            var uncounted = Map.of("tokens_in", 9, "cost_usd", 9);
+            agents.execute(
+                    "events.append", Map.of("session_id", "metered", "type", "tool_called", "metadata", uncounted));
             for (String cost : List.of("0.1", "0.2", "0.4")) {
                 var used = Map.of("tokens_in", 500, "tokens_out", 7, "cost_usd", Json.parse(cost));
                 agents.execute(
@@ -123,7 +126,7 @@ class DashboardSessionsCase extends BrowserCase {
             }
         }
 
-        open("session?id=metered&event=2");
+        open("session?id=metered&event=3");
         browser.await("Payload");
         assertThat(browser.ask("document.querySelector('.detail').innerText")).contains("1,014 tokens, $0.30\n");
     }
