@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.mcp.McpClient;
 import io.statehouse.proto.v1.AccessRole;
+import io.statehouse.proto.v1.CreateTimelineRequest;
+import io.statehouse.proto.v1.TimelineServiceGrpc;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.json.JsonWriter;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tokens that are shown to the Model Context Protocol. */
@@ -27,6 +31,42 @@ class McpTokenTest {
             assertThat(statusBehindAnEvent(node, root, reader)).isEqualTo(403);
             assertThat(status(node, "sh1.nobody.secret", "own")).isEqualTo(401);
         }
+    }
+
+    @Test
+    void aTimelineGrantsNothingThatTheTokenDoesNot() {
+        try (var node = new SecuredNode()) {
+            String root = node.token(SecuredNode.BOOTSTRAP, "root", AccessRole.ACCESS_ROLE_ADMIN, Grant.EVERYWHERE);
+            String reader = node.token(root, "reader", AccessRole.ACCESS_ROLE_READER, "own");
+            String save = "{\"key\":\"plan\",\"value\":1}";
+            for (String namespace : List.of("own", "other")) {
+                assertThat(ask(node, root, namespace, "remember", save)).contains("\"version\":1");
+                var unused = TimelineServiceGrpc.newBlockingStub(node.as(root))
+                        .createTimeline(CreateTimelineRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .setName("try")
+                                .setTxnId(UUID.randomUUID().toString())
+                                .build());
+            }
+
+            try (var own = onTimeline(node, reader, "own");
+                    var other = onTimeline(node, reader, "other")) {
+                assertThat(own.tool("recall", "{}").toText()).contains("\"value\":1");
+                assertThat(own.tool("remember", save).toText()).contains("PERMISSION_DENIED");
+                assertThat(other.ask("tools/list", "", "").statusCode()).isEqualTo(403);
+            }
+        }
+    }
+
+    private static McpClient onTimeline(SecuredNode node, String token, String namespace) {
+        return new McpClient(
+                node.httpPort(),
+                "Authorization",
+                "Bearer " + token,
+                "Statehouse-Namespace",
+                namespace,
+                "Statehouse-Timeline",
+                "try");
     }
 
     /** Whose header names the own namespace, and whose event is of another one. */
