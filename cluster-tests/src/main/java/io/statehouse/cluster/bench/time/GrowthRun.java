@@ -107,8 +107,11 @@ public final class GrowthRun {
                 progress.accept("round " + round + " of " + plan.rounds() + ": " + small.commits() + " and "
                         + large.commits() + " commits in the end");
             }
+            PairTable answers = run.table();
+            // The replay of a large store takes many minutes.
+            answers.lines().forEach(progress);
             return new Findings(
-                    run.table(),
+                    answers,
                     List.of(ReplayAndRestart.measure(small, progress), ReplayAndRestart.measure(large, progress)));
         }
     }
