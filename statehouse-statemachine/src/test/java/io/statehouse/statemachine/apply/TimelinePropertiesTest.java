@@ -75,7 +75,12 @@ class TimelinePropertiesTest {
                 state.execute(new LogPosition(1, index), source.batch(COMMANDS_MAX));
             }
             finish(state, state.logWallMillis());
-            finish(state, state.logWallMillis() + PartUploads.KEPT.toMillis());
+            int living;
+            do {
+                // A timeline that ends meanwhile keeps its parts for as long again.
+                living = Timelines.all(store).size();
+                finish(state, state.logWallMillis() + PartUploads.KEPT.toMillis());
+            } while (Timelines.all(store).size() < living);
             state.close();
             assertThat(timelinesWithVersions(store))
                     .allSatisfy(timeline -> assertThat(
