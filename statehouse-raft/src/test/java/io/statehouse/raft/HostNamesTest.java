@@ -114,7 +114,11 @@ class HostNamesTest {
             cluster.commit(LogCommands.put("before", "before", "1"));
             String follower = cluster.anyFollower();
             cluster.stop(follower);
-            resolve(follower, "127.0.0.2" + follower.substring(1));
+            String moved = "127.0.0.2" + follower.substring(1);
+            resolve(follower, moved);
+            // A new process remembers no names. This one does, and the member would listen at its old address.
+            HostPort own = HostPort.parse(member(follower).raftAddress());
+            await().atMost(RESOLVED_AGAIN).until(() -> own.resolve().getAddress().getHostAddress(), moved::equals);
             cluster.start(follower);
             cluster.commit(LogCommands.put("after", "after", "1"));
 
