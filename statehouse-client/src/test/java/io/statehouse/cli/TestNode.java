@@ -7,7 +7,7 @@ import io.statehouse.node.StatehouseNode;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

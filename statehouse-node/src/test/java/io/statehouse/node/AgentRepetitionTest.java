@@ -13,7 +13,7 @@ import io.statehouse.proto.v1.RetentionPolicy;
 import io.statehouse.proto.v1.SetRetentionRequest;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

@@ -28,7 +28,7 @@ import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.raft.FreePorts;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

@@ -11,7 +11,7 @@ import io.statehouse.proto.v1.ErrorCode;
 import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

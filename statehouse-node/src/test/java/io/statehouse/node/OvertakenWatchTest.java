@@ -17,7 +17,7 @@ import io.statehouse.proto.v1.WatchRequest;
 import io.statehouse.proto.v1.WatchResponse;
 import io.statehouse.proto.v1.WatchServiceGrpc;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

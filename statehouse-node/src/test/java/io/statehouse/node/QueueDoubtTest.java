@@ -15,7 +15,7 @@ import io.statehouse.node.contract.V1Client;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.ErrorCode;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;

@@ -16,7 +16,7 @@ import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.ReplayEvent;
 import io.statehouse.proto.v1.ReplayRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;

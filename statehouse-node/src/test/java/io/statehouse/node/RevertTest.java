@@ -17,7 +17,7 @@ import io.statehouse.proto.v1.RevertResponse;
 import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.raft.FreePorts;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;

@@ -16,7 +16,7 @@ import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.RevokeTokenRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Limits;

@@ -45,7 +45,7 @@ public final class HostNames {
      * Why other machines cannot reach a server at the address of a name, as on Debian, where the name of each machine leads to
      * 127.0.1.1; null = they can.
      */
-    static @Nullable String whyNotReachedByOthers(HostPort own) {
+    public static @Nullable String whyNotReachedByOthers(HostPort own) {
         InetAddress found = own.resolve().getAddress();
         return own.isLoopback() || found == null || !found.isLoopbackAddress()
                 ? null
@@ -55,7 +55,7 @@ public final class HostNames {
     }
 
     /** The same until the name leads to where it should, and not to where another container was. */
-    static void await(HostPort own, BooleanSupplier isRight) {
+    public static void await(HostPort own, BooleanSupplier isRight) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         if (isRight.getAsBoolean()) {
             return;

@@ -18,7 +18,7 @@ public enum Listening {
             "the process may not listen there; a port below 1024 needs root or CAP_NET_BIND_SERVICE";
 
     /** Resolves the host name anew and tries. */
-    static Listening at(HostPort address) {
+    public static Listening at(HostPort address) {
         InetSocketAddress resolved = address.resolve();
         Listening found = tried(resolved);
         boolean isOurs = !resolved.isUnresolved() && tried(new InetSocketAddress(resolved.getAddress(), 0)) == POSSIBLE;

@@ -1,6 +1,5 @@
 package io.statehouse.raft;
 
-import io.statehouse.raft.disk.NodeIdentity;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Members as Ratis knows them: a peer whose client address is the member's API. */
 public final class Members {
+    /** Stands between the node and its incarnation in a peer id. No node id holds it. */
+    public static final char OF_INCARNATION = '@';
+
     private Members() {}
 
     /** A founding member. */
@@ -34,7 +36,13 @@ public final class Members {
 
     /** The node behind a peer. To Raft a node that lost its disk is another peer; everywhere else it is the same node. */
     public static String name(RaftPeerId id) {
-        return NodeIdentity.nodeOf(id.toString());
+        return name(id.toString());
+    }
+
+    /** The node that a peer id belongs to. */
+    public static String name(String peerId) {
+        int end = peerId.indexOf(OF_INCARNATION);
+        return end < 0 ? peerId : peerId.substring(0, end);
     }
 
     public static List<Member> members(Collection<RaftPeer> peers) {
@@ -51,7 +59,7 @@ public final class Members {
     }
 
     /** Whether a peer belongs to the cluster, or is on its way in or out. */
-    static boolean isMember(RaftServer.Division division, String peerId) {
+    public static boolean isMember(RaftServer.Division division, String peerId) {
         return named(division).anyMatch(peer -> peer.getId().toString().equals(peerId));
     }
 
@@ -72,14 +80,14 @@ public final class Members {
                 .toList();
     }
 
-    static List<Member> otherVoters(RaftServer.Division division) {
+    public static List<Member> otherVoters(RaftServer.Division division) {
         return division.getRaftConf().getCurrentPeers().stream()
                 .filter(peer -> !peer.getId().equals(division.getId()))
                 .map(Members::member)
                 .toList();
     }
 
-    static @Nullable Member find(RaftServer.Division division, RaftPeerId id) {
+    public static @Nullable Member find(RaftServer.Division division, RaftPeerId id) {
         RaftPeer peer = configured(division, id);
         return peer == null ? null : member(peer);
     }

@@ -24,7 +24,7 @@ public final class RatisFailures {
     }
 
     /** The failure of an entry that never reached the log: nothing was or will be applied. */
-    static LogException refused(RaftServer.Division division, @Nullable Throwable cause) {
+    public static LogException refused(RaftServer.Division division, @Nullable Throwable cause) {
         if (unwrap(cause) instanceof NotLeaderException) {
             return notLeading(division);
         }

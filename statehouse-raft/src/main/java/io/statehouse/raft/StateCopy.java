@@ -1,7 +1,5 @@
 package io.statehouse.raft;
 
-import io.statehouse.raft.disk.SnapshotDirectory;
-import io.statehouse.raft.snapshot.SnapshotSender;
 import io.statehouse.statemachine.state.Applied;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -30,6 +29,7 @@ public final class StateCopy implements AutoCloseable {
 
     private final Path directory;
     private final Applied holds;
+    private final List<Path> files;
     private final Iterator<Path> rest;
     private final Consumer<Path> proof;
     private final List<FileSum> sums = new ArrayList<>();
@@ -38,6 +38,7 @@ public final class StateCopy implements AutoCloseable {
     private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> proof) {
         this.directory = directory;
         this.holds = holds;
+        this.files = files;
         this.rest = files.iterator();
         this.proof = proof;
     }
@@ -59,10 +60,19 @@ public final class StateCopy implements AutoCloseable {
         }
     }
 
+    /** A new digest of the kind that a {@link FileSum} names. */
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
     private static final class FileOnItsWay {
         private final String name;
         private final InputStream in;
-        private final MessageDigest sha256 = SnapshotSender.sha256();
+        private final MessageDigest sha256 = sha256();
         private long bytes;
         private boolean isBegun;
 
@@ -79,9 +89,9 @@ public final class StateCopy implements AutoCloseable {
 
     /** How many bytes all files have, whatever has been read of them. */
     public long bytes() {
-        try (var files = Files.list(directory)) {
+        try {
             long bytes = 0;
-            for (Path file : files.toList()) {
+            for (Path file : files) {
                 bytes += Files.size(file);
             }
             return bytes;
@@ -125,7 +135,10 @@ public final class StateCopy implements AutoCloseable {
             if (open != null) {
                 open.in.close();
             }
-            SnapshotDirectory.remove(directory);
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+            Files.deleteIfExists(directory);
         } catch (IOException e) {
             LOG.warn("a copy of the state is left until the next start path={}", directory, e);
         }

@@ -18,7 +18,7 @@ public final class LogCommands {
 
     private LogCommands() {}
 
-    static Key key(String name) {
+    public static Key key(String name) {
         return AGENT.key(name);
     }
 
@@ -32,7 +32,7 @@ public final class LogCommands {
     }
 
     /** Commits only onto that version of the key. */
-    static Command putOnto(String txnId, String key, long version) {
+    public static Command putOnto(String txnId, String key, long version) {
         return new CommitTransaction(
                 new TxnId(txnId),
                 List.of(new KeyOperation.Put(key(key), JsonBytes.ofTrusted("{}".getBytes(StandardCharsets.UTF_8)))),

@@ -14,13 +14,13 @@ public final class TestNames extends InetAddressResolverProvider {
     private static final Map<String, String> ADDRESSES = new ConcurrentHashMap<>();
 
     /** From now on, the name in this domain resolves to a literal address. Returns the host name. */
-    static String resolve(String name, String address) {
+    public static String resolve(String name, String address) {
         ADDRESSES.put(name + DOMAIN, address);
         return name + DOMAIN;
     }
 
     /** From now on, the name does not resolve. */
-    static String forget(String name) {
+    public static String forget(String name) {
         ADDRESSES.remove(name + DOMAIN);
         return name + DOMAIN;
     }

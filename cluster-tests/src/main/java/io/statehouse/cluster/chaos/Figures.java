@@ -2,9 +2,9 @@ package io.statehouse.cluster.chaos;
 
 import io.statehouse.cluster.chaos.verdict.Facts;
 import io.statehouse.cluster.chaos.verdict.Judgement;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Outcome;
+import io.statehouse.cluster.check.verdict.Verdict;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,6 +2,7 @@ package io.statehouse.cluster.check;
 
 import io.statehouse.cluster.check.history.HistoryFormatException;
 import io.statehouse.cluster.check.history.HistoryReader;
+import io.statehouse.cluster.check.verdict.SearchBudget;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.statehouse.cluster.check;
 
+import io.statehouse.cluster.check.verdict.Finding;
+import io.statehouse.cluster.check.verdict.Verdict;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class RaftMutations {
     private static final String RAFT = "io.statehouse.raft.";
-    private static final String SETTINGS = RAFT + "RaftSettings";
-    private static final String SETTINGS_CHECK = RAFT + "SettingsCheck";
-    private static final Trap CUT_OFF_LEADER = Trap.inTest(RAFT + "StaleReadTest", "");
+    private static final String SETTINGS = RAFT + "settings.RaftSettings";
+    private static final String SETTINGS_CHECK = RAFT + "settings.SettingsCheck";
+    private static final Trap CUT_OFF_LEADER = Trap.inTest(RAFT + "server.StaleReadTest", "");
     private static final double LEASE_OF_TIMEOUT = 0.9;
 
     /** The last round each barrier has proved. */
@@ -74,13 +74,15 @@ final class RaftMutations {
                     "M16",
                     "an empty directory becomes a member without permission",
                     List.of(new Change(
-                            RAFT + "RaftOptions", "firstStart", (self, arguments, original) -> FirstStart.FOUND)),
+                            RAFT + "settings.RaftOptions",
+                            "firstStart",
+                            (self, arguments, original) -> FirstStart.FOUND)),
                     Trap.inNodes("io.statehouse.cluster.fault.DamagedNodeTest", "aNodeWhoseDataIsGoneIsRefused")),
             new Mutation(
                     "M17",
                     "a read index that was learned once is used for later reads",
                     List.of(new Change(RAFT + "read.ReadRoute", "confirm", RaftMutations::confirmOnce)),
-                    Trap.inTest(RAFT + "RatisLogTest", "aFollowerNeverAnswersFromBeforeTheQuestion")),
+                    Trap.inTest(RAFT + "server.RatisLogTest", "aFollowerNeverAnswersFromBeforeTheQuestion")),
             new Mutation(
                     "M19",
                     "the log is purged up to what was applied and not to what is durable",

@@ -38,8 +38,8 @@ final class ForbiddenCalls extends ArchCondition<JavaClass> {
             "io.statehouse.node.NodeMain",
             "io.statehouse.node.StatehouseNode",
             "io.statehouse.node.EmbeddedStatehouse",
-            "io.statehouse.raft.RatisLog",
-            "io.statehouse.raft.SoloLog",
+            "io.statehouse.raft.server.RatisLog",
+            "io.statehouse.raft.server.SoloLog",
             "io.statehouse.raft.disk.IdentityCheck");
 
     private final List<String> forbidden;

@@ -95,7 +95,7 @@ final class Laws {
                     soleImporter("org.apache.ratis..", RAFT),
                     "package io.statehouse.node; class A { org.apache.ratis.server.RaftServer server; }"),
             new Law(
-                    "other modules see the port of Raft, its offline work, disks and certificates, and none of its parts",
+                    "other modules see the port of Raft, its logs and settings, offline work, disks and certificates, and none of its parts",
                     noClasses()
                             .that()
                             .resideOutsideOfPackage(RAFT)
@@ -105,25 +105,11 @@ final class Laws {
                     "package io.statehouse.node; class A { io.statehouse.raft.peer.B b; } "
                             + "// package io.statehouse.raft.peer; public class B {}"),
             new Law(
-                    "the parts of Raft have no circle",
-                    slices().matching("io.statehouse.raft.(*)..").should().beFreeOfCycles(),
-                    "package io.statehouse.raft.read; class A { io.statehouse.raft.peer.B b; } "
-                            + "// package io.statehouse.raft.peer; public class B { io.statehouse.raft.read.C c; } "
-                            + "// package io.statehouse.raft.read; public class C {}"),
-            new Law(
-                    "the parts of the core have no circle",
-                    slices().matching("io.statehouse.statemachine.(**)")
-                            .should()
-                            .beFreeOfCycles(),
-                    "package io.statehouse.statemachine.codec; class A { io.statehouse.statemachine.journal.B b; } "
-                            + "// package io.statehouse.statemachine.journal; public class B { io.statehouse.statemachine.codec.C c; } "
-                            + "// package io.statehouse.statemachine.codec; public class C {}"),
-            new Law(
-                    "the parts of the agent layer have no circle",
-                    slices().matching("io.statehouse.node.agent.(**)").should().beFreeOfCycles(),
-                    "package io.statehouse.node.agent.tool; class A { io.statehouse.node.agent.lease.B b; } "
-                            + "// package io.statehouse.node.agent.lease; public class B { io.statehouse.node.agent.tool.C c; } "
-                            + "// package io.statehouse.node.agent.tool; public class C {}"),
+                    "packages have no circle, not even between one and those inside it",
+                    slices().matching("io.statehouse.(**)").should().beFreeOfCycles(),
+                    "package io.statehouse.raft; class A { io.statehouse.raft.peer.B b; } "
+                            + "// package io.statehouse.raft.peer; public class B { io.statehouse.raft.C c; } "
+                            + "// package io.statehouse.raft; public class C {}"),
             new Law(
                     "the node sees the wire and never the stored messages",
                     no(NODE, DISK, CLIENT, CLI),

@@ -7,7 +7,7 @@ import io.statehouse.client.Json;
 import io.statehouse.cluster.SingleNode;
 import io.statehouse.cluster.fault.LoopDisk;
 import io.statehouse.raft.disk.Ballast;
-import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.settings.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -36,7 +36,7 @@ class FullDiskCase {
             node.node().terminate();
             // A node takes it in its second minute.
             Ballast.take(node.node().dataDirectory());
-            disk.fillUpTo(DiskGuard.FREE_BYTES_MIN / 2);
+            disk.fillUpTo(RaftOptions.FREE_BYTES_MIN / 2);
             assertThat(node.restart().node().awaitExit(EXIT_MAX)).isEqualTo(STORAGE_FAILED);
 
             var unused = Runbook.in(directory)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.toy.Bug;
 import io.statehouse.cluster.check.toy.ToyRun;
+import io.statehouse.cluster.check.verdict.SearchBudget;
+import io.statehouse.cluster.check.verdict.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

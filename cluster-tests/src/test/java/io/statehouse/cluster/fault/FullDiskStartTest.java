@@ -8,7 +8,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.cluster.SingleNode;
-import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.settings.RaftOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FullDiskStartTest {
     private static final int DISK_MEGABYTES = 1_024;
     /** Under the reserve, below which puts are refused, and above the mark at which a node ends. */
-    private static final long BYTES_LEFT = 3 * DiskGuard.FREE_BYTES_MIN;
+    private static final long BYTES_LEFT = 3 * RaftOptions.FREE_BYTES_MIN;
 
     private static final Duration REFUSED_AFTER = Duration.ofSeconds(2);
     private static final Json VALUE = Json.parse("1");

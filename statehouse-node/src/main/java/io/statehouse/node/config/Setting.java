@@ -2,7 +2,7 @@ package io.statehouse.node.config;
 
 import io.statehouse.proto.text.Amounts;
 import io.statehouse.raft.LogRetention;
-import io.statehouse.raft.RaftOptions;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.statemachine.FeatureLevel;
 import java.time.Duration;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.disk.Ballast;
-import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.settings.RaftOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,7 +79,7 @@ public final class DiskWatch implements AutoCloseable {
     void look() {
         boolean unused = gauge.look();
         DiskGauge.Space space = gauge.space();
-        if (space.totalBytes() > 0 && space.freeBytes() < DiskGuard.FREE_BYTES_MIN) {
+        if (space.totalBytes() > 0 && space.freeBytes() < RaftOptions.FREE_BYTES_MIN) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
                     "only " + space.freeBytes() + " bytes of the disk are free; free space, or delete " + Ballast.NAME

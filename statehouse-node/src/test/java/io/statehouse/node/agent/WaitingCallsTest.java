@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.statehouse.node.CountedLog;
 import io.statehouse.node.TestNode;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.json.JsonNode;

@@ -23,7 +23,7 @@ import io.statehouse.proto.v1.StreamedRead;
 import io.statehouse.proto.v1.StreamedReadAnswer;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Limits;

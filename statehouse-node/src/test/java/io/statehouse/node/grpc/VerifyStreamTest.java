@@ -17,7 +17,7 @@ import io.statehouse.node.service.VerifyService;
 import io.statehouse.proto.v1.VerifyResponse;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;

@@ -13,7 +13,7 @@ import io.statehouse.proto.v1.ValueFormat;
 import io.statehouse.proto.v1.WatchResponse;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;

@@ -14,7 +14,7 @@ import io.statehouse.node.service.Trace;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;

@@ -11,7 +11,7 @@ import io.statehouse.proto.v1.CreateTokenRequest;
 import io.statehouse.proto.v1.ListTokensRequest;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Limits;

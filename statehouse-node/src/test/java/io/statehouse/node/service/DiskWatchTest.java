@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.disk.Ballast;
-import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.settings.RaftOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,11 +90,11 @@ class DiskWatchTest {
 
     @Test
     void aNodeWithoutRoomToGoOnEnds() {
-        free.set(DiskGuard.FREE_BYTES_MIN);
+        free.set(RaftOptions.FREE_BYTES_MIN);
         watch.look();
         assertThat(halts).isEmpty();
 
-        free.set(DiskGuard.FREE_BYTES_MIN - 1);
+        free.set(RaftOptions.FREE_BYTES_MIN - 1);
         watch.look();
 
         assertThat(halts).containsExactly(ExitCode.STORAGE_FAILED);

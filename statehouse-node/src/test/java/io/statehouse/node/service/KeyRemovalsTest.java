@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.CountedLog;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;

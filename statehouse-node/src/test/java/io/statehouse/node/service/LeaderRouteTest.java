@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.raft.SoloLog;
+import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.apply.StateMachine;

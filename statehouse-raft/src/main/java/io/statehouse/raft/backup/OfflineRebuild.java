@@ -6,6 +6,7 @@ import io.statehouse.raft.Halt;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.StoreFailedException;
@@ -138,7 +139,7 @@ public final class OfflineRebuild {
                 bytes += Files.size(file);
             }
         }
-        long room = Files.getFileStore(database).getUsableSpace() - DiskGuard.FREE_BYTES_MIN;
+        long room = Files.getFileStore(database).getUsableSpace() - RaftOptions.FREE_BYTES_MIN;
         if (bytes > room) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,

@@ -7,6 +7,7 @@ import io.statehouse.raft.Halt;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.snapshot.SnapshotFetch;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
@@ -129,7 +130,7 @@ public final class Restore {
         while (!Files.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        return Math.max(0, Files.getFileStore(existing).getUsableSpace() - DiskGuard.FREE_BYTES_MIN);
+        return Math.max(0, Files.getFileStore(existing).getUsableSpace() - RaftOptions.FREE_BYTES_MIN);
     }
 
     /** Goes the way of a snapshot that arrives: staging, proof, pointer. */

@@ -1,5 +1,6 @@
 package io.statehouse.raft.disk;
 
+import io.statehouse.raft.settings.RaftOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ public final class Ballast {
     public static final String NAME = "ballast";
 
     /** As much as a node needs to start, so that one without a byte left starts again once it is deleted. */
-    public static final long BYTES = DiskGuard.FREE_BYTES_MIN;
+    public static final long BYTES = RaftOptions.FREE_BYTES_MIN;
 
     private static final int PIECE_BYTES = 1 << 20;
 

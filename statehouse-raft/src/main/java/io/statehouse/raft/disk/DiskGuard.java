@@ -4,9 +4,9 @@ import io.statehouse.proto.file.FileProblem;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.RaftOptions;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.disk.LogMarks.CleanStop;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.LogPosition;
 import java.io.Closeable;
@@ -35,12 +35,6 @@ import org.slf4j.LoggerFactory;
  * server is closed, {@link #close} last. Ratis is always started with {@code RECOVER}: its directory was made here.
  */
 public final class DiskGuard implements AutoCloseable {
-    /**
-     * With less, this node could not even write down that it is in trouble. Well below what a node keeps free for deletes, so
-     * that one that became full starts again.
-     */
-    public static final long FREE_BYTES_MIN = 128L << 20;
-
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     static final String MARKS = "marks";
@@ -69,7 +63,7 @@ public final class DiskGuard implements AutoCloseable {
      * @throws StartRefusedException with the exit code and the sentence for the operator
      */
     public static DiskGuard open(RaftOptions options, Halt halt) {
-        return open(options, halt, new IdentityLink(options.tls()), FREE_BYTES_MIN);
+        return open(options, halt, new IdentityLink(options.tls()), RaftOptions.FREE_BYTES_MIN);
     }
 
     static DiskGuard open(RaftOptions options, Halt halt, IdentityProbe probe, long freeBytesMin) {

@@ -1,5 +1,6 @@
 package io.statehouse.raft.disk;
 
+import io.statehouse.raft.Members;
 import io.statehouse.statemachine.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +29,6 @@ public record NodeIdentity(
         State state,
         SortedMap<String, UUID> founders,
         @Nullable SeedBackup seed) {
-    /** No node id holds it. */
-    private static final char OF_INCARNATION = '@';
-
     /** Enough that no two incarnations of a node meet, and still readable in a log line. */
     private static final int INCARNATION_DIGITS = 12;
 
@@ -104,13 +102,7 @@ public record NodeIdentity(
     /** Who this is to Raft: another one after each loss of the disk, because what was voted and promised is lost with it. */
     public String peerId() {
         String drawn = incarnation.toString().replace("-", "");
-        return isFounder() ? nodeId : nodeId + OF_INCARNATION + drawn.substring(0, INCARNATION_DIGITS);
-    }
-
-    /** The node that a peer id belongs to. */
-    public static String nodeOf(String peerId) {
-        int end = peerId.indexOf(OF_INCARNATION);
-        return end < 0 ? peerId : peerId.substring(0, end);
+        return isFounder() ? nodeId : nodeId + Members.OF_INCARNATION + drawn.substring(0, INCARNATION_DIGITS);
     }
 
     /** The cluster these founders make, on whichever of them it is computed. */

@@ -1,7 +1,7 @@
 package io.statehouse.raft.peer;
 
 import io.statehouse.raft.Member;
-import io.statehouse.raft.disk.NodeIdentity;
+import io.statehouse.raft.Members;
 import java.util.List;
 
 /**
@@ -23,7 +23,7 @@ public record AddressAnnouncement(String peerId, Member member) {
         if (parts.size() != PARTS || parts.stream().anyMatch(String::isEmpty)) {
             throw new IllegalArgumentException("not an announcement of a member: " + text);
         }
-        String name = NodeIdentity.nodeOf(parts.get(0));
+        String name = Members.name(parts.get(0));
         return new AddressAnnouncement(parts.get(0), new Member(name, parts.get(1), parts.get(2)));
     }
 }

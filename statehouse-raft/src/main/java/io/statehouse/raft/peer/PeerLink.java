@@ -3,7 +3,7 @@ package io.statehouse.raft.peer;
 import io.statehouse.raft.ConnectionFailure;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.RaftSettings;
+import io.statehouse.raft.settings.RaftSettings;
 import io.statehouse.raft.snapshot.FrameTimeout;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.FeatureLevel;

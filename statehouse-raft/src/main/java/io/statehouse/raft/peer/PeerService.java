@@ -1,7 +1,7 @@
 package io.statehouse.raft.peer;
 
+import io.statehouse.raft.Members;
 import io.statehouse.raft.RatisFailures;
-import io.statehouse.raft.disk.NodeIdentity;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.raft.tls.NodeCheck;
 import java.util.EnumSet;
@@ -172,7 +172,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
         if (service != null && CLOSED.contains(service)) {
             return Status.PERMISSION_DENIED.withDescription("this service is not offered to the network");
         }
-        String own = NodeIdentity.nodeOf(self.peerId);
+        String own = Members.name(self.peerId);
         return meantFor == null || meantFor.equals(own)
                 ? null
                 : Status.FAILED_PRECONDITION.withDescription(

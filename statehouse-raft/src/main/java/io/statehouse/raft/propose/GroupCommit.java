@@ -3,11 +3,11 @@ package io.statehouse.raft.propose;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.NotReady;
-import io.statehouse.raft.RaftOptions;
-import io.statehouse.raft.RaftSettings;
 import io.statehouse.raft.RatisFailures;
-import io.statehouse.raft.RunningMember;
 import io.statehouse.raft.Threads;
+import io.statehouse.raft.settings.RaftOptions;
+import io.statehouse.raft.settings.RaftSettings;
+import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
@@ -77,8 +77,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** What a proposer is made of. */
-    public record Wiring(
-            RaftOptions options, LeaderStamp stamps, RunningMember.Surroundings surroundings, Executor repliesThread) {}
+    public record Wiring(RaftOptions options, LeaderStamp stamps, Surroundings surroundings, Executor repliesThread) {}
 
     public void start() {
         thread.start();

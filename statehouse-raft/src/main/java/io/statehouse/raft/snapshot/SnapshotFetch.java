@@ -1,8 +1,9 @@
 package io.statehouse.raft.snapshot;
 
+import io.statehouse.raft.StateCopy;
 import io.statehouse.raft.StateCopy.FileSum;
-import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the frames of a snapshot into a staging directory and verifies that it is complete and unchanged. */
 public final class SnapshotFetch {
     /** A snapshot that fills the disk would end the process; one that is given up is asked for again. */
-    static final long FREE_BYTES_MIN = 2 * DiskGuard.FREE_BYTES_MIN;
+    static final long FREE_BYTES_MIN = 2 * RaftOptions.FREE_BYTES_MIN;
 
     private final Path staging;
     private final LongSupplier freeBytes;
@@ -41,7 +42,7 @@ public final class SnapshotFetch {
     private static final class FileInArrival {
         private final String name;
         private final FileChannel out;
-        private final MessageDigest sha256 = SnapshotSender.sha256();
+        private final MessageDigest sha256 = StateCopy.sha256();
         private long bytes;
 
         private FileInArrival(String name, FileChannel out) {

@@ -4,8 +4,6 @@ import io.statehouse.raft.StateCopy;
 import io.statehouse.raft.apply.Replica;
 import io.statehouse.raft.disk.SnapshotDirectory;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -133,14 +131,6 @@ public final class SnapshotSender implements AutoCloseable {
             if (!ready.tryAcquire(STALL_MAX.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException("the follower took nothing for " + STALL_MAX.toSeconds() + " seconds");
             }
-        }
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -3,9 +3,9 @@ package io.statehouse.raft.clock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.statehouse.raft.LocalCluster;
 import io.statehouse.raft.LogCommands;
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.server.LocalCluster;
 import io.statehouse.statemachine.command.Reply;
 import java.nio.file.Path;
 import java.time.Clock;

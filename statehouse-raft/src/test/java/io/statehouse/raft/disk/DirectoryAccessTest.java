@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.RaftOptions;
+import io.statehouse.raft.settings.RaftOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

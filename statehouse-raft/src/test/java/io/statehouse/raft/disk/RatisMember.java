@@ -3,7 +3,7 @@ package io.statehouse.raft.disk;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.Member;
-import io.statehouse.raft.RaftOptions;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.LogPosition;
 import java.io.IOException;

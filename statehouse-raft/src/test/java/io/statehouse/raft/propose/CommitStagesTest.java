@@ -2,8 +2,8 @@ package io.statehouse.raft.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.raft.LocalCluster;
 import io.statehouse.raft.LogCommands;
+import io.statehouse.raft.server.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.statehouse.raft.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.raft.ConditionWait;
-import io.statehouse.raft.LocalCluster;
 import io.statehouse.raft.LogCommands;
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.server.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

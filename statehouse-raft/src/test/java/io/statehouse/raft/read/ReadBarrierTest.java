@@ -3,10 +3,10 @@ package io.statehouse.raft.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import io.statehouse.raft.Isolation;
-import io.statehouse.raft.LocalCluster;
 import io.statehouse.raft.LogCommands;
-import io.statehouse.raft.RaftOptions;
+import io.statehouse.raft.server.Isolation;
+import io.statehouse.raft.server.LocalCluster;
+import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.statemachine.command.Reply;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -53,7 +53,7 @@ public enum Place {
             "onNext",
             "has the answer of a follower",
             ProcessRole.LEADER),
-    APPLY("io.statehouse.raft.RatisStateMachine", "applyTransaction", "applies the entry", ProcessRole.LEADER),
+    APPLY("io.statehouse.raft.server.RatisStateMachine", "applyTransaction", "applies the entry", ProcessRole.LEADER),
     APPLIED("io.statehouse.raft.propose.GroupCommit", "applied", "has applied the entry", ProcessRole.LEADER),
     ANSWER("io.statehouse.raft.propose.BatchInFlight", "answer", "hands out the replies", ProcessRole.LEADER),
     RESPOND("io.statehouse.node.grpc.CallStream", "sendWhatIsThere", "sends the answer", ProcessRole.LEADER),

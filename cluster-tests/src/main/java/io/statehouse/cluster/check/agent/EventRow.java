@@ -2,10 +2,10 @@ package io.statehouse.cluster.check.agent;
 
 import static io.statehouse.cluster.check.agent.SessionChecker.report;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.history.JsonMembers;
 import io.statehouse.cluster.check.history.Outcome;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

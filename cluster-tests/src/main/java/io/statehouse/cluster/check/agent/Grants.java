@@ -2,9 +2,9 @@ package io.statehouse.cluster.check.agent;
 
 import static io.statehouse.cluster.check.agent.SessionChecker.report;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.history.JsonMembers;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

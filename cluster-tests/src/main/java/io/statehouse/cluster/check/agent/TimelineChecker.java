@@ -2,16 +2,16 @@ package io.statehouse.cluster.check.agent;
 
 import static io.statehouse.cluster.check.agent.SessionChecker.report;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.JournalReplay;
 import io.statehouse.cluster.check.history.JsonMembers;
 import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.Request;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.ArrayList;

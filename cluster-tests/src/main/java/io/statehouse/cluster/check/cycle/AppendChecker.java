@@ -1,12 +1,12 @@
 package io.statehouse.cluster.check.cycle;
 
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.Request;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 

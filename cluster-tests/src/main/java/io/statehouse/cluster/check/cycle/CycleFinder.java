@@ -1,8 +1,8 @@
 package io.statehouse.cluster.check.cycle;
 
-import io.statehouse.cluster.check.Anomaly;
 import io.statehouse.cluster.check.cycle.Graph.Edge;
 import io.statehouse.cluster.check.cycle.ShortestPath.Hop;
+import io.statehouse.cluster.check.verdict.Anomaly;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;

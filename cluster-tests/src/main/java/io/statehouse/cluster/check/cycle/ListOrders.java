@@ -1,10 +1,10 @@
 package io.statehouse.cluster.check.cycle;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.cycle.ListTransaction.ListRead;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import io.statehouse.statemachine.Key;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package io.statehouse.cluster.check.linear;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.SearchBudget;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.linear.RegisterCalls.Touch;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.SearchBudget;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.Key;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.statehouse.cluster.check.linear;
 
-import io.statehouse.cluster.check.SearchBudget;
+import io.statehouse.cluster.check.verdict.SearchBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

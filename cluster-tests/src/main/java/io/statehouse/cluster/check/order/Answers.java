@@ -1,7 +1,5 @@
 package io.statehouse.cluster.check.order;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.cluster.check.history.ReplayedCommit;
@@ -9,6 +7,8 @@ import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.Response;
 import io.statehouse.cluster.check.history.Response.Row;
 import io.statehouse.cluster.check.order.CommitOrder.Held;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;

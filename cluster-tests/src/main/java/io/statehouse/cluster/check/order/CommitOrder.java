@@ -1,7 +1,5 @@
 package io.statehouse.cluster.check.order;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.cluster.check.history.History;
@@ -10,6 +8,8 @@ import io.statehouse.cluster.check.history.Outcome;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;

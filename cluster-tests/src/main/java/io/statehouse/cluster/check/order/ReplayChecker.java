@@ -1,9 +1,5 @@
 package io.statehouse.cluster.check.order;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.cluster.check.history.History;
@@ -13,6 +9,10 @@ import io.statehouse.cluster.check.history.Outcome;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TxnId;
 import java.util.HashMap;

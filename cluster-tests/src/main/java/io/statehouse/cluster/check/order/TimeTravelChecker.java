@@ -1,13 +1,13 @@
 package io.statehouse.cluster.check.order;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.RequestedPoint;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

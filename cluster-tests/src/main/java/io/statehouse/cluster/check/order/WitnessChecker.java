@@ -1,12 +1,12 @@
 package io.statehouse.cluster.check.order;
 
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Response;
 import io.statehouse.cluster.check.order.Axis.Evidence;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TxnId;
 import java.util.HashMap;

@@ -1,9 +1,5 @@
 package io.statehouse.cluster.check.workload;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.CallText;
 import io.statehouse.cluster.check.history.History;
@@ -12,6 +8,10 @@ import io.statehouse.cluster.check.history.Outcome;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.RequestedPoint;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.command.KeyOperation;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.statehouse.cluster.check.workload;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Findings;
 import io.statehouse.cluster.check.history.HistoryLine;
 import io.statehouse.cluster.check.history.HistoryLine.WatchDelivered;
 import io.statehouse.cluster.check.history.HistoryLine.WatchEnded;
@@ -10,6 +8,8 @@ import io.statehouse.cluster.check.history.HistoryLine.WatchProgressed;
 import io.statehouse.cluster.check.history.ObservedWatch;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.WatchScope;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Findings;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.ArrayList;

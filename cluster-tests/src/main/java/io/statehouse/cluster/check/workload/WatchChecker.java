@@ -1,11 +1,11 @@
 package io.statehouse.cluster.check.workload;
 
-import io.statehouse.cluster.check.Checker;
-import io.statehouse.cluster.check.Findings;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.JournalReplay;
 import io.statehouse.cluster.check.history.ReplayedCommit;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.Findings;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.CommitTs;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -1,23 +1,23 @@
 package io.statehouse.cluster.check.agent;
 
-import static io.statehouse.cluster.check.Anomaly.BRANCH_DIFFERS;
-import static io.statehouse.cluster.check.Anomaly.DOUBLE_APPLY;
-import static io.statehouse.cluster.check.Anomaly.LOST_WRITE;
-import static io.statehouse.cluster.check.Anomaly.MERGED_PARTLY;
 import static io.statehouse.cluster.check.Script.json;
 import static io.statehouse.cluster.check.Script.ts;
 import static io.statehouse.cluster.check.Script.txn;
+import static io.statehouse.cluster.check.verdict.Anomaly.BRANCH_DIFFERS;
+import static io.statehouse.cluster.check.verdict.Anomaly.DOUBLE_APPLY;
+import static io.statehouse.cluster.check.verdict.Anomaly.LOST_WRITE;
+import static io.statehouse.cluster.check.verdict.Anomaly.MERGED_PARTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Finding;
 import io.statehouse.cluster.check.Script;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.JournalReplay;
 import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Finding;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,22 +1,22 @@
 package io.statehouse.cluster.check.linear;
 
-import static io.statehouse.cluster.check.Anomaly.NOT_LINEARIZABLE;
 import static io.statehouse.cluster.check.Script.json;
 import static io.statehouse.cluster.check.Script.key;
 import static io.statehouse.cluster.check.Script.ts;
 import static io.statehouse.cluster.check.Script.txn;
+import static io.statehouse.cluster.check.verdict.Anomaly.NOT_LINEARIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.Checker;
 import io.statehouse.cluster.check.CpuTime;
 import io.statehouse.cluster.check.Script;
-import io.statehouse.cluster.check.SearchBudget;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.RequestedPoint;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Checker;
+import io.statehouse.cluster.check.verdict.SearchBudget;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;

@@ -2,11 +2,11 @@ package io.statehouse.cluster.check.linear;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.SearchBudget;
 import io.statehouse.cluster.check.linear.RegisterOperation.Answer;
 import io.statehouse.cluster.check.linear.RegisterOperation.Get;
 import io.statehouse.cluster.check.linear.RegisterOperation.RefusedWrite;
 import io.statehouse.cluster.check.linear.RegisterOperation.Write;
+import io.statehouse.cluster.check.verdict.SearchBudget;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;

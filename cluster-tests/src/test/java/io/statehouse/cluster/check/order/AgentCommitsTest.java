@@ -1,16 +1,16 @@
 package io.statehouse.cluster.check.order;
 
-import static io.statehouse.cluster.check.Anomaly.GARBAGE;
-import static io.statehouse.cluster.check.Anomaly.JOURNAL_GAP;
 import static io.statehouse.cluster.check.Script.json;
 import static io.statehouse.cluster.check.Script.ts;
 import static io.statehouse.cluster.check.Script.txn;
+import static io.statehouse.cluster.check.verdict.Anomaly.GARBAGE;
+import static io.statehouse.cluster.check.verdict.Anomaly.JOURNAL_GAP;
 
-import io.statehouse.cluster.check.Checker;
 import io.statehouse.cluster.check.Script;
 import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Checker;
 import org.junit.jupiter.api.Test;
 
 /** The journal of main, and commits that callers of the agent layer and of timelines cannot look up there. */

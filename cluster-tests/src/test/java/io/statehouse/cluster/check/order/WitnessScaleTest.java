@@ -3,7 +3,6 @@ package io.statehouse.cluster.check.order;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.cluster.check.CpuTime;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.Call;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.Load;
@@ -11,6 +10,7 @@ import io.statehouse.cluster.check.history.Outcome;
 import io.statehouse.cluster.check.history.Request;
 import io.statehouse.cluster.check.history.RequestedPoint;
 import io.statehouse.cluster.check.history.Response;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;

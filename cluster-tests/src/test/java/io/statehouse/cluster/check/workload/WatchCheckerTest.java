@@ -1,18 +1,15 @@
 package io.statehouse.cluster.check.workload;
 
-import static io.statehouse.cluster.check.Anomaly.WATCH_DUPLICATE;
-import static io.statehouse.cluster.check.Anomaly.WATCH_FILTER;
-import static io.statehouse.cluster.check.Anomaly.WATCH_GAP;
-import static io.statehouse.cluster.check.Anomaly.WATCH_PHANTOM;
-import static io.statehouse.cluster.check.Anomaly.WATCH_TORN;
-import static io.statehouse.cluster.check.Anomaly.WATCH_UNORDERED;
 import static io.statehouse.cluster.check.Script.ts;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_DUPLICATE;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_FILTER;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_GAP;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_PHANTOM;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_TORN;
+import static io.statehouse.cluster.check.verdict.Anomaly.WATCH_UNORDERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.check.Anomaly;
-import io.statehouse.cluster.check.Finding;
 import io.statehouse.cluster.check.Script;
-import io.statehouse.cluster.check.Verdict;
 import io.statehouse.cluster.check.history.History;
 import io.statehouse.cluster.check.history.HistoryLine;
 import io.statehouse.cluster.check.history.HistoryLine.WatchDelivered;
@@ -23,6 +20,9 @@ import io.statehouse.cluster.check.history.Load;
 import io.statehouse.cluster.check.history.ObservedWatch;
 import io.statehouse.cluster.check.history.ReplayedCommit;
 import io.statehouse.cluster.check.history.WatchScope;
+import io.statehouse.cluster.check.verdict.Anomaly;
+import io.statehouse.cluster.check.verdict.Finding;
+import io.statehouse.cluster.check.verdict.Verdict;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;

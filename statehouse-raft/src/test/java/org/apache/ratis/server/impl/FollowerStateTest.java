@@ -2,8 +2,8 @@ package org.apache.ratis.server.impl;
 
 import static org.awaitility.Awaitility.await;
 
-import io.statehouse.raft.LocalCluster;
 import io.statehouse.raft.LogCommands;
+import io.statehouse.raft.server.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.ratis.util.TimeDuration;

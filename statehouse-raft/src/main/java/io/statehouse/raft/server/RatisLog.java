@@ -1,0 +1,328 @@
+package io.statehouse.raft.server;
+
+import io.statehouse.proto.address.HostPort;
+import io.statehouse.proto.file.FileProblem;
+import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.ExitCode;
+import io.statehouse.raft.Halt;
+import io.statehouse.raft.HostNames;
+import io.statehouse.raft.Leadership;
+import io.statehouse.raft.Listening;
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.LogFigures;
+import io.statehouse.raft.LogObserver;
+import io.statehouse.raft.Member;
+import io.statehouse.raft.MembershipChange;
+import io.statehouse.raft.NotReady;
+import io.statehouse.raft.RatisFailures;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.raft.SnapshotTaken;
+import io.statehouse.raft.StartRefusedException;
+import io.statehouse.raft.StateCopy;
+import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.propose.PendingCommand;
+import io.statehouse.raft.settings.RaftOptions;
+import io.statehouse.raft.settings.Surroundings;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.journal.JournalQuery;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicated log on Apache Ratis.
+ *
+ * <p>What must hold: an acknowledged commit is on the disks of a majority; apply is a function of the log alone; a
+ * reader who waited sees every commit acknowledged before; and a member that cannot keep any of this stops.
+ */
+public final class RatisLog implements ReplicatedLog {
+    private final RaftOptions options;
+    private final Surroundings surroundings;
+    private volatile @Nullable RunningMember running;
+
+    private RatisLog(RaftOptions options, Surroundings surroundings) {
+        this.options = options;
+        this.surroundings = surroundings;
+    }
+
+    /** Prepares this member of a cluster for {@link #start}; nothing is touched before. */
+    public static ReplicatedLog open(RaftOptions options, LogObserver observer) {
+        return open(
+                options,
+                new Surroundings(Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}));
+    }
+
+    /** The same with the outer world given. */
+    static RatisLog open(RaftOptions options, Surroundings surroundings) {
+        return new RatisLog(options, surroundings);
+    }
+
+    /**
+     * Proves the data directory, waits for the other founders of a new cluster, and joins.
+     *
+     * @throws StartRefusedException with the exit code and the sentence for the operator
+     */
+    @Override
+    public void start() {
+        requireFreePort();
+        warnOfOwnName();
+        var guard = DiskGuard.open(options, surroundings.halt());
+        try {
+            startBehind(guard);
+        } catch (IOException e) {
+            throw new StartRefusedException(ExitCode.STORAGE_FAILED, "Ratis did not start: " + FileProblem.of(e), e);
+        }
+    }
+
+    private void startBehind(DiskGuard guard) throws IOException {
+        RunningMember member = null;
+        try {
+            member = new RunningMember(options, surroundings, guard);
+            member.start();
+            running = member;
+        } finally {
+            if (member == null) {
+                guard.close();
+            } else if (running == null) {
+                member.abandon();
+            }
+        }
+    }
+
+    /** Ratis would end the process with a number of its own. */
+    private void requireFreePort() {
+        String raftAddress = options.self().raftAddress();
+        @Nullable
+        String obstacle = switch (listening(address(raftAddress))) {
+            case POSSIBLE -> null;
+            case PORT_IN_USE -> " is in use; is this node running already?";
+            case NOT_PERMITTED -> " cannot be used: " + Listening.NO_PERMISSION;
+            case NOT_THIS_MACHINE ->
+                " does not resolve to an address of this machine; correct it in STATEHOUSE_MEMBERS"
+                        + " or STATEHOUSE_RAFT_ADDR, or in the name service";
+        };
+        if (obstacle != null) {
+            throw new StartRefusedException(ExitCode.ALREADY_RUNNING, "the Raft address " + raftAddress + obstacle);
+        }
+    }
+
+    private void warnOfOwnName() {
+        String why = HostNames.whyNotReachedByOthers(address(options.self().raftAddress()));
+        if (why != null && options.members().size() > 1) {
+            LoggerFactory.getLogger(RatisLog.class).warn(why);
+        }
+    }
+
+    private static HostPort address(String text) {
+        try {
+            HostPort address = HostPort.parse(text);
+            if (address.port() == 0) {
+                throw new IllegalArgumentException("'" + text + "' needs a port that other members know");
+            }
+            return address;
+        } catch (IllegalArgumentException e) {
+            throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, "the Raft address " + e.getMessage(), e);
+        }
+    }
+
+    private static Listening listening(HostPort address) {
+        HostNames.await(address, () -> Listening.at(address) != Listening.NOT_THIS_MACHINE);
+        return Listening.at(address);
+    }
+
+    public RunningMember running() {
+        var member = running;
+        if (member == null) {
+            throw new LogException.Unavailable("this member does not run", null);
+        }
+        return member;
+    }
+
+    @Override
+    public CompletableFuture<Reply> propose(Command command) {
+        return propose("", command);
+    }
+
+    @Override
+    public CompletableFuture<Reply> propose(String caller, Command command) {
+        return orFailed(() -> running().propose(PendingCommand.of(caller, command)));
+    }
+
+    @Override
+    public CompletableFuture<Reply> proposeInline(String caller, Command command) {
+        return orFailed(
+                () -> running().propose(PendingCommand.of(caller, command).answeredInline()));
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitReadable() {
+        return orFailed(() -> running().reads.awaitReadable());
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitApplied(CommitTs at) {
+        return orFailed(() -> running().replica().commits().await(at.value()));
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitCommit(JournalQuery.Scope scope, CommitTs from) {
+        return orFailed(() -> running().replica().scopes().await(scope, from));
+    }
+
+    private static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> asked) {
+        try {
+            return asked.get();
+        } catch (LogException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public <T> T query(Function<StateMachine, T> question) {
+        return running().replica().query(question);
+    }
+
+    @Override
+    public ClusterView cluster() {
+        return running().view.cluster();
+    }
+
+    @Override
+    public Leadership leadership() {
+        return running().view.leadership();
+    }
+
+    @Override
+    public @Nullable NotReady notReady() {
+        return running().readiness.obstacle();
+    }
+
+    @Override
+    public LogFigures figures() {
+        var member = running();
+        return RatisFigures.of(member.division(), member.replica());
+    }
+
+    @Override
+    public boolean isMember() {
+        return running().removal.isMember();
+    }
+
+    @Override
+    public InstantSource logTime() {
+        return () -> running().time.now();
+    }
+
+    @Override
+    public CompletableFuture<Duration> resetLogTime() {
+        return orFailed(() -> running().time.reset(this::propose));
+    }
+
+    @Override
+    public Duration logTimeAhead() {
+        return running().time.ahead();
+    }
+
+    @Override
+    public CompletableFuture<String> transferLeadership(@Nullable String memberId) {
+        return CompletableFuture.supplyAsync(
+                        () -> transferNow(memberId),
+                        act -> Thread.ofPlatform()
+                                .name(options.self().id() + "-handover")
+                                .daemon()
+                                .start(act))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RatisFailures.waiting(failure)));
+    }
+
+    private String transferNow(@Nullable String memberId) {
+        try {
+            return running().transfer.run(memberId);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> change(MembershipChange change) {
+        return CompletableFuture.completedFuture(change)
+                .thenComposeAsync(
+                        asked -> orFailed(() -> changeNow(asked)),
+                        act -> Thread.ofPlatform()
+                                .name(options.self().id() + "-membership")
+                                .daemon()
+                                .start(act))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RatisFailures.notChanged(failure)));
+    }
+
+    private CompletableFuture<Void> changeNow(MembershipChange change) {
+        var view = cluster();
+        if (isOwnEnd(change) && view.isReady() && view.voters().size() > 1) {
+            // What is refused anyway should not cost a change of leader.
+            running().membership.requirePossible(change);
+            // The new leader does what was asked: the failure names it, as it would have if it had led before.
+            throw new LogException.NotLeader(member(view, transferNow(null)));
+        }
+        return running().change(change);
+    }
+
+    /** Whether this process would be outside afterwards. One that took the place of its own name stays. */
+    private boolean isOwnEnd(MembershipChange change) {
+        String self = options.self().id();
+        return switch (change) {
+            case MembershipChange.Add add -> false;
+            case MembershipChange.Remove remove -> remove.memberId().equals(self);
+            case MembershipChange.Replace replace ->
+                replace.memberId().equals(self)
+                        && !replace.successor()
+                                .raftAddress()
+                                .equals(options.self().raftAddress());
+        };
+    }
+
+    private static @Nullable Member member(ClusterView view, String id) {
+        return view.voters().stream()
+                .filter(member -> member.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public CompletableFuture<SnapshotTaken> takeSnapshot() {
+        return orFailed(() -> running().flusher.flushNow());
+    }
+
+    @Override
+    public StateCopy copy() {
+        return running().copy();
+    }
+
+    @Override
+    public void close() {
+        var member = running;
+        running = null;
+        if (member != null) {
+            member.close();
+        }
+    }
+
+    /** Leaves as if the process had been killed: for tests. */
+    void abandon() {
+        var member = running;
+        running = null;
+        if (member != null) {
+            member.abandon();
+        }
+    }
+}

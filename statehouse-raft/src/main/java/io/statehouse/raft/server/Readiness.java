@@ -1,0 +1,87 @@
+package io.statehouse.raft.server;
+
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.NotReady;
+import io.statehouse.raft.RatisFailures;
+import io.statehouse.raft.clock.ClusterClock;
+import io.statehouse.raft.peer.PeerLink;
+import io.statehouse.raft.propose.GroupCommit;
+import io.statehouse.raft.read.AppenderRegistry;
+import java.util.Collection;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/** Tells whether this member would accept a write if it leads, and whether it knows a leader if it does not. */
+final class Readiness {
+    private final RaftServer.Division division;
+    private final AppenderRegistry registry;
+    private final ClusterClock clock;
+    private final GroupCommit proposals;
+    private final PeerLink link;
+
+    Readiness(
+            RaftServer.Division division,
+            AppenderRegistry registry,
+            ClusterClock clock,
+            GroupCommit proposals,
+            PeerLink link) {
+        this.division = division;
+        this.registry = registry;
+        this.clock = clock;
+        this.proposals = proposals;
+        this.link = link;
+    }
+
+    /** Null when nothing is in the way. */
+    @Nullable
+    NotReady obstacle() {
+        NotReady ofMember = obstacleOfMember();
+        return ofMember == null && division.getInfo().isLeader() ? proposals.obstacle() : ofMember;
+    }
+
+    /** The same without a look at what this member does with commands: the reason why it takes none. */
+    private @Nullable NotReady obstacleOfMember() {
+        if (division.getInfo().isLeader()) {
+            return obstacleOfLeader();
+        }
+        return division.getInfo().getLeaderId() == null
+                ? new NotReady(NotReady.Reason.NO_LEADER, link.withFailures(LogException.NotLeader.UNKNOWN))
+                : null;
+    }
+
+    LogException refusal() {
+        NotReady obstacle = obstacleOfMember();
+        if (obstacle == null) {
+            return RatisFailures.notLeading(division);
+        }
+        return obstacle.reason() == NotReady.Reason.NO_LEADER
+                ? new LogException.NotLeader(null, obstacle.toString())
+                : new LogException.Unavailable(obstacle.toString(), null);
+    }
+
+    private @Nullable NotReady obstacleOfLeader() {
+        if (!hasMajority(division.getRaftConf().getCurrentPeers())) {
+            return new NotReady(
+                    NotReady.Reason.NO_MAJORITY,
+                    link.withFailures("this leader gets no answers from a majority of the members"));
+        }
+        if (!division.getInfo().isLeaderReady()) {
+            return new NotReady(
+                    NotReady.Reason.CATCHING_UP, "this leader has not applied yet what earlier leaders committed");
+        }
+        if (!clock.agreed().isDone()) {
+            return new NotReady(
+                    NotReady.Reason.LOG_TIME,
+                    link.withFailures("this leader has not compared its clock with those of a majority yet"));
+        }
+        return null;
+    }
+
+    private boolean hasMajority(Collection<RaftPeer> voters) {
+        long heard = voters.stream()
+                .filter(voter -> voter.getId().equals(division.getId()) || registry.isHeard(voter.getId()))
+                .count();
+        return 2 * heard > voters.size();
+    }
+}

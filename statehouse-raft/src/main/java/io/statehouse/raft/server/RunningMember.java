@@ -1,0 +1,366 @@
+package io.statehouse.raft.server;
+
+import io.statehouse.raft.Halt;
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.Member;
+import io.statehouse.raft.Members;
+import io.statehouse.raft.MembershipChange;
+import io.statehouse.raft.RatisFailures;
+import io.statehouse.raft.StateCopy;
+import io.statehouse.raft.apply.Replica;
+import io.statehouse.raft.apply.StateFlusher;
+import io.statehouse.raft.apply.TimedCommands;
+import io.statehouse.raft.clock.ClockRounds;
+import io.statehouse.raft.clock.MemberTime;
+import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.membership.ClusterViewReader;
+import io.statehouse.raft.membership.FeatureLevels;
+import io.statehouse.raft.membership.LeadershipTransfer;
+import io.statehouse.raft.membership.MemberConnections;
+import io.statehouse.raft.membership.Membership;
+import io.statehouse.raft.membership.RemovalDetector;
+import io.statehouse.raft.peer.PeerLink;
+import io.statehouse.raft.peer.PeerService;
+import io.statehouse.raft.propose.GroupCommit;
+import io.statehouse.raft.propose.LeaderStamp;
+import io.statehouse.raft.propose.PendingCommand;
+import io.statehouse.raft.read.AppenderRegistry;
+import io.statehouse.raft.read.BarrierRpcType;
+import io.statehouse.raft.read.ReadBarrier;
+import io.statehouse.raft.read.ReadRoute;
+import io.statehouse.raft.settings.RaftOptions;
+import io.statehouse.raft.settings.RaftSettings;
+import io.statehouse.raft.settings.SettingsCheck;
+import io.statehouse.raft.settings.Surroundings;
+import io.statehouse.raft.snapshot.SnapshotInstall;
+import io.statehouse.raft.snapshot.SnapshotSender;
+import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.Reply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts of a member that runs, made in the order of the constructor and closed in reverse. */
+public final class RunningMember implements GroupCommit.Leadership, TimedCommands.Watched {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
+
+    // The parts that are not private are what the port of the log and Ratis's callbacks reach by this member.
+    final DiskGuard guard;
+    final ReadRoute reads;
+    final MemberTime time;
+    final GroupCommit proposals;
+    final ClusterViewReader view;
+    final StateFlusher flusher;
+    final Membership membership;
+    final Readiness readiness;
+    final RemovalDetector removal;
+    final LeadershipTransfer transfer;
+
+    private final RaftOptions options;
+    private final UUID clusterId;
+    private final ExecutorService repliesThread;
+    private final Replica replica;
+    private final SnapshotDirectory directory;
+    private final AppenderRegistry registry;
+    private final ReadBarrier barrier;
+    private final PeerLink link;
+    private final ClockRounds clockRounds;
+    private final SnapshotSender sender;
+    private final SnapshotInstall install;
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    private final ClientId clientId = ClientId.randomId();
+    private final TimedCommands timedCommands;
+    private final FeatureLevels features;
+    private final MemberConnections connections;
+    private final Watchdog watchdog;
+    private volatile boolean isClosing;
+
+    RunningMember(RaftOptions options, Surroundings surroundings, DiskGuard guard) throws IOException {
+        this.options = options;
+        Halt halt = surroundings.halt();
+        this.guard = guard;
+        this.clusterId = Objects.requireNonNull(guard.identity().clusterId(), "the guard knows the cluster");
+        String id = options.self().id();
+        this.repliesThread = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name(id + "-replies").daemon().factory());
+        this.replica = new Replica(halt, repliesThread, surroundings.observer(), options.featureLevelMax());
+        this.directory = new SnapshotDirectory(guard.stateDirectory(), options.limits(), halt);
+        directory.prepare();
+        guard.proveLog(replica.open(directory));
+
+        this.registry = new AppenderRegistry(options.electionTimeoutMax());
+        this.barrier = new ReadBarrier(this::division, registry, options.electionTimeoutMax());
+        this.link = new PeerLink(clusterId, options.tls(), options.electionTimeoutMax());
+        Duration readTimeout = options.electionTimeoutMax().multipliedBy(2);
+        this.reads = new ReadRoute(this::division, barrier, link, replica, readTimeout);
+        this.time = new MemberTime(surroundings.clock(), replica);
+        var stamps = new LeaderStamp(time.logTime(), surroundings.random());
+        this.proposals = new GroupCommit(
+                new GroupCommit.Wiring(options, stamps, surroundings, repliesThread), this::submit, this);
+        replica.onApplied(proposals::applied);
+        this.sender = new SnapshotSender(id, replica, directory);
+        this.install = new SnapshotInstall(id, link::fetchSnapshot, replica, directory, guard);
+        this.server = buildServer(new RatisStateMachine(this, replica, directory, halt), surroundings.change());
+        this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
+        this.view =
+                new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
+        this.flusher =
+                new StateFlusher(options, replica, guard, halt, new StateFlusher.Raft(division, registry::isBehind));
+        this.timedCommands = new TimedCommands(id, time.logTime(), this, this::proposeUnasked);
+        this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
+        this.features = new FeatureLevels(options, link, this, view, this::proposeUnasked);
+        this.membership = new Membership(options.tls(), features, division, registry);
+        this.connections = new MemberConnections(options, link, division, registry, membership);
+        this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
+        this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
+        this.removal = new RemovalDetector(options, division, link, guard, halt);
+        this.watchdog = new Watchdog(division, replica, proposals, removal, halt);
+    }
+
+    private RaftServer buildServer(RatisStateMachine stateMachine, Consumer<RaftProperties> change) throws IOException {
+        RaftProperties properties = RaftSettings.of(options, guard.raftDirectory());
+        properties.set(RaftConfigKeys.Rpc.TYPE_KEY, BarrierRpcType.class.getName());
+        change.accept(properties);
+        SettingsCheck.check(properties, guard.raftDirectory());
+        // A peer that was not there when the cluster began learns from the leader who belongs to it.
+        List<RaftPeer> peers = guard.identity().isFounder()
+                ? options.members().stream().map(Members::peer).toList()
+                : List.of();
+        return RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(guard.identity().peerId()))
+                .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(clusterId), peers))
+                .setStateMachine(stateMachine)
+                .setProperties(properties)
+                .setParameters(parameters())
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setThreadGroup(new RatisThreads(options.self().id(), stateMachine::onThreadFailed))
+                .build();
+    }
+
+    /** What Ratis's connections to other members are to use. */
+    private Parameters parameters() {
+        var parameters = new Parameters();
+        parameters.put(BarrierRpcType.REGISTRY, registry, AppenderRegistry.class);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                new PeerService(
+                        new PeerService.Self(clusterId, guard.identity().peerId(), options.tls()),
+                        new PeerService.Answers(
+                                barrier::confirmToAll,
+                                sender::send,
+                                time.clock()::ownMillis,
+                                time.clock()::agreedMillis,
+                                peer -> Members.isMember(division(), peer),
+                                announcement -> connections.isKnown(announcement),
+                                () -> division().getRaftLog().getFlushIndex(),
+                                () -> replica.entries().reached(),
+                                () -> division().getInfo().getCurrentTerm(),
+                                options.featureLevelMax()),
+                        List.of(guard.identityService())));
+        options.tls().tell(parameters);
+        return parameters;
+    }
+
+    void start() throws IOException {
+        server.start();
+        connections.start();
+        clockRounds.start();
+        proposals.start();
+        flusher.start();
+        timedCommands.start();
+        watchdog.start();
+        removal.start();
+        features.start();
+        long reached = replica.commits().reached();
+        LOG.info("member runs member={} cluster={} commit_ts={}", options.self().id(), clusterId, reached);
+    }
+
+    public RaftServer.Division division() {
+        return division;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    public AppenderRegistry registry() {
+        return registry;
+    }
+
+    CompletableFuture<Reply> propose(PendingCommand command) {
+        features.requireInForce(command.command());
+        return proposals.propose(command);
+    }
+
+    /** Proposes what no caller waits for: whether it gets into the log is not of interest, the next one is like it. */
+    private void proposeUnasked(Command command) {
+        var unused = propose(PendingCommand.of("", command));
+    }
+
+    StateCopy copy() {
+        try {
+            return replica.copy(directory);
+        } catch (IOException | StoreFailedException e) {
+            throw new LogException.Unavailable("the state cannot be copied: " + e.getMessage(), e);
+        }
+    }
+
+    /** Has Ratis replicate the bytes of an entry, without a network between. */
+    CompletableFuture<RaftClientReply> submit(long batchId, byte[] entry) throws IOException {
+        var request = RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(division.getId())
+                .setGroupId(division.getMemberId().getGroupId())
+                .setCallId(batchId)
+                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        // Past RaftServer's own method, which costs a thread and blocks it for each request.
+        return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
+    }
+
+    @Override
+    public boolean isLeading() {
+        return division.getInfo().isLeaderReady();
+    }
+
+    @Override
+    public <T> T query(Function<StateMachine, T> question) {
+        return replica.query(question);
+    }
+
+    @Override
+    public LogException refusal() {
+        return readiness.refusal();
+    }
+
+    @Override
+    public LogException refusal(@Nullable Throwable cause) {
+        return RatisFailures.refused(division, cause);
+    }
+
+    void onLeaderReady() {
+        LOG.info(
+                "this member leads member={} term={} commit_ts={}",
+                options.self().id(),
+                division.getInfo().getCurrentTerm(),
+                replica.commits().reached());
+        time.logTime().startAnew();
+        // At once, but in the first moments of a process.
+        var unused = time.clock().agreed().thenRun(this::openIfLeading);
+    }
+
+    private void openIfLeading() {
+        if (division.getInfo().isLeader()) {
+            proposals.open();
+        }
+    }
+
+    void onNotLeader() {
+        LOG.info("this member leads no more member={}", options.self().id());
+        proposals.stop();
+        time.logTime().startAnew();
+        barrier.onNotLeader();
+    }
+
+    /** Brings the state to a checkpoint of the leader, and returns where that one is in the log. */
+    CompletableFuture<TermIndex> fetchSnapshot(Member leader, TermIndex firstInLog) {
+        return install.start(leader, firstInLog);
+    }
+
+    /** Ratis is done with the state machine. */
+    void onClosed() {
+        if (!isClosing) {
+            // Ratis closes a replica that its cluster goes on without, and one that it cannot keep alive.
+            removal.end();
+        }
+        replica.close(new LogException.Unavailable("this member is closed", null));
+    }
+
+    /** Blocks while newcomers are asked who they are. */
+    CompletableFuture<Void> change(MembershipChange change) {
+        try {
+            return membership.change(change);
+        } catch (IOException e) {
+            throw RatisFailures.notChanged(e);
+        }
+    }
+
+    /** Leaves as if the process had been killed, as far as this can be done from inside: for tests. */
+    void abandon() {
+        closeThreads();
+        boolean unused = closeServer();
+        guard.close();
+    }
+
+    /** Hands leadership over, forces the state to the disk, and leaves. */
+    void close() {
+        transfer.beforeLeaving();
+        closeThreads();
+        replica.makeDurable();
+        // Only a log that was closed in order holds all that was written to it.
+        if (closeServer()) {
+            guard.recordCleanStop();
+        }
+        guard.close();
+        LOG.info("member left member={}", options.self().id());
+    }
+
+    private void closeThreads() {
+        isClosing = true;
+        watchdog.close();
+        removal.close();
+        features.close();
+        timedCommands.close();
+        flusher.close();
+    }
+
+    private boolean closeServer() {
+        connections.close();
+        clockRounds.close();
+        proposals.close();
+        sender.close();
+        install.close();
+        try {
+            server.close();
+            return true;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Ratis did not close cleanly member={}", options.self().id(), e);
+            return false;
+        } finally {
+            link.close();
+            repliesThread.shutdown();
+        }
+    }
+}

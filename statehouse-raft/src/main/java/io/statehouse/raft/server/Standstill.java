@@ -1,0 +1,28 @@
+package io.statehouse.raft.server;
+
+/**
+ * Notices that something has to go on and does not: a number stands below another one at many looks in turn.
+ *
+ * <p>Looks are counted and not seconds, because a process that was stopped itself has missed nothing. For one thread.
+ */
+final class Standstill {
+    private final int looksMax;
+    private long reached = Long.MIN_VALUE;
+    private int looks;
+
+    /** @param looksMax so many looks without progress are a standstill */
+    Standstill(int looksMax) {
+        this.looksMax = looksMax;
+    }
+
+    boolean isFound(long present, long due) {
+        looks = present == reached && present < due ? looks + 1 : 0;
+        reached = present;
+        return looks >= looksMax;
+    }
+
+    /** There is a reason for it that passes: looks count from now on. */
+    void excuse() {
+        looks = 0;
+    }
+}

@@ -1,0 +1,109 @@
+package io.statehouse.raft.server;
+
+import io.statehouse.raft.ExitCode;
+import io.statehouse.raft.Halt;
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.Members;
+import io.statehouse.raft.PeriodicTask;
+import io.statehouse.raft.apply.Replica;
+import io.statehouse.raft.membership.RemovalDetector;
+import io.statehouse.raft.propose.GroupCommit;
+import io.statehouse.statemachine.apply.StateMachine;
+import java.time.Duration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ends a process whose replica has stopped making progress, so that a supervisor restarts it. */
+final class Watchdog extends PeriodicTask {
+    private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
+    private static final Duration EVERY = Duration.ofSeconds(1);
+
+    /** At so many looks in turn nothing was applied that is committed. */
+    private static final int APPLY_LOOKS_MAX = 10;
+
+    /** The same of what is in the log and not on the disk. One that is slow and writes much else may need many seconds. */
+    private static final int FLUSH_LOOKS_MAX = 30;
+
+    /**
+     * A snapshot in place and not opened for so long. Ratis opens it when the leader asks again; a new leader whose log
+     * reaches back far enough never asks, and Ratis takes no entries either. A restart opens it.
+     */
+    private static final Duration RELOAD_MAX = Duration.ofSeconds(30);
+
+    private final RaftServer.Division division;
+    private final Replica replica;
+    private final GroupCommit proposals;
+    private final RemovalDetector removal;
+    private final Halt halt;
+    private final Standstill apply = new Standstill(APPLY_LOOKS_MAX);
+    private final Standstill flush = new Standstill(FLUSH_LOOKS_MAX);
+
+    Watchdog(RaftServer.Division division, Replica replica, GroupCommit proposals, RemovalDetector removal, Halt halt) {
+        super(Members.name(division.getId()) + "-watchdog", EVERY, EVERY);
+        this.division = division;
+        this.replica = replica;
+        this.proposals = proposals;
+        this.removal = removal;
+        this.halt = halt;
+    }
+
+    @Override
+    protected void look() {
+        try {
+            // Halts by itself when the disk failed in the background, where nothing else may write for long.
+            replica.requireHealthy();
+            lookAtMember();
+        } catch (LogException.Unavailable e) {
+            LOG.debug("nothing to look at, the state is closed", e);
+        } catch (RuntimeException | Error e) {
+            halt.now(ExitCode.ZOMBIE, "the replica cannot be looked at", e);
+        }
+    }
+
+    private void lookAtMember() {
+        if (!division.getInfo().isAlive()) {
+            // It may see this before Ratis tells the state machine.
+            removal.end();
+        } else if (!proposals.isAlive()) {
+            halt.now(ExitCode.ZOMBIE, "a thread of this replica has ended", null);
+        } else if (replica.isReloadOverdue(RELOAD_MAX)) {
+            halt.now(ExitCode.ZOMBIE, "an installed snapshot was not opened", null);
+        } else {
+            lookAtProgress();
+        }
+    }
+
+    private void lookAtProgress() {
+        RaftLog log = division.getRaftLog();
+        long applied = replica.entries().reached();
+        long committed = log.getLastCommittedIndex();
+        if (apply.isFound(applied, committed)) {
+            String found = "apply stands at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
+                    + " seconds while " + committed + " is committed";
+            if (replica.query(StateMachine::storeFigures).isHoldingWrites()) {
+                // A restart would begin the merge of files anew that writes wait for, and never come to its end.
+                apply.excuse();
+                LOG.warn("{}: writes wait until the disk has merged enough files", found);
+            } else {
+                halt.now(ExitCode.ZOMBIE, found, null);
+            }
+        }
+        if (!leadsOthers()) {
+            flush.excuse();
+        } else if (flush.isFound(log.getFlushIndex(), log.getNextIndex() - 1)) {
+            halt.now(
+                    ExitCode.STORAGE_FAILED,
+                    "this leader has forced nothing to its disk for " + FLUSH_LOOKS_MAX * EVERY.toSeconds()
+                            + " seconds, and the others can go on without it",
+                    null);
+        }
+    }
+
+    /** Without its own disk a leader commits nothing, and goes on leading: heartbeats need no disk. */
+    private boolean leadsOthers() {
+        return division.getInfo().isLeader()
+                && division.getRaftConf().getCurrentPeers().size() > 1;
+    }
+}

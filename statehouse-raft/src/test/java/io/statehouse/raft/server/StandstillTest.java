@@ -1,0 +1,38 @@
+package io.statehouse.raft.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class StandstillTest {
+    private final Standstill standstill = new Standstill(2);
+
+    @Test
+    void whatStandsBelowItsDueAtSoManyLooksIsFound() {
+        assertThat(standstill.isFound(5, 6)).isFalse();
+        assertThat(standstill.isFound(5, 6)).isFalse();
+        assertThat(standstill.isFound(5, 7)).isTrue();
+    }
+
+    @Test
+    void whatHasAReasonThatPassesIsLookedAtAnew() {
+        assertThat(standstill.isFound(5, 6)).isFalse();
+        assertThat(standstill.isFound(5, 6)).isFalse();
+        assertThat(standstill.isFound(5, 6)).isTrue();
+
+        standstill.excuse();
+
+        assertThat(standstill.isFound(5, 6)).isFalse();
+        assertThat(standstill.isFound(5, 6)).isTrue();
+    }
+
+    @Test
+    void whatGoesOnOrHasNothingToDoIsNot() {
+        for (int look = 0; look < 5; look++) {
+            assertThat(standstill.isFound(look, 100)).isFalse();
+        }
+        for (int look = 0; look < 5; look++) {
+            assertThat(standstill.isFound(100, 100)).isFalse();
+        }
+    }
+}
