@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Timeout;
 /** Commands by which people look at what agents ask for and do, and settle it. */
 @Timeout(60)
 class AgentLayerCommandsTest {
-    private static TestNode node;
+    private static SteppedClockNode node;
     private static CommandShell shell;
 
     @BeforeAll
     static void start() {
-        node = TestNode.start();
+        node = SteppedClockNode.start();
         shell = CommandShell.on(node.address());
     }
 

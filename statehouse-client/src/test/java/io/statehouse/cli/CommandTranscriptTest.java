@@ -54,7 +54,7 @@ class CommandTranscriptTest {
         List<String> document = Files.readAllLines(file);
 
         List<String> real;
-        try (var node = TestNode.start()) {
+        try (var node = SteppedClockNode.start()) {
             real = replayed(document, node);
         }
 
@@ -90,7 +90,7 @@ class CommandTranscriptTest {
         return "";
     }
 
-    private static List<String> replayed(List<String> document, TestNode node) {
+    private static List<String> replayed(List<String> document, SteppedClockNode node) {
         CommandShell shell = CommandShell.on(node.address());
         List<String> real = new ArrayList<>();
         Set<String> before = new HashSet<>();
@@ -131,7 +131,7 @@ class CommandTranscriptTest {
         return line.startsWith(CONSOLE) ? line.substring(CONSOLE.length()).replace(VARYING, "") : "";
     }
 
-    private static void makeSessions(CommandShell shell, TestNode node) {
+    private static void makeSessions(CommandShell shell, SteppedClockNode node) {
         String unused = node.makeSession();
         assertThat(shell.run("session", "import", "src/test/resources/session").code())
                 .isEqualTo(CommandExit.OK);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is named by {@code -o} and is no file stays what it is, and gets the data. Devices are reached by links, which a mistake may replace. */
 @Timeout(60)
 class CompleteFileTest {
-    private final TestNode node = TestNode.start();
+    private final SteppedClockNode node = SteppedClockNode.start();
     private final CommandShell shell = CommandShell.on(node.address());
 
     @TempDir

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ExplainCommandTest {
     @Test
     void aSourceThatHasChangedSinceIsTold() {
-        try (var node = TestNode.start();
+        try (var node = SteppedClockNode.start();
                 var client = StatehouseClient.connect(node.address())) {
             client.put("feed", "price", Json.of(24));
             client.put("feed", "stock", Json.of(210));
@@ -33,7 +33,7 @@ class ExplainCommandTest {
 
     @Test
     void whatReplacedASourceIsLookedForOnItsOwnTimeline() {
-        try (var node = TestNode.start();
+        try (var node = SteppedClockNode.start();
                 var client = StatehouseClient.connect(node.address())) {
             client.put("ada", "goal", Json.of("ship"));
             client.timelines().create("try");

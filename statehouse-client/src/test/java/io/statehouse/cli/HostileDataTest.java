@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class HostileDataTest {
-    private static TestNode node;
+    private static SteppedClockNode node;
     private static CommandShell shell;
 
     @BeforeAll
     static void store() {
-        node = TestNode.start();
+        node = SteppedClockNode.start();
         shell = CommandShell.on(node.address());
         String evil = "\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e\r\n\u200b\u00a0\ufeff";
         String json = "{\"" + "k\u009b\u202e" + "\":\"x\\u001b[31m\u007f\u009b\u2028y\"}";

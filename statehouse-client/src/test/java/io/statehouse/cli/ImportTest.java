@@ -44,7 +44,7 @@ class ImportTest {
 
     @Test
     void ontoATimelineComesNothingThatAllTimelinesShare() {
-        try (var node = TestNode.start();
+        try (var node = SteppedClockNode.start();
                 var main = StatehouseClient.connect(node.address())) {
             var shell = CommandShell.on(node.address());
             hold(main, "one");
@@ -71,7 +71,7 @@ class ImportTest {
 
     @Test
     void theExportOfATimelineHasWhatItInheritedAndWhatWasWrittenThere() {
-        try (var node = TestNode.start();
+        try (var node = SteppedClockNode.start();
                 var client = StatehouseClient.connect(node.address())) {
             var shop = client.inNamespace("shop");
             shop.put("ada", "plan", Json.of("inherited"));
@@ -90,8 +90,8 @@ class ImportTest {
 
     @Test
     void aCheckpointOfAGuildIsNotImportedBecauseItNamesACommit() {
-        try (var source = TestNode.start();
-                var target = TestNode.start();
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
                 var client = StatehouseClient.connect(source.address())) {
             var unusedUpdate = client.agentLayer()
                     .execute("state.update", Map.of("guild_id", "g", "state_update", Map.of("step", 1)));
@@ -128,8 +128,8 @@ class ImportTest {
 
     @Test
     void aDeleteOfManyKeysIsImportedInSeveralTransactions() {
-        try (var source = TestNode.start();
-                var target = TestNode.start();
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
                 var client = StatehouseClient.connect(source.address())) {
             for (int from = 0; from < KEYS; from += 500) {
                 Commit.Builder puts = Commit.builder();
@@ -152,8 +152,8 @@ class ImportTest {
 
     @Test
     void anExportSaysThatItLacksWhatWasWrittenBeforeRetentionBegins() {
-        try (var source = TestNode.start();
-                var target = TestNode.start();
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
                 var client = StatehouseClient.connect(source.address());
                 var imported = StatehouseClient.connect(target.address())) {
             var shell = CommandShell.on(source.address());
@@ -182,8 +182,8 @@ class ImportTest {
     /** No value is so large that it travels in parts, and together they are more than a server takes at once. */
     @Test
     void editsThatMadeMoreThanATransactionTakesAreImportedInSeveral() {
-        try (var source = TestNode.start();
-                var target = TestNode.start();
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
                 var client = StatehouseClient.connect(source.address());
                 var imported = StatehouseClient.connect(target.address())) {
             Commit.Builder edits = Commit.builder();
@@ -207,8 +207,8 @@ class ImportTest {
 
     @Test
     void anImportIsRepeatedWhereADecisionHadReadMoreThanAnAnswerHolds() {
-        try (var source = TestNode.start();
-                var target = TestNode.start();
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
                 var client = StatehouseClient.connect(source.address())) {
             Commit.Builder decision = Commit.builder().put("ada", "plan", Json.of("go"));
             for (int page = 1; page <= 5; page++) {

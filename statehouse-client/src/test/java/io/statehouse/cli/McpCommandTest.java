@@ -21,11 +21,11 @@ class McpCommandTest {
     private static final String META =
             "\"_meta\":{\"io.modelcontextprotocol/protocolVersion\":\"2026-07-28\",\"io.modelcontextprotocol/clientCapabilities\":{}}";
 
-    private static TestNode node;
+    private static SteppedClockNode node;
 
     @BeforeAll
     static void start() {
-        node = TestNode.start();
+        node = SteppedClockNode.start();
     }
 
     @AfterAll

@@ -38,7 +38,7 @@ class MemberEndpointsTest {
     /** As for the health check of a container whose node listens where the members say, and not at localhost. */
     @Test
     void aNodeIsFoundByTheVariablesThatItHas() {
-        try (var node = TestNode.start()) {
+        try (var node = SteppedClockNode.start()) {
             String members = "n1=n1:50061/127.0.0.1:1, n2 = n2:50061 / " + node.address();
 
             var variables = Map.of("STATEHOUSE_MEMBERS", members, "STATEHOUSE_NODE_ID", "n2");
@@ -52,7 +52,7 @@ class MemberEndpointsTest {
     /** As where the node has a certificate for its name alone. */
     @Test
     void aNodeThatIsNotReachedAtItsOwnAddressIsHealthyWhereTheMembersCallIt() {
-        try (var node = TestNode.start()) {
+        try (var node = SteppedClockNode.start()) {
             var variables = Map.of(
                     "STATEHOUSE_ADDR",
                     "127.0.0.1:1",

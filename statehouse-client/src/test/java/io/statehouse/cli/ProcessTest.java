@@ -28,7 +28,7 @@ class ProcessTest {
     @Test
     void followingShowsWhatIsCommittedMeanwhileAndCtrlCIsExitCode130() throws Exception {
         assumeFalse(isInterruptIgnored(), "SIGINT is ignored here, and so it is by every child");
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             CommandShell.on(server.address()).run("put", "ada", "first", "1");
             Process process = start("--address", server.address(), "tail", "ada", "-f");
             try (var out = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {
@@ -48,7 +48,7 @@ class ProcessTest {
 
     @Test
     void aMissingKeyIsExitCodeOneOfTheProcessAndNothingLogsOrWarns() throws Exception {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             Process process = start("--address", server.address(), "get", "ada", "ключ");
 
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -62,7 +62,7 @@ class ProcessTest {
     @Tag("cluster")
     @Test
     void textIsStoredAsItWasTypedThoughThereIsNoLocale() throws Exception {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             ProcessBuilder put = withoutLocale("--address", server.address(), "put", "zoë", "city", "\"Zürich 👍\"");
             put.environment().put("STATEHOUSE_NAMESPACE", "équipe");
             Process process = put.start();
@@ -79,7 +79,7 @@ class ProcessTest {
     @Tag("cluster")
     @Test
     void withoutALocaleOutputIsUtf8AndAFileThatJavaCannotNameIsRefused() throws Exception {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             CommandShell.on(server.address()).run("put", "a", "city", "\"Zürich 👍\"");
             Process get = withoutLocale("--address", server.address(), "get", "a", "city")
                     .start();

@@ -37,7 +37,7 @@ class SavedFormsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mark", "utf16", "crlf", "cr", "blank", "nul"})
     void everyFileOfACommandIsRead(String form) throws IOException {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
             shell.run("put", "ada", "city", "{\"name\": \"Zürich 👍\"}");
             String dump = shell.run("dump", "ada").out();
@@ -61,7 +61,7 @@ class SavedFormsTest {
     @ParameterizedTest
     @ValueSource(strings = {"mark", "utf16", "crlf", "cr", "blank", "nul"})
     void standardInputIsReadAsFilesAre(String form) {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
 
             assertOk(shell.runWith(bytes(form, "{\"a\":\n\"Zürich 👍\"}\n"), "put", "a", "in", "-"));
@@ -75,7 +75,7 @@ class SavedFormsTest {
     /** As after {@code import <(gunzip -c export.gz)}; it can be read once. */
     @Test
     void anExportIsImportedFromAPipe() throws Exception {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
             shell.run("put", "ada", "city", "1");
             byte[] export = shell.run("export").out().getBytes(UTF_8);

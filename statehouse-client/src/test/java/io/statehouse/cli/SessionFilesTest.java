@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SessionFilesTest {
-    private final TestNode empty = TestNode.start();
-    private final TestNode full = TestNode.start();
+    private final SteppedClockNode empty = SteppedClockNode.start();
+    private final SteppedClockNode full = SteppedClockNode.start();
 
     @TempDir
     private Path directory;
@@ -40,7 +40,7 @@ class SessionFilesTest {
         full.close();
     }
 
-    private static CommandShell.Run run(TestNode node, String... words) {
+    private static CommandShell.Run run(SteppedClockNode node, String... words) {
         return CommandShell.on(node.address()).run(words);
     }
 
@@ -119,7 +119,7 @@ class SessionFilesTest {
         assertThat(run(empty, "agents", "--json").out()).contains("\"total\":0");
     }
 
-    private String refused(String events, TestNode node) throws IOException {
+    private String refused(String events, SteppedClockNode node) throws IOException {
         Files.writeString(events(), events);
         var run = run(node, "session", "import", directory.toString());
         assertThat(run.code()).isEqualTo(CommandExit.ERROR);

@@ -33,7 +33,7 @@ class StatehousectlTest {
     private static final CommandShell NOWHERE = new CommandShell(Map.of("STATEHOUSE_ADDR", "127.0.0.1:1"));
 
     /** Of the tests that write nothing. */
-    private static TestNode node;
+    private static SteppedClockNode node;
 
     // Each line is a command that nobody can mean.
     private static final String MISUSE = """
@@ -189,7 +189,7 @@ class StatehousectlTest {
 
     @Test
     void eventsAreNarrowedByTheKindOfTheirOperations() {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
             shell.run("put", "ada", "k", "1");
             shell.run("delete", "ada", "k");
@@ -248,7 +248,7 @@ class StatehousectlTest {
 
     @BeforeAll
     static void start() {
-        node = TestNode.start();
+        node = SteppedClockNode.start();
     }
 
     @AfterAll
@@ -282,7 +282,7 @@ class StatehousectlTest {
 
     @Test
     void whatIsTypedOverrulesTheEnvironmentAndStandsBeforeOrBehindTheCommand() {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = new CommandShell(Map.of(
                     "STATEHOUSE_ADDR", "127.0.0.1:1", "STATEHOUSE_NAMESPACE", "prod", "STATEHOUSE_TIMEOUT", "60"));
             String address = server.address();
@@ -324,7 +324,7 @@ class StatehousectlTest {
 
     @Test
     void quietLeavesOnlyDataAndErrors() {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
 
             assertThat(shell.run("-q", "put", "a", "k", "1").screen()).isEmpty();
@@ -339,7 +339,7 @@ class StatehousectlTest {
         String json = "{\"n\":9007199254740993,\"d\":1.50,\"e\":1e-7,\"deep\":[[{}],[]],\"s\":\"é😀\\n\"}";
         Path file = folder.resolve("value.json");
         Files.writeString(file, json + "\n");
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
 
             assertThat(shell.run("put", "a", "line", json).code()).isEqualTo(CommandExit.OK);
@@ -356,7 +356,7 @@ class StatehousectlTest {
     @Test
     void aDumpImportsIntoTheSameValues(@TempDir Path folder) {
         String file = folder.resolve("dump.json").toString();
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             var shell = CommandShell.on(server.address());
             shell.run("put", "a", "a \"key\" with\nevery/thing\u001b", "{\"n\":9007199254740993,\"x\":[1.0,null]}");
             shell.run("put", "a", "null", "null");
@@ -388,7 +388,7 @@ class StatehousectlTest {
 
     @Test
     void aDumpOfNothingIsAnEmptyObject() {
-        try (var server = TestNode.start()) {
+        try (var server = SteppedClockNode.start()) {
             assertThat(Json.parse(CommandShell.on(server.address())
                                     .run("dump", "nobody")
                                     .out())

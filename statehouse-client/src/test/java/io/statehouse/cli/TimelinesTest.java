@@ -29,7 +29,7 @@ class TimelinesTest {
     private static final String TRY = "try";
     private static final StateKey LOG = StateKey.of("ada", "log");
 
-    private final TestNode node = TestNode.start();
+    private final SteppedClockNode node = SteppedClockNode.start();
     private final StatehouseClient main = StatehouseClient.connect(node.address());
 
     @BeforeEach

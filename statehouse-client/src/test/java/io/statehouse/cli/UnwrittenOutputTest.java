@@ -29,13 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnwrittenOutputTest {
     private static final String FULL = "No space left on device";
 
-    private static TestNode node;
+    private static SteppedClockNode node;
 
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @BeforeAll
     static void start() {
-        node = TestNode.start();
+        node = SteppedClockNode.start();
     }
 
     @AfterAll

@@ -182,7 +182,7 @@ class StatehouseChatMemoryRepositoryTest {
                 .chatMemoryRepository(repository)
                 .maxMessages(1_000)
                 .build();
-        return ChatClient.builder(new ScriptedModel())
+        return ChatClient.builder(new RecallingModel())
                 .defaultAdvisors(MessageChatMemoryAdvisor.builder(memory).build())
                 .build();
     }

@@ -13,7 +13,7 @@ import org.springframework.stereotype.Component;
 
 /** Stands for a model that needs a key. It tells what it has heard, of which the memory reminds it. */
 @Component
-class ScriptedModel implements ChatModel {
+class EchoModel implements ChatModel {
     @Override
     public ChatResponse call(Prompt prompt) {
         String said = prompt.getInstructions().stream()

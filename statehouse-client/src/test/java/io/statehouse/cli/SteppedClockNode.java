@@ -22,18 +22,18 @@ import java.util.Random;
 import org.awaitility.Awaitility;
 
 /** A real node in this JVM that keeps everything in memory. By its clock each commit is made a second after the last. */
-final class TestNode implements AutoCloseable {
+final class SteppedClockNode implements AutoCloseable {
     private static final Instant BEGINNING = Instant.parse("2026-11-21T10:15:00Z");
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final String ANY_PORT = "127.0.0.1:0";
 
     private final StatehouseNode node;
 
-    private TestNode(StatehouseNode node) {
+    private SteppedClockNode(StatehouseNode node) {
         this.node = node;
     }
 
-    static TestNode start() {
+    static SteppedClockNode start() {
         var settings = new EnumMap<Setting, String>(
                 Map.of(Setting.USE_MEMORY, "true", Setting.ADDR, ANY_PORT, Setting.HTTP_ADDR, ANY_PORT));
         NodeConfig config = NodeConfig.from(Settings.resolve(settings, Map.of(), null));
@@ -51,7 +51,7 @@ final class TestNode implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(READY_MAX)
                 .until(node::isReady);
-        return new TestNode(node);
+        return new SteppedClockNode(node);
     }
 
     String address() {

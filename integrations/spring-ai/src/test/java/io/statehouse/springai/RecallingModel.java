@@ -11,7 +11,7 @@ import org.springframework.ai.chat.prompt.Prompt;
 import reactor.core.publisher.Flux;
 
 /** Answers with all that the person has said, which it knows of the memory alone. */
-final class ScriptedModel implements ChatModel {
+final class RecallingModel implements ChatModel {
     @Override
     public ChatResponse call(Prompt prompt) {
         String said = prompt.getInstructions().stream()
