@@ -5,6 +5,7 @@ import io.statehouse.client.CommitResult;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.proto.file.Checksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +102,7 @@ final class EventImport {
     private static String originOf(ExportedLine.Header header, long timeline) {
         String to = timeline == 0 ? "" : "\n" + timeline;
         byte[] source = (header.clusterId() + "\n" + header.namespace() + to).getBytes(StandardCharsets.UTF_8);
-        String sum = HexFormat.of().formatHex(ExportLines.sha256().digest(source));
+        String sum = HexFormat.of().formatHex(Checksums.sha256().digest(source));
         return "import-" + sum.substring(0, ORIGIN_DIGITS) + "-";
     }
 

@@ -3,9 +3,9 @@ package io.statehouse.cli;
 import io.statehouse.client.Event;
 import io.statehouse.client.Json;
 import io.statehouse.client.Operation;
+import io.statehouse.proto.file.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,7 +19,7 @@ final class ExportLines {
     static final String END = "end";
     static final int FORMAT = 1;
 
-    private final MessageDigest sha256 = sha256();
+    private final MessageDigest sha256 = Checksums.sha256();
     private long commits;
 
     /**
@@ -119,14 +119,6 @@ final class ExportLines {
             return HexFormat.of().formatHex(((MessageDigest) sha256.clone()).digest());
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("the JDK's SHA-256 can be copied", e);
-        }
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

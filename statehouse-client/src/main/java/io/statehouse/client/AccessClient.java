@@ -1,5 +1,6 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.proto.v1.AccessGrant;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.AccessServiceGrpc;
@@ -12,8 +13,6 @@ import io.statehouse.proto.v1.ListTokensResponse;
 import io.statehouse.proto.v1.RevokeTokenRequest;
 import io.statehouse.proto.v1.TokenInfo;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -155,11 +154,7 @@ public final class AccessClient {
     }
 
     private static String sha256(String secret) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        byte[] hash = Checksums.sha256().digest(secret.getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(hash);
     }
 }

@@ -2,6 +2,7 @@ package io.statehouse.client;
 
 import com.google.protobuf.ByteString;
 import io.statehouse.proto.file.BackupNames;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.proto.file.OwnerOnly;
 import io.statehouse.proto.v1.BackupFile;
 import io.statehouse.proto.v1.BackupManifest;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class BackupStaging implements AutoCloseable {
     private static final class Arrival {
         private final String name;
         private final FileChannel out;
-        private final MessageDigest sha256 = sha256();
+        private final MessageDigest sha256 = Checksums.sha256();
 
         private Arrival(String name, FileChannel out) {
             this.name = name;
@@ -242,14 +242,6 @@ final class BackupStaging implements AutoCloseable {
     private static void force(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.statehouse.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.GetPartRequest;
@@ -12,7 +13,6 @@ import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.proto.v1.ValueParts;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -132,13 +132,9 @@ final class LargeValues {
     }
 
     private static ByteString sha256(ByteString content) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            content.asReadOnlyByteBufferList().forEach(digest::update);
-            return UnsafeByteOperations.unsafeWrap(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Checksums.sha256();
+        content.asReadOnlyByteBufferList().forEach(digest::update);
+        return UnsafeByteOperations.unsafeWrap(digest.digest());
     }
 
     /** A value that was answered by its parts, which are fetched when the value is first read. */

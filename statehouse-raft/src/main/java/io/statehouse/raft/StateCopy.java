@@ -1,5 +1,6 @@
 package io.statehouse.raft;
 
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.statemachine.state.Applied;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -60,19 +60,10 @@ public final class StateCopy implements AutoCloseable {
         }
     }
 
-    /** A new digest of the kind that a {@link FileSum} names. */
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
-
     private static final class FileOnItsWay {
         private final String name;
         private final InputStream in;
-        private final MessageDigest sha256 = sha256();
+        private final MessageDigest sha256 = Checksums.sha256();
         private long bytes;
         private boolean isBegun;
 

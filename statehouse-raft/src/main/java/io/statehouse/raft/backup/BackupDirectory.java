@@ -1,9 +1,9 @@
 package io.statehouse.raft.backup;
 
 import io.statehouse.proto.file.BackupNames;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
-import io.statehouse.raft.StateCopy;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Sha256;
 import java.io.IOException;
@@ -123,7 +123,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
     }
 
     private static String copy(Path file, OutputStream out) throws IOException {
-        MessageDigest sha256 = StateCopy.sha256();
+        MessageDigest sha256 = Checksums.sha256();
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
             for (byte[] piece = in.readNBytes(BUFFER_BYTES); piece.length > 0; piece = in.readNBytes(BUFFER_BYTES)) {
                 sha256.update(piece);

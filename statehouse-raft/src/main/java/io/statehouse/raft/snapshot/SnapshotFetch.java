@@ -1,6 +1,6 @@
 package io.statehouse.raft.snapshot;
 
-import io.statehouse.raft.StateCopy;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.raft.StateCopy.FileSum;
 import io.statehouse.raft.disk.SnapshotDirectory;
 import io.statehouse.raft.settings.RaftOptions;
@@ -42,7 +42,7 @@ public final class SnapshotFetch {
     private static final class FileInArrival {
         private final String name;
         private final FileChannel out;
-        private final MessageDigest sha256 = StateCopy.sha256();
+        private final MessageDigest sha256 = Checksums.sha256();
         private long bytes;
 
         private FileInArrival(String name, FileChannel out) {

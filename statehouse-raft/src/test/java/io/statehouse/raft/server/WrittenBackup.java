@@ -1,7 +1,7 @@
 package io.statehouse.raft.server;
 
 import io.statehouse.proto.file.BackupNames;
-import io.statehouse.raft.StateCopy;
+import io.statehouse.proto.file.Checksums;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ final class WrittenBackup {
         Files.deleteIfExists(directory.resolve(BackupNames.SUMS));
         try (var files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
-                byte[] sum = StateCopy.sha256().digest(Files.readAllBytes(file));
+                byte[] sum = Checksums.sha256().digest(Files.readAllBytes(file));
                 sums.append(HexFormat.of().formatHex(sum))
                         .append("  ")
                         .append(file.getFileName())

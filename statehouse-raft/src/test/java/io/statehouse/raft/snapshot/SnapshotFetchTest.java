@@ -3,7 +3,7 @@ package io.statehouse.raft.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.statehouse.raft.StateCopy;
+import io.statehouse.proto.file.Checksums;
 import io.statehouse.raft.StateCopy.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,13 +101,13 @@ class SnapshotFetchTest {
     }
 
     private static SnapshotManifest manifest() {
-        var sha256 = StateCopy.sha256();
+        var sha256 = Checksums.sha256();
         sha256.update(FIRST);
         sha256.update(SECOND);
         return new SnapshotManifest(List.of(
                 new FileSum("a", FIRST.length + SECOND.length, HexFormat.of().formatHex(sha256.digest())),
                 new FileSum(
-                        "empty", 0, HexFormat.of().formatHex(StateCopy.sha256().digest()))));
+                        "empty", 0, HexFormat.of().formatHex(Checksums.sha256().digest()))));
     }
 
     private static byte[] piece(String name, byte[] bytes) {
