@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The wall clock of one process, by libfaketime: it can be put forward and back while the process runs. */
@@ -33,23 +32,15 @@ public final class FakeClock {
      * @param file where the process will look up what its clock says
      */
     public static FakeClock at(Path file) {
-        // The library believes that timed waits need its help. Where the clock of timeouts is true they do not, and
-        // with it they
-        // end at once, so that the threads of a JVM turn in circles.
-        return of(file, Map.of("FAKETIME_DONT_FAKE_MONOTONIC", "1", "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
-    }
-
-    /** A clock whose {@link #run} changes the time that timeouts are measured by too. */
-    public static FakeClock ofAllTime(Path file) {
-        return of(file, Map.of());
-    }
-
-    private static FakeClock of(Path file, Map<String, String> more) {
-        var environment = new TreeMap<>(more);
-        environment.put("LD_PRELOAD", library());
-        environment.put("FAKETIME_TIMESTAMP_FILE", file.toString());
-        environment.put("FAKETIME_NO_CACHE", "1");
-        var clock = new FakeClock(file, Map.copyOf(environment));
+        var environment = Map.ofEntries(
+                Map.entry("LD_PRELOAD", library()),
+                Map.entry("FAKETIME_TIMESTAMP_FILE", file.toString()),
+                Map.entry("FAKETIME_NO_CACHE", "1"),
+                Map.entry("FAKETIME_DONT_FAKE_MONOTONIC", "1"),
+                // The library believes that timed waits need its help. Where the clock of timeouts is true they
+                // do not, and with it they end at once, so that the threads of a JVM turn in circles.
+                Map.entry("FAKETIME_FORCE_MONOTONIC_FIX", "0"));
+        var clock = new FakeClock(file, environment);
         clock.jump(Duration.ZERO);
         return clock;
     }
@@ -61,11 +52,6 @@ public final class FakeClock {
     /** From now on the clock is so much ahead of the true time, or behind it. */
     public void jump(Duration fromTrueTime) {
         Io.replace(file, (fromTrueTime.isNegative() ? "" : "+") + fromTrueTime.toSeconds() + "\n");
-    }
-
-    /** From now on the clock runs so many times as fast as the true time. */
-    public void run(double speed) {
-        Io.replace(file, "+0 x" + speed + "\n");
     }
 
     /** Empty when it is not installed. */

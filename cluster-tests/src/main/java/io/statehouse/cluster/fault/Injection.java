@@ -33,11 +33,6 @@ public record Injection(String calls, String effect, String when) {
         return new Injection(calls, "signal=SIGKILL", Integer.toString(number));
     }
 
-    /** The same from the n-th call on; the ones before are left alone. */
-    public Injection fromCall(int number) {
-        return new Injection(calls, effect, number + "+");
-    }
-
     String argument() {
         return "inject=" + calls + ":" + effect + ":when=" + when;
     }

@@ -3,7 +3,6 @@ package io.statehouse.cluster.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.statehouse.cluster.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,21 +43,6 @@ class FakeClockTest {
             assertThat(later.wall - before.wall).isBetween(3600.0, 3600 + SECONDS_OF_TOLERANCE);
             assertThat(before.wall - earlier.wall).isGreaterThan(3649 * 86_400.0);
             assertThat(earlier.monotonic - before.monotonic).isBetween(0.0, SECONDS_OF_TOLERANCE);
-        }
-    }
-
-    @Test
-    void allTimeCanRunSlowly() throws Exception {
-        var clock = FakeClock.ofAllTime(directory.resolve("clock"));
-        clock.run(0.01);
-        try (var teller = new Teller(clock)) {
-            Told before = teller.ask();
-            long began = System.nanoTime();
-            Await.pause(Duration.ofMillis(500));
-            Told after = teller.ask();
-            double truly = (System.nanoTime() - began) / 1e9;
-
-            assertThat(after.monotonic - before.monotonic).isLessThan(truly / 2);
         }
     }
 
