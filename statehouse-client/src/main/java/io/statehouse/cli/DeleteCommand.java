@@ -49,7 +49,6 @@ final class DeleteCommand extends CliCommand {
                 options.complete(key.isEmpty() ? transaction.deletePrefix(where) : transaction.delete(where), where);
         CommitResult result = session.client().commit(commit);
         int deleted = result.deleted().size();
-        WriteOptions.report(
-                result, commit.id() != null, session, "deleted " + deleted + (deleted == 1 ? " key" : " keys"));
+        WriteOptions.report(result, commit.id() != null, session, "deleted " + Plural.of(deleted, "key"));
     }
 }

@@ -136,8 +136,7 @@ final class DoctorCommand extends CliCommand {
             output.line("  → " + finding.advice());
         }
         if (findings.isEmpty()) {
-            output.success(
-                    "Nothing to do: " + reports.size() + (reports.size() == 1 ? " node" : " nodes") + " examined");
+            output.success("Nothing to do: " + Plural.of(reports.size(), "node") + " examined");
         }
     }
 

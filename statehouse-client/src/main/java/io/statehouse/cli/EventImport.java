@@ -171,19 +171,19 @@ final class EventImport {
 
     /** What people are told instead. */
     String told() {
-        return "Imported " + ExportLines.counted(applied) + (found == 0 ? "" : " (already there: " + found + ")")
+        return "Imported " + Plural.of(applied, "commit") + (found == 0 ? "" : " (already there: " + found + ")")
                 + ", the last at commit_ts " + lastCommitTs;
     }
 
     void sayWhatDiffers() {
         if (split > 0) {
             session.output()
-                    .remark(ExportLines.counted(split)
+                    .remark(Plural.of(split, "commit")
                             + " had more keys or bytes than a transaction takes, and came in several");
         }
         if (leftOut > 0) {
             session.output()
-                    .remark("Left out " + leftOut + (leftOut == 1 ? " change" : " changes")
+                    .remark("Left out " + Plural.of(leftOut, "change")
                             + ": leases, approvals, budgets and effects of tools, which all timelines"
                             + " share, and checkpoints, which name commits by their old numbers");
         }

@@ -53,7 +53,7 @@ final class ExportCommand extends CliCommand {
             write(lines, session.output()::line);
         } else {
             CompleteFile.write(file, out -> write(lines, out));
-            session.output().success("Exported " + ExportLines.counted(lines.commits()) + " to " + file);
+            session.output().success("Exported " + Plural.of(lines.commits(), "commit") + " to " + file);
         }
     }
 

@@ -105,10 +105,6 @@ final class ExportLines {
         return line;
     }
 
-    static String counted(long commits) {
-        return commits == 1 ? "1 commit" : commits + " commits";
-    }
-
     long commits() {
         return commits;
     }

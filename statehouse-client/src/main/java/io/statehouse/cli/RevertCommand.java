@@ -1,13 +1,11 @@
 package io.statehouse.cli;
 
-import io.statehouse.client.Origin;
 import io.statehouse.client.Revert;
 import io.statehouse.client.RevertResult;
 import io.statehouse.client.StateKey;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,17 +33,8 @@ final class RevertCommand extends CliCommand {
     @Nullable
     Long toVersion;
 
-    @Option(
-            names = "--label",
-            paramLabel = "NAME=VALUE",
-            description = "Record a label with the event; may be given several times.")
-    List<String> labels = new ArrayList<>();
-
-    @Option(names = "--actor", paramLabel = "NAME", description = "Record who acts.")
-    String actor = "";
-
-    @Option(names = "--trace-id", paramLabel = "ID", description = "Record the trace this belongs to.")
-    String traceId = "";
+    @Mixin
+    OriginOptions recorded = new OriginOptions();
 
     @Option(
             names = "--txn-id",
@@ -55,12 +44,10 @@ final class RevertCommand extends CliCommand {
 
     @Override
     void run() {
-        Revert revert = target().id(transactionId).origin(new Origin(actor, traceId, OptionValues.labels(labels)));
+        Revert revert = target().id(transactionId).origin(recorded.origin());
         RevertResult result = session.client().history().revert(revert);
         String before = result.replayed() && !transactionId.isEmpty() ? ", already done under this transaction id" : "";
-        String keys = result.changedKeys().size() == 1
-                ? "1 key changed"
-                : result.changedKeys().size() + " keys changed";
+        String keys = Plural.of(result.changedKeys().size(), "key") + " changed";
         answer(
                 new JsonLine()
                         .text("txn_id", result.transactionId())

@@ -297,8 +297,8 @@ final class TimelineCommand {
             int keys = session.client().timelines().merge(merge);
             answer(
                     new JsonLine().text("merged", name).number("keys", keys),
-                    (agent == null ? "Timeline " : "Agent " + agent + " of timeline ") + name + " is merged: " + keys
-                            + (keys == 1 ? " key" : " keys"));
+                    (agent == null ? "Timeline " : "Agent " + agent + " of timeline ") + name + " is merged: "
+                            + Plural.of(keys, "key"));
         }
 
         private MergeChoice choice() {

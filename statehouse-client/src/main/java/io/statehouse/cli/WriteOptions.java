@@ -3,10 +3,12 @@ package io.statehouse.cli;
 import io.statehouse.client.Commit;
 import io.statehouse.client.CommitResult;
 import io.statehouse.client.Condition;
+import io.statehouse.client.Origin;
 import io.statehouse.client.StateKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What {@code put} and {@code delete} may say about their transaction. */
@@ -21,17 +23,8 @@ final class WriteOptions {
     @Option(names = "--if-absent", description = "Only if the key holds no value.")
     boolean isOnlyIfAbsent;
 
-    @Option(
-            names = "--label",
-            paramLabel = "NAME=VALUE",
-            description = "Record a label with the event; may be given several times.")
-    List<String> labels = new ArrayList<>();
-
-    @Option(names = "--actor", paramLabel = "NAME", description = "Record who acts.")
-    String actor = "";
-
-    @Option(names = "--trace-id", paramLabel = "ID", description = "Record the trace this belongs to.")
-    String traceId = "";
+    @Mixin
+    OriginOptions recorded = new OriginOptions();
 
     @Option(
             names = "--txn-id",
@@ -51,11 +44,12 @@ final class WriteOptions {
         if (isOnlyIfAbsent) {
             transaction.require(Condition.absent(key));
         }
-        OptionValues.labels(labels).forEach(transaction::label);
+        Origin origin = recorded.origin();
+        origin.labels().forEach(transaction::label);
         if (!transactionId.isEmpty()) {
             transaction.id(transactionId);
         }
-        return transaction.actor(actor).traceId(traceId).build();
+        return transaction.actor(origin.actor()).traceId(origin.traceId()).build();
     }
 
     /** Says that a transaction is committed. */

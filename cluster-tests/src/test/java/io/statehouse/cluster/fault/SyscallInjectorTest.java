@@ -52,9 +52,7 @@ class SyscallInjectorTest {
     @Test
     void aDiskCanBeFullForWritesAlone() throws Exception {
         try (var writer = new Writer(List.of());
-                var injector = SyscallInjector.attach(
-                        writer.process.pid(),
-                        Injection.failing("write", "ENOSPC"))) {
+                var injector = SyscallInjector.attach(writer.process.pid(), Injection.failing("write", "ENOSPC"))) {
             // Its own answers are writes too, so it falls silent; what it wrote tells.
             writer.ask();
             Await.until("a write was hit", Duration.ofSeconds(30), () -> injector.hits() > 0);

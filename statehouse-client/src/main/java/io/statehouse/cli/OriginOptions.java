@@ -1,0 +1,25 @@
+package io.statehouse.cli;
+
+import io.statehouse.client.Origin;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** What a command that writes may record about where the write comes from. */
+final class OriginOptions {
+    @Option(
+            names = "--label",
+            paramLabel = "NAME=VALUE",
+            description = "Record a label with the event; may be given several times.")
+    List<String> labels = new ArrayList<>();
+
+    @Option(names = "--actor", paramLabel = "NAME", description = "Record who acts.")
+    String actor = "";
+
+    @Option(names = "--trace-id", paramLabel = "ID", description = "Record the trace this belongs to.")
+    String traceId = "";
+
+    Origin origin() {
+        return new Origin(actor, traceId, OptionValues.labels(labels));
+    }
+}
