@@ -20,7 +20,11 @@ public final class SettingsCheck {
 
     private SettingsCheck() {}
 
-    /** @throws StartRefusedException naming the setting and what it would do */
+    /**
+     * Checks the settings that Ratis is about to get.
+     *
+     * @throws StartRefusedException naming the setting and what it would do
+     */
     public static void check(RaftProperties properties, Path raftDirectory) {
         checkStorage(properties, raftDirectory);
         checkDurability(properties);
