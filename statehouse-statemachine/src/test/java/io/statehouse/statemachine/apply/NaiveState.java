@@ -2,7 +2,6 @@ package io.statehouse.statemachine.apply;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
@@ -36,9 +35,7 @@ import io.statehouse.statemachine.state.StoredEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -57,20 +54,16 @@ public final class NaiveState {
 
     private record Deadline(long millis, Key key) {}
 
-    private record Kept(@Nullable Command asked, long wallMillis, Reply reply) {}
-
     final TreeMap<Key, List<StoredEntry>> histories = new TreeMap<>(BY_BYTES);
     public final List<CommittedTransaction> commits = new ArrayList<>();
     private final TreeSet<Deadline> deadlines =
             new TreeSet<>(Comparator.comparingLong(Deadline::millis).thenComparing(Deadline::key, BY_BYTES));
-    private final Map<TxnId, Kept> kept = new HashMap<>();
+    private final NaiveReplies replies;
     private final NaiveTokens tokens = new NaiveTokens();
     private final NaiveQuotas quotas = new NaiveQuotas();
     private final NaiveParts parts;
     private final Limits limits;
-    private final Map<TxnId, Kept> committed = new HashMap<>();
     private long logMillis;
-    private int level = FeatureLevel.FIRST;
 
     final NaiveTimelines timelines;
 
@@ -81,12 +74,14 @@ public final class NaiveState {
     /** @param floors the oldest commit as of which a timeline can be read; asked after a batch with a fork in the past, which is alone in it */
     NaiveState(Limits limits, BiFunction<TimelineId, String, CommitTs> floors) {
         this.limits = limits;
+        this.replies = new NaiveReplies(limits, commits);
         this.parts = new NaiveParts(limits);
         this.timelines = new NaiveTimelines(histories, quotas, floors);
     }
 
     public List<Reply> execute(LoggedBatch batch) {
         logMillis = Math.max(logMillis, batch.stamp().proposedWallMillis());
+        replies.setLogTime(logMillis);
         return batch.commands().stream().map(this::execute).toList();
     }
 
@@ -109,8 +104,7 @@ public final class NaiveState {
 
     @Nullable
     Reply fate(TxnId id) {
-        Kept known = known(id);
-        return known == null ? null : again(known.reply());
+        return replies.fate(id);
     }
 
     private Reply execute(Command command) {
@@ -125,7 +119,7 @@ public final class NaiveState {
             quotas.tick();
         }
         if (command instanceof RaiseFeatureLevel raise) {
-            level = Math.max(level, raise.level());
+            replies.raise(raise.level());
         }
         if (command instanceof SystemCommand) {
             return new Reply.Done();
@@ -134,26 +128,21 @@ public final class NaiveState {
         if (unusable != null) {
             return unusable;
         }
-        Kept known = known(command.txnId());
-        if (known != null) {
-            return isOther(command, known) ? new Reply.IdReused() : again(known.reply());
-        }
-        Reply expired = forgotten(command);
-        if (expired != null) {
-            return expired;
-        }
+        Reply repeated = replies.repeated(command);
+        return repeated == null ? replies.keep(command, answer(command)) : repeated;
+    }
+
+    private Reply answer(Command command) {
         return switch (command) {
-            case CommitTransaction commit -> keep(commit, commit, decide(commit));
+            case CommitTransaction commit -> decide(commit);
             case SystemCommand system -> new Reply.Done();
-            case SetRetention set -> keep(set, set, valid(set, valid -> new Reply.RetentionSet()));
-            case SetQuota set -> keep(set, set, valid(set, this::set));
-            case CreateTimeline create ->
-                keep(create, create, valid(create, valid -> change(valid, timelines::create)));
-            case DeleteTimeline delete ->
-                keep(delete, delete, valid(delete, valid -> change(valid, timelines::delete)));
-            case CreateToken create -> keep(create, create, valid(create, tokens::create));
-            case RevokeToken revoke -> keep(revoke, revoke, valid(revoke, tokens::revoke));
-            case ResolveTransaction resolve -> keep(resolve, null, new Reply.Aborted());
+            case SetRetention set -> valid(set, valid -> new Reply.RetentionSet());
+            case SetQuota set -> valid(set, this::set);
+            case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));
+            case DeleteTimeline delete -> valid(delete, valid -> change(valid, timelines::delete));
+            case CreateToken create -> valid(create, tokens::create);
+            case RevokeToken revoke -> valid(revoke, tokens::revoke);
+            case ResolveTransaction resolve -> new Reply.Aborted();
         };
     }
 
@@ -195,77 +184,6 @@ public final class NaiveState {
     private Reply set(SetQuota set) {
         quotas.set(set, timelines.living());
         return new Reply.RetentionSet();
-    }
-
-    private Reply keep(Command command, @Nullable Command asked, Reply reply) {
-        if (reply instanceof Reply.PartsMissing) {
-            return reply;
-        }
-        boolean isForGood = reply instanceof Reply.Aborted && level >= FeatureLevel.ABORTED_FOR_GOOD;
-        kept.put(command.txnId(), new Kept(asked, isForGood ? Long.MAX_VALUE : logMillis, reply));
-        if (reply instanceof Reply.Committed) {
-            committed.put(command.txnId(), new Kept(asked, logMillis, reply));
-        }
-        return reply;
-    }
-
-    private @Nullable Kept known(TxnId id) {
-        Kept known = kept.get(id);
-        return known == null || known.wallMillis() < oldestMillis() ? null : known;
-    }
-
-    private long oldestMillis() {
-        return logMillis - limits.txnIdRetention().toMillis();
-    }
-
-    private @Nullable Reply forgotten(Command command) {
-        TxnId id = command.txnId();
-        if (!id.value().matches("[0-9a-f]{8}-[0-9a-f]{4}-7.*")) {
-            return null;
-        }
-        long madeAt = Long.parseLong(id.value().replace("-", "").substring(0, 12), 16);
-        boolean isOld = madeAt < oldestMillis();
-        if (level < FeatureLevel.IDS_OF_ANY_TIME) {
-            return isOld ? new Reply.IdExpired(madeAt, oldestMillis()) : null;
-        }
-        Kept first = Math.abs(madeAt - logMillis) > 10_000 ? committed.get(id) : null;
-        if (first == null) {
-            return null;
-        }
-        boolean isTold = command instanceof CommitTransaction commit
-                ? commit.isToldByEvents()
-                : command.featureLevel() < FeatureLevel.PREFIX_DELETES;
-        if (!isTold) {
-            return new Reply.IdExpired(madeAt, oldestMillis());
-        }
-        if (command instanceof SettingCommand) {
-            return new Reply.IdReused();
-        }
-        CommittedTransaction made =
-                commits.get((int) ((Reply.Committed) first.reply()).commitTs().value() - 1);
-        List<Long> versions = NaiveMaking.recalled(command, made.events());
-        return versions == null
-                ? new Reply.IdReused()
-                : new Reply.Committed(made.commitTs(), made.wallMillis(), versions, true);
-    }
-
-    private static boolean isOther(Command command, Kept known) {
-        return !(command instanceof ResolveTransaction)
-                && known.asked() != null
-                && !sameRequest(command, known.asked());
-    }
-
-    private static boolean sameRequest(Command one, Command other) {
-        if (one instanceof CommitTransaction commit && other instanceof CommitTransaction before) {
-            return commit.operations().equals(before.operations())
-                    && commit.conditions().equals(before.conditions())
-                    && commit.readSet().equals(before.readSet());
-        }
-        return one.equals(other);
-    }
-
-    private static Reply again(Reply reply) {
-        return reply instanceof Reply.Committed done ? done.again() : reply;
     }
 
     private Reply decide(CommitTransaction commit) {

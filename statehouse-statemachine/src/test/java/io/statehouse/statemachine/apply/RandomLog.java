@@ -21,7 +21,6 @@ import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
-import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
@@ -71,18 +70,15 @@ public final class RandomLog {
             "~",
             "..");
 
-    private static final int BATCH_MILLIS_MAX = 8_000;
+    static final int BATCH_MILLIS_MAX = 8_000;
 
     private final Random random;
     private final String home;
     private final RandomParts parts;
+    private final RandomTimelines timelines;
     private final List<Command> made = new ArrayList<>();
     private long clockMillis = 1_800_000_000_000L;
     private long batchId;
-    /** The numbers of the timelines that there probably are; all are of one namespace. */
-    private final List<TimelineId> timelines = new ArrayList<>();
-
-    private int timelinesMade;
     /** What the keys of the transaction under way are mostly on. */
     private TimelineId here = TimelineId.MAIN;
 
@@ -97,6 +93,7 @@ public final class RandomLog {
         this.random = random;
         this.home = home;
         this.parts = new RandomParts(random, LIMITS);
+        this.timelines = new RandomTimelines(random, home);
     }
 
     public List<LoggedBatch> batches(int count, int commandsMax) {
@@ -154,7 +151,7 @@ public final class RandomLog {
 
     private Command unasked() {
         return switch (random.nextInt(15)) {
-            case 10, 11, 12, 13, 14 -> timeline();
+            case 10, 11, 12, 13, 14 -> timelines.command(made.size());
             case 9 -> new RaiseFeatureLevel(random.nextInt(FeatureLevel.LATEST + 1));
             case 0 -> new CheckDigest(CommitTs.ZERO, StateDigest.EMPTY);
             case 1 -> new ExpireDue();
@@ -164,44 +161,6 @@ public final class RandomLog {
             case 5, 6 -> token();
             default -> commit(badId());
         };
-    }
-
-    private Command timeline() {
-        TxnId id = new TxnId("timeline-" + made.size());
-        if (!timelines.isEmpty() && random.nextInt(3) == 0) {
-            TimelineId gone =
-                    random.nextInt(10) == 0 ? TimelineId.MAIN : timelines.remove(random.nextInt(timelines.size()));
-            return new DeleteTimeline(id, home, gone, CommitOrigin.NONE);
-        }
-        TimelineId parent = anyTimeline();
-        if (random.nextInt(3) == 0) {
-            // It may be refused, and then the next one gets its number.
-            CommitTs at = new CommitTs(random.nextInt(made.size() / 2 + 1));
-            return new CreateTimeline(
-                    id,
-                    random.nextInt(5) == 0 ? hostile(4) : home,
-                    random.nextInt(10) == 0 ? "main" : "t" + random.nextInt(9),
-                    new CreateTimeline.Fork(parent, at),
-                    rule(9 * BATCH_MILLIS_MAX),
-                    false,
-                    CommitOrigin.NONE);
-        }
-        timelinesMade++;
-        timelines.add(new TimelineId(timelinesMade));
-        return new CreateTimeline(
-                id,
-                home,
-                "made" + timelinesMade,
-                new CreateTimeline.Fork(parent, null),
-                random.nextInt(5) == 0 ? 1 + random.nextInt(30 * BATCH_MILLIS_MAX) : 0,
-                random.nextInt(5) == 0,
-                CommitOrigin.NONE);
-    }
-
-    private TimelineId anyTimeline() {
-        return timelines.isEmpty() || random.nextInt(3) == 0
-                ? TimelineId.MAIN
-                : timelines.get(random.nextInt(timelines.size()));
     }
 
     private Command token() {
@@ -241,6 +200,11 @@ public final class RandomLog {
     }
 
     private long rule(int max) {
+        return rule(random, max);
+    }
+
+    /** A bound that is mostly none, and now and then invalid. */
+    static long rule(Random random, int max) {
         return random.nextInt(3) > 0 ? 0 : random.nextInt(40) == 0 ? -1 : 1 + random.nextInt(max);
     }
 
@@ -286,7 +250,7 @@ public final class RandomLog {
     }
 
     private CommitTransaction commit(TxnId id) {
-        here = random.nextBoolean() ? TimelineId.MAIN : anyTimeline();
+        here = random.nextBoolean() ? TimelineId.MAIN : timelines.any();
         return new CommitTransaction(
                 id,
                 list(5, this::operation),
