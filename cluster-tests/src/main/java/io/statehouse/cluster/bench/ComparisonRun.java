@@ -24,14 +24,11 @@ final class ComparisonRun {
     private final Plan plan;
     private final Consumer<String> progress;
 
-    /** The most callers of the load that makes servers and driver warm. */
-    static final int PRIMING_CALLERS_MAX = 64;
-
     /**
      * What is measured: each workload with each number of callers, so many rounds.
      *
-     * @param priming how long each system does each workload before it is measured: a JVM compiles what is hot, and takes its time
-     *     where a lone caller makes little load
+     * @param priming how long each system does each workload before it is measured, divided among the numbers of callers: a JVM
+     *     compiles what is hot
      */
     record Plan(
             List<PeerWorkload> workloads,
@@ -52,20 +49,22 @@ final class ComparisonRun {
         // Histories come first: they are read while the stores hold little else.
         for (PeerWorkload workload : plan.workloads().stream().sorted().toList()) {
             List<Integer> steps = workload.isForOne() ? List.of(1) : plan.callers();
-            prime(workload, Math.min(PRIMING_CALLERS_MAX, Collections.max(steps)));
+            // Few callers take other paths than many. The first to be measured are the last to be primed.
+            steps.reversed()
+                    .forEach(callers -> prime(workload, callers, plan.priming().dividedBy(steps.size())));
             steps.forEach(callers -> figures.addAll(compare(workload, callers)));
         }
         return figures;
     }
 
-    private void prime(PeerWorkload workload, int callers) {
-        if (plan.priming().isZero()) {
+    private void prime(PeerWorkload workload, int callers, Duration time) {
+        if (time.isZero()) {
             return;
         }
         peers.forEach((kind, peer) -> {
             if (peer.can(workload, callers)) {
-                progress.accept(workload.word() + ", warming up " + kind.word() + " ...");
-                var unused = peer.measure(workload, new Schedule(callers, Duration.ZERO, plan.priming()));
+                progress.accept(workload.word() + ", " + callers + " callers, warming up " + kind.word() + " ...");
+                var unused = peer.measure(workload, new Schedule(callers, Duration.ZERO, time));
             }
         });
     }
