@@ -11,8 +11,8 @@ import io.statehouse.statemachine.command.Stamp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /** Makes entries of a log that never was: transactions of one put each, as clients and leaders would have made them. */
@@ -64,12 +64,7 @@ public final class LoggedPuts {
 
     /** A UUID of version 7, as clients make them. */
     TxnId id(long millis) {
-        return new TxnId(String.format(
-                Locale.ROOT,
-                "%08x-%04x-7%03x-8000-%012x",
-                millis >> 16,
-                millis & 0xFFFF,
-                random.nextInt(1 << 12),
-                random.nextLong() >>> 16));
+        long high = millis << 16 | 0x7000 | random.nextInt(1 << 12);
+        return new TxnId(new UUID(high, Long.MIN_VALUE | random.nextLong() >>> 16).toString());
     }
 }
