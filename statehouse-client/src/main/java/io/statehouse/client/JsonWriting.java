@@ -19,6 +19,7 @@ final class JsonWriting {
     static final TypeAdapter<JsonElement> ELEMENTS = new Gson().getAdapter(JsonElement.class);
 
     private static final int DEPTH_MAX = 255;
+    private static final int USUAL_CHARS = 128;
 
     /** JavaScript once ended lines at these two. */
     private static final char LINE_SEPARATOR = '\u2028';
@@ -28,7 +29,7 @@ final class JsonWriting {
     private JsonWriting() {}
 
     static String write(@Nullable Object value) {
-        var out = new StringBuilder();
+        var out = new StringBuilder(USUAL_CHARS);
         write(value, out, 0);
         return out.toString();
     }
@@ -90,7 +91,8 @@ final class JsonWriting {
                 written = i + 1;
             }
         }
-        out.append(text, written, text.length()).append('"');
+        // A whole string is copied at once, a part of one character by character.
+        (written == 0 ? out.append(text) : out.append(text, written, text.length())).append('"');
     }
 
     /** The same text as ever: a repetition of a transaction is known by its contents. */

@@ -109,8 +109,11 @@ final class RunningCall<Q, R> {
 
     /** What is not repeated once it was sent gets half of the time, for there may be no other try. */
     private Duration mostOf(Duration left) {
+        if (call.repeating() != UnaryCall.Repeating.ONCE) {
+            return tryTimeout;
+        }
         Duration half = left.dividedBy(2);
-        return call.repeating() == UnaryCall.Repeating.ONCE && half.compareTo(tryTimeout) > 0 ? half : tryTimeout;
+        return half.compareTo(tryTimeout) > 0 ? half : tryTimeout;
     }
 
     private void tryOnce(Duration time) {
