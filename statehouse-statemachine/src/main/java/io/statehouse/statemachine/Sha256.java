@@ -15,13 +15,25 @@ public final class Sha256 {
     private Sha256() {}
 
     public static byte[] of(byte[]... parts) {
-        MessageDigest digest = DIGEST.get();
-        // What an earlier call left that did not come to its end.
-        digest.reset();
+        MessageDigest digest = begin();
         for (byte[] part : parts) {
             digest.update(part);
         }
         return digest.digest();
+    }
+
+    /** Of the first bytes of an array. */
+    static byte[] ofFirst(int length, byte[] bytes) {
+        MessageDigest digest = begin();
+        digest.update(bytes, 0, length);
+        return digest.digest();
+    }
+
+    private static MessageDigest begin() {
+        MessageDigest digest = DIGEST.get();
+        // What an earlier call left that did not come to its end.
+        digest.reset();
+        return digest;
     }
 
     private static MessageDigest copy() {

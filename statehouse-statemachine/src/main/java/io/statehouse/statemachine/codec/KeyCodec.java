@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.codec;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.ByteWriter;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
@@ -23,9 +24,6 @@ public final class KeyCodec {
 
     /** UTF-8 has no such byte. */
     private static final byte NO_TEXT = (byte) 0xFF;
-
-    private static final int ASCII_MAX = 0x7F;
-    private static final int NOT_PLAIN = -1;
 
     /** What follows the key in a row of the version table. */
     public static final int VERSION_BYTES = 2 * Long.BYTES;
@@ -51,30 +49,29 @@ public final class KeyCodec {
     }
 
     public static byte[] ofNamespace(TimelineId timeline, String namespace) {
-        return join(timeline, namespace);
+        return writeNamespace(ByteWriter.begin(), timeline, namespace).toBytes();
     }
 
     /** That of an agent. */
     public static byte[] ofNamespace(Agent agent) {
-        return join(agent.timeline(), agent.namespace());
+        return ofNamespace(agent.timeline(), agent.namespace());
     }
 
     public static byte[] ofAgent(Agent agent) {
-        return join(agent.timeline(), agent.namespace(), agent.id());
+        return write(ByteWriter.begin(), agent).toBytes();
     }
 
     public static byte[] ofKey(Key key) {
-        Agent agent = key.agent();
-        return join(agent.timeline(), agent.namespace(), agent.id(), key.name());
+        return write(ByteWriter.begin(), key).toBytes();
     }
 
     /** A row of the version table: newest first. */
     public static byte[] ofVersion(byte[] key, CommitTs commitTs, long version) {
-        return ByteBuffer.allocate(key.length + 2 * Long.BYTES)
+        return ByteWriter.begin()
                 .put(key)
                 .putLong(~commitTs.value())
                 .putLong(~version)
-                .array();
+                .toBytes();
     }
 
     /** Where the versions of a key begin that are not newer than a commit. */
@@ -106,12 +103,12 @@ public final class KeyCodec {
 
     /** What the rows of an id's commits begin with. */
     public static byte[] ofTransactions(TxnId id) {
-        return append(new byte[0], id.value());
+        return write(ByteWriter.begin(), id.value()).toBytes();
     }
 
     /** A row of the table of transactions: newest first. */
     public static byte[] ofTransaction(TxnId id, CommitTs commitTs) {
-        return append(ofTransactions(id), ~commitTs.value());
+        return write(ByteWriter.begin(), id.value()).putLong(~commitTs.value()).toBytes();
     }
 
     public static CommitTs commitTsOfTransaction(byte[] row) {
@@ -154,7 +151,7 @@ public final class KeyCodec {
     }
 
     public static byte[] ofNumber(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        return ByteWriter.begin().putLong(number).toBytes();
     }
 
     public static long number(byte[] bytes) {
@@ -197,25 +194,19 @@ public final class KeyCodec {
 
     /** Parts of a key, one behind the other. */
     public static byte[] concat(byte[]... parts) {
-        ByteArrayOutputStream key = new ByteArrayOutputStream();
+        ByteWriter key = ByteWriter.begin();
         for (byte[] part : parts) {
-            key.writeBytes(part);
+            key.put(part);
         }
-        return key.toByteArray();
+        return key.toBytes();
     }
 
     private static byte[] append(byte[] parent, long number) {
-        return ByteBuffer.allocate(parent.length + Long.BYTES)
-                .put(parent)
-                .putLong(number)
-                .array();
+        return ByteWriter.begin().put(parent).putLong(number).toBytes();
     }
 
     public static byte[] append(byte[] parent, String text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(parent.length + text.length() + END_BYTES);
-        bytes.writeBytes(parent);
-        write(bytes, text);
-        return bytes.toByteArray();
+        return write(ByteWriter.begin().put(parent), text).toBytes();
     }
 
     /** The text with which a key goes on after its parent, and ends. */
@@ -231,59 +222,26 @@ public final class KeyCodec {
         return text.toString(StandardCharsets.UTF_8);
     }
 
-    private static byte[] join(TimelineId timeline, String... texts) {
-        int length = Integer.BYTES;
-        for (String text : texts) {
-            length += text.length() + END_BYTES;
-        }
-        byte[] plain = new byte[length];
-        ByteBuffer.wrap(plain).putInt(timeline.id());
-        int end = Integer.BYTES;
-        for (String text : texts) {
-            end = writePlain(plain, end, text);
-            if (end == NOT_PLAIN) {
-                return joinEscaped(timeline, texts);
-            }
-        }
-        return plain;
+    private static ByteWriter writeNamespace(ByteWriter out, TimelineId timeline, String namespace) {
+        return write(out.putInt(timeline.id()), namespace);
     }
 
-    /** Most names are of characters that are a byte each and need no escape; returns where it ended. */
-    private static int writePlain(byte[] bytes, int from, String text) {
-        int end = from;
-        for (int index = 0; index < text.length(); index++) {
-            char next = text.charAt(index);
-            if (next == ESCAPE || next > ASCII_MAX) {
-                return NOT_PLAIN;
-            }
-            bytes[end++] = (byte) next;
-        }
-        bytes[end++] = ESCAPE;
-        bytes[end++] = END;
-        return end;
+    private static ByteWriter write(ByteWriter out, Agent agent) {
+        return write(writeNamespace(out, agent.timeline(), agent.namespace()), agent.id());
     }
 
-    private static byte[] joinEscaped(TimelineId timeline, String... texts) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(ofTimeline(timeline));
-        for (String text : texts) {
-            write(bytes, text);
-        }
-        return bytes.toByteArray();
+    /** Adds what {@link #ofKey} makes. */
+    public static ByteWriter write(ByteWriter out, Key key) {
+        return write(write(out, key.agent()), key.name());
     }
 
-    private static void write(ByteArrayOutputStream bytes, String text) {
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    /** Adds a text with its end. */
+    public static ByteWriter write(ByteWriter out, String text) {
         int from = 0;
-        for (int index = 0; index < utf8.length; index++) {
-            if (utf8[index] == ESCAPE) {
-                bytes.write(utf8, from, index + 1 - from);
-                bytes.write(ESCAPED_ZERO);
-                from = index + 1;
-            }
+        for (int zero = text.indexOf(ESCAPE); zero >= 0; zero = text.indexOf(ESCAPE, from)) {
+            out.putUtf8(text, from, zero + 1).put(ESCAPED_ZERO);
+            from = zero + 1;
         }
-        bytes.write(utf8, from, utf8.length - from);
-        bytes.write(ESCAPE);
-        bytes.write(END);
+        return out.putUtf8(text, from, text.length()).put(ESCAPE).put(END);
     }
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds numbers to numbers at the same places, exactly: a thousand times 0.001 is 1.000. */
 public final class JsonAddition {
+    private static final int LONG_DIGITS = 19;
+
     private JsonAddition() {}
 
     /** Where an amount is; made a pointer only where one is refused. */
@@ -65,6 +67,9 @@ public final class JsonAddition {
         if (!(target instanceof JsonNumber number)) {
             throw new JsonPatchException("there is no number to add to at '" + at + "'");
         }
+        if (isCount(number, digitsMax) && isCount(amount, digitsMax)) {
+            return new JsonNumber(Long.toString(Long.parseLong(number.text()) + Long.parseLong(amount.text())));
+        }
         BigDecimal sum = decimal(number, at, digitsMax).add(decimal(amount, at, digitsMax));
         return new JsonNumber(bounded(sum, at, digitsMax).toPlainString());
     }
@@ -81,6 +86,16 @@ public final class JsonAddition {
             members.set(name, add(members.get(name), added.value(i), new Place(at, name), digitsMax));
         }
         return new JsonObject(members);
+    }
+
+    /** Most amounts are counts, and the sum of two is a long within the bound. */
+    private static boolean isCount(JsonNumber number, int digitsMax) {
+        String text = number.text();
+        boolean isCount = text.length() < Math.min(digitsMax, LONG_DIGITS);
+        for (int index = 0; isCount && index < text.length(); index++) {
+            isCount = text.charAt(index) >= '0' && text.charAt(index) <= '9';
+        }
+        return isCount;
     }
 
     private static BigDecimal decimal(JsonNumber number, Place at, int digitsMax) throws JsonPatchException {

@@ -82,6 +82,18 @@ final class ObjectMembers extends AbstractMap<String, JsonNode> {
         return -1;
     }
 
+    /** The same members in the order of their names. */
+    ObjectMembers sorted() {
+        String[] names = new String[size];
+        Arrays.setAll(names, this::name);
+        Arrays.sort(names);
+        var sorted = new ObjectMembers();
+        for (String name : names) {
+            sorted.add(name, value(positionOf(name)));
+        }
+        return sorted;
+    }
+
     String name(int position) {
         return (String) slots[2 * position];
     }

@@ -1,8 +1,9 @@
 package io.statehouse.statemachine.ledger;
 
 import io.statehouse.statemachine.AccessToken;
-import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.ByteWriter;
 import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -21,10 +22,7 @@ import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.state.Fingerprint;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
 
 /** Makes the fingerprint of what a command asks for. Where it comes from does not count: a retry may carry another trace. */
 public final class Fingerprints {
@@ -57,82 +55,77 @@ public final class Fingerprints {
 
     /** Every part is ended or has a fixed length by its tag, so that no two requests lay out the same bytes. */
     public static Fingerprint of(ClientCommand command) {
-        List<byte[]> parts = new ArrayList<>();
+        ByteWriter out = ByteWriter.begin();
         switch (command) {
-            case CommitTransaction commit -> add(parts, commit);
+            case CommitTransaction commit -> add(out, commit);
             case ResolveTransaction resolve -> {
                 return Fingerprint.NOTHING_ASKED;
             }
             case SetRetention set ->
-                add(
-                        parts,
-                        SET_RETENTION,
-                        KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()),
-                        KeyCodec.ofNumber(set.policy().maxAgeMillis()),
-                        KeyCodec.ofNumber(set.policy().maxCommits()),
-                        KeyCodec.ofNumber(set.policy().keepVersions()));
+                out.put(SET_RETENTION)
+                        .put(KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()))
+                        .putLong(set.policy().maxAgeMillis())
+                        .putLong(set.policy().maxCommits())
+                        .putLong(set.policy().keepVersions());
             case SetQuota set ->
-                add(
-                        parts,
-                        SET_QUOTA,
-                        KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()),
-                        KeyCodec.ofNumber(set.quota().bytesMax()),
-                        KeyCodec.ofNumber(set.quota().agentsMax()),
-                        KeyCodec.ofNumber(set.quota().operationsPerSecondMax()));
-            case CreateToken create -> add(parts, create.token());
+                out.put(SET_QUOTA)
+                        .put(KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()))
+                        .putLong(set.quota().bytesMax())
+                        .putLong(set.quota().agentsMax())
+                        .putLong(set.quota().operationsPerSecondMax());
+            case CreateToken create -> add(out, create.token());
             // Which token has the name is what the node adds that logs it; a repetition may find another one, or none.
-            case RevokeToken revoke -> add(parts, REVOKE_TOKEN, text(revoke.name()));
-            case SettingCommand later -> add(parts, COMMAND_AS_LOGGED, LogCodec.encodeRequest(later));
+            case RevokeToken revoke -> KeyCodec.write(out.put(REVOKE_TOKEN), revoke.name());
+            case SettingCommand later -> out.put(COMMAND_AS_LOGGED).put(LogCodec.encodeRequest(later));
         }
-        return Fingerprint.ofBytes(Arrays.copyOf(Sha256.of(parts.toArray(new byte[0][])), BYTES));
+        return Fingerprint.ofBytes(Arrays.copyOf(out.toSha256(), BYTES));
     }
 
-    private static void add(List<byte[]> parts, CommitTransaction commit) {
+    private static void add(ByteWriter out, CommitTransaction commit) {
         for (KeyOperation operation : commit.operations()) {
-            add(parts, operation);
+            add(out, operation);
         }
         for (CommitCondition condition : commit.conditions()) {
-            byte[] key = KeyCodec.ofKey(condition.key());
+            Key key = condition.key();
             switch (condition) {
                 case CommitCondition.VersionEquals wanted ->
-                    add(parts, VERSION_EQUALS, key, KeyCodec.ofNumber(wanted.version()));
-                case CommitCondition.Exists exists -> add(parts, EXISTS, key);
-                case CommitCondition.Absent absent -> add(parts, ABSENT, key);
+                    add(out, VERSION_EQUALS, key).putLong(wanted.version());
+                case CommitCondition.Exists exists -> add(out, EXISTS, key);
+                case CommitCondition.Absent absent -> add(out, ABSENT, key);
                 case CommitCondition.UnchangedSince since ->
-                    add(parts, UNCHANGED_SINCE, key, commitTs(since.commitTs()));
+                    add(out, UNCHANGED_SINCE, key).putLong(since.commitTs().value());
                 case CommitCondition.AgentUnchangedSince since ->
-                    add(parts, AGENT_UNCHANGED_SINCE, key, commitTs(since.commitTs()));
+                    add(out, AGENT_UNCHANGED_SINCE, key)
+                            .putLong(since.commitTs().value());
             }
         }
         for (RecordedRead read : commit.readSet()) {
-            add(parts, READ, KeyCodec.ofKey(read.key()), KeyCodec.ofNumber(read.version()));
+            add(out, READ, read.key()).putLong(read.version());
         }
     }
 
-    private static void add(List<byte[]> parts, KeyOperation operation) {
+    private static void add(ByteWriter out, KeyOperation operation) {
         switch (operation) {
-            case KeyOperation.Put put ->
-                add(
-                        parts,
-                        put.lifetime(),
-                        KeyCodec.ofKey(put.key()),
-                        put.value().sha256());
-            case KeyOperation.Append append -> {
-                add(parts, APPEND, KeyCodec.ofKey(append.key()), append.value().sha256());
-                add(parts, append.lifetime());
-                if (append.lifetime() instanceof Lifetime.Unbounded) {
-                    parts.add(KeyCodec.ofNumber(0));
+            case KeyOperation.Put put -> {
+                add(out, tag(put.lifetime()), put.key()).put(put.value().sha256());
+                if (!(put.lifetime() instanceof Lifetime.Unbounded)) {
+                    out.putLong(millis(put.lifetime()));
                 }
             }
+            case KeyOperation.Append append ->
+                add(out, APPEND, append.key())
+                        .put(append.value().sha256())
+                        .put(tag(append.lifetime()))
+                        .putLong(millis(append.lifetime()));
             case KeyOperation.Edit edit ->
-                add(
-                        parts,
-                        tag(edit.change()),
-                        KeyCodec.ofKey(edit.key()),
-                        edit.argument().sha256());
-            case KeyOperation.Computed later -> add(parts, AS_LOGGED, Sha256.of(TransactionCodec.encode(later)));
-            case KeyOperation.Delete delete -> add(parts, DELETE, KeyCodec.ofKey(delete.key()));
+                add(out, tag(edit.change()), edit.key()).put(edit.argument().sha256());
+            case KeyOperation.Computed later -> out.put(AS_LOGGED).put(Sha256.of(TransactionCodec.encode(later)));
+            case KeyOperation.Delete delete -> add(out, DELETE, delete.key());
         }
+    }
+
+    private static ByteWriter add(ByteWriter out, byte tag, Key key) {
+        return KeyCodec.write(out.put(tag), key);
     }
 
     private static byte tag(KeyOperation.Change change) {
@@ -143,42 +136,31 @@ public final class Fingerprints {
         };
     }
 
-    /** A put with what it puts, and the time that it holds. */
-    private static void add(List<byte[]> parts, Lifetime lifetime, byte[]... put) {
-        switch (lifetime) {
-            case Lifetime.Unbounded unbounded -> add(parts, PUT, put);
-            case Lifetime.Lasting lasting -> {
-                add(parts, PUT_FOR_A_TIME, put);
-                parts.add(KeyCodec.ofNumber(lasting.millis()));
-            }
-            case Lifetime.Until until -> {
-                add(parts, PUT_UNTIL, put);
-                parts.add(KeyCodec.ofNumber(until.wallMillis()));
-            }
-        }
+    private static byte tag(Lifetime lifetime) {
+        return switch (lifetime) {
+            case Lifetime.Unbounded unbounded -> PUT;
+            case Lifetime.Lasting lasting -> PUT_FOR_A_TIME;
+            case Lifetime.Until until -> PUT_UNTIL;
+        };
     }
 
-    private static void add(List<byte[]> parts, AccessToken token) {
-        add(parts, CREATE_TOKEN, text(token.name()), text(token.secretSha256()));
+    private static long millis(Lifetime lifetime) {
+        return switch (lifetime) {
+            case Lifetime.Unbounded unbounded -> 0;
+            case Lifetime.Lasting lasting -> lasting.millis();
+            case Lifetime.Until until -> until.wallMillis();
+        };
+    }
+
+    private static void add(ByteWriter out, AccessToken token) {
+        KeyCodec.write(out.put(CREATE_TOKEN), token.name());
+        KeyCodec.write(out, token.secretSha256());
         for (Grant grant : token.grants()) {
-            parts.add(text(grant.role().name()));
-            parts.add(text(grant.namespace()));
+            KeyCodec.write(out, grant.role().name());
+            KeyCodec.write(out, grant.namespace());
         }
         if (token.expiresMillis() != 0) {
-            parts.add(KeyCodec.ofNumber(token.expiresMillis()));
+            out.putLong(token.expiresMillis());
         }
-    }
-
-    private static byte[] text(String text) {
-        return KeyCodec.append(new byte[0], text);
-    }
-
-    private static byte[] commitTs(CommitTs at) {
-        return KeyCodec.ofNumber(at.value());
-    }
-
-    private static void add(List<byte[]> parts, byte tag, byte[]... rest) {
-        parts.add(new byte[] {tag});
-        Collections.addAll(parts, rest);
     }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.statehouse.statemachine.Sha256;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -135,9 +137,11 @@ class JsonParserTest {
     }
 
     @Test
-    void sortedTextIsTheSameInWhateverOrderMembersWere() throws JsonSyntaxException {
-        assertThat(JsonWriter.sortedText(parse("{\"b\":[2,{\"d\":1,\"c\":1.0}],\"a\":{\"x\":\"\\n\",\"\":{}}}")))
-                .isEqualTo("{\"a\":{\"\":{},\"x\":\"\\n\"},\"b\":[2,{\"c\":1.0,\"d\":1}]}");
+    void theSortedHashIsTheSameInWhateverOrderMembersWere() throws JsonSyntaxException {
+        String sorted = "{\"a\":{\"\":{},\"x\":\"\\n\"},\"b\":[2,{\"c\":1.0,\"d\":1}]}";
+
+        assertThat(JsonWriter.sortedSha256(parse("{\"b\":[2,{\"d\":1,\"c\":1.0}],\"a\":{\"x\":\"\\n\",\"\":{}}}")))
+                .isEqualTo(Sha256.of(sorted.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

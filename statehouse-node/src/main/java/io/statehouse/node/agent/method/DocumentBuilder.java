@@ -10,12 +10,12 @@ import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.json.ObjectBuilder;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentBuilder {
     public static final JsonNode NULL = new JsonNull();
 
-    private final Map<String, JsonNode> members;
+    private final ObjectBuilder members;
 
-    private DocumentBuilder(Map<String, JsonNode> members) {
-        this.members = new LinkedHashMap<>(members);
+    private DocumentBuilder(JsonObject first) {
+        this.members = new ObjectBuilder(first);
     }
 
     public static DocumentBuilder empty() {
-        return new DocumentBuilder(Map.of());
+        return new DocumentBuilder(JsonObject.EMPTY);
     }
 
     public static DocumentBuilder of(JsonNode object) {
-        return new DocumentBuilder(((JsonObject) object).members());
+        return new DocumentBuilder((JsonObject) object);
     }
 
     public static DocumentBuilder parse(JsonBytes json) {
@@ -46,7 +46,7 @@ public final class DocumentBuilder {
     }
 
     public DocumentBuilder with(String name, @Nullable JsonNode value) {
-        members.put(name, value == null ? NULL : value);
+        members.set(name, value == null ? NULL : value);
         return this;
     }
 
@@ -67,7 +67,7 @@ public final class DocumentBuilder {
     }
 
     public JsonNode node(String name) {
-        return members.getOrDefault(name, NULL);
+        return Objects.requireNonNullElse(members.get(name), NULL);
     }
 
     public boolean has(String name) {
@@ -94,7 +94,7 @@ public final class DocumentBuilder {
     }
 
     public JsonObject toNode() {
-        return new JsonObject(members);
+        return members.build();
     }
 
     public JsonBytes toJson() {

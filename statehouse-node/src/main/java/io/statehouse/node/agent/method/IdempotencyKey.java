@@ -24,7 +24,7 @@ public final class IdempotencyKey {
 
     /** What stands for the parameters of a call: the same for the same members in any order. */
     public static String ofParams(JsonNode params) {
-        return hash(JsonWriter.sortedText(params)).substring(0, HASH_DIGITS);
+        return HexFormat.of().formatHex(JsonWriter.sortedSha256(params), 0, HASH_DIGITS / 2);
     }
 
     /** What stands for a key of any length. */

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The metadata of an event as it is kept. Nothing that was given is lost: a field without a place of its own is kept as text in
@@ -31,6 +33,11 @@ final class EventMetadata {
     private static final String EXTRA = "extra";
     private static final List<String> TEXTS = List.of("worker_id", "model", "tool_name");
     private static final List<String> COUNTS = List.of(TOKENS_IN, TOKENS_OUT, "duration_ms");
+
+    /** The fields that have a place of their own. */
+    private static final Set<String> OWN = Stream.of(TEXTS, COUNTS, List.of("cost_usd", EXTRA))
+            .flatMap(List::stream)
+            .collect(Collectors.toUnmodifiableSet());
 
     /** What the counts of tokens are called by providers, their clients and OpenTelemetry ({@link #plain} names), and here. */
     private static final Map<String, String> SPELLINGS = Map.of(
@@ -80,7 +87,7 @@ final class EventMetadata {
         if (isAll) {
             given.toNode().members().forEach((name, value) -> take(name, value, counts));
             given.toNode().members().forEach((name, value) -> {
-                if (TOTALS.contains(plain(name)) && isWhole(value)) {
+                if (!OWN.contains(name) && TOTALS.contains(plain(name)) && isWhole(value)) {
                     complete(Long.parseLong(((JsonNumber) value).text()), counts);
                 }
             });
@@ -99,10 +106,7 @@ final class EventMetadata {
 
     /** A field that is none of ours. */
     private void take(String name, JsonNode value, Map<String, Long> counts) {
-        if (TEXTS.contains(name)
-                || COUNTS.contains(name)
-                || List.of("cost_usd", EXTRA).contains(name)
-                || !given.has(name)) {
+        if (OWN.contains(name) || !given.has(name)) {
             return;
         }
         String meant = SPELLINGS.get(plain(name));
