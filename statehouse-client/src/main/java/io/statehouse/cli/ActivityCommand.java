@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "activity",
-        description = "Shows when an agent committed and how much, without reading what it wrote.",
+        description = "Counts an agent's commits over time, without reading values.",
         footer = {
             "",
             "Examples:",
@@ -24,13 +24,13 @@ final class ActivityCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "AGENT",
-            description = "The agent; without it, all of the namespace.")
+            description = "The agent. Default: all agents of the namespace.")
     String agent = "";
 
-    @Option(names = "--from", paramLabel = "WHEN", description = "From this moment on: a commit_ts or a time.")
+    @Option(names = "--from", paramLabel = "WHEN", description = "Start of the range: a commit_ts or a time.")
     String from = "";
 
-    @Option(names = "--to", paramLabel = "WHEN", description = "Until this moment: a commit_ts or a time.")
+    @Option(names = "--to", paramLabel = "WHEN", description = "End of the range: a commit_ts or a time.")
     String to = "";
 
     @Option(

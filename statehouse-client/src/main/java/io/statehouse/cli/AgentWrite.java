@@ -9,7 +9,7 @@ final class AgentWrite {
     @Option(
             names = "--txn-id",
             paramLabel = "ID",
-            description = "Call under this transaction id: the same command repeated changes nothing twice.")
+            description = "Use this transaction id, which makes the command safe to retry.")
     String transactionId = "";
 
     /** Calls a method and returns the JSON that it answers. */

@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
         name = "agents",
         description = {
             "Lists the agents of the namespace that have ever been written to.",
-            "Those whose ids begin with @ hold the data of the agent layer, such as sessions and leases: they are"
-                    + " listed with --all, and always in --json."
+            "Agents whose ids begin with @ hold the data of the agent layer, such as sessions and"
+                    + " leases: they are listed with --all, and always in --json."
         },
         footer = {"", "Example:", "  statehousectl agents --namespace prod --prefix planner-"})
 final class AgentsCommand extends CliCommand {
@@ -20,7 +20,7 @@ final class AgentsCommand extends CliCommand {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only agents whose ids start with TEXT.")
     String prefix = "";
 
-    @Option(names = "--all", description = "List those whose ids begin with @, too.")
+    @Option(names = "--all", description = "Include agents whose ids begin with @.")
     boolean isAll;
 
     @Override

@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
 final class ApprovalCommand {
     @Command(
             name = "request",
-            description = "Requests approval of an action with exactly these arguments. Repeated with the same --id, it"
-                    + " shows what has become of the request.",
+            description = "Requests approval of an action with exactly these arguments. Repeated with the same"
+                    + " --id, it shows the status of the request.",
             footer = {
                 "",
                 "Example:",
@@ -43,22 +43,22 @@ final class ApprovalCommand {
                 description = "The arguments, or - to read stdin, or @FILE.")
         String arguments = "";
 
-        @Option(names = "--id", paramLabel = "ID", description = "Names the approval. Default: a new id.")
+        @Option(names = "--id", paramLabel = "ID", description = "The id of the approval. Default: a new id.")
         @Nullable
         String id;
 
-        @Option(names = "--requester", paramLabel = "NAME", description = "Who wants to do it.")
+        @Option(names = "--requester", paramLabel = "NAME", description = "The name of the requester.")
         @Nullable
         String requester;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, recorded with the approval.")
         @Nullable
         String reason;
 
         @Option(
                 names = "--expires-in",
                 paramLabel = "TIME",
-                description = "It can be decided and used for 90s, 15m, 12h or 30d. Default: 1d.")
+                description = "Time to decide and use the approval: 90s, 15m, 12h, 30d. Default: 1d.")
         String life = "1d";
 
         @Mixin
@@ -80,10 +80,10 @@ final class ApprovalCommand {
 
     @Command(
             name = "list",
-            description = "Lists the approvals that can be decided.",
+            description = "Lists pending approvals.",
             footer = {"", "Example:", "  statehousectl approval list --all"})
     static final class ListAll extends CliCommand {
-        @Option(names = "--all", description = "List those that were decided or have expired, too.")
+        @Option(names = "--all", description = "Include decided and expired approvals.")
         boolean isAll;
 
         @Override
@@ -103,7 +103,7 @@ final class ApprovalCommand {
 
     @Command(
             name = "show",
-            description = "Shows an approval with the arguments that it is for.",
+            description = "Shows an approval and the arguments of its action.",
             footer = {"", "Example:", "  statehousectl approval show order-7 --wait 5m"})
     static final class Show extends CliCommand {
         /** How long one call waits. */
@@ -112,7 +112,7 @@ final class ApprovalCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The approval.")
         String id = "";
 
-        @Option(names = "--wait", paramLabel = "TIME", description = "Wait up to 90s, 15m or 12h for a decision.")
+        @Option(names = "--wait", paramLabel = "TIME", description = "Wait this long for a decision: 90s, 15m, 12h.")
         String wait = "";
 
         @Override
@@ -163,8 +163,8 @@ final class ApprovalCommand {
 
     @Command(
             name = "decide",
-            description = "Approves or refuses a request; --refuse also withdraws an approval that was not used yet."
-                    + " Needs the role operator in the namespace.",
+            description = "Approves or refuses a request; --refuse also withdraws an approval that was not used"
+                    + " yet. Needs the operator role in the namespace.",
             footer = {
                 "",
                 "Example:",
@@ -174,24 +174,27 @@ final class ApprovalCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The approval.")
         String id = "";
 
-        @Option(names = "--approve", description = "It may be done, once.")
+        @Option(names = "--approve", description = "Allow the action to run once.")
         boolean isApproved;
 
-        @Option(names = "--refuse", description = "It may not be done.")
+        @Option(names = "--refuse", description = "Refuse the action.")
         boolean isRefused;
 
-        @Option(names = "--by", paramLabel = "NAME", description = "Who decides. Default: the name of the token.")
+        @Option(
+                names = "--by",
+                paramLabel = "NAME",
+                description = "The name of the decider. Default: the name of the token.")
         @Nullable
         String by;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "The reason, recorded with the approval.")
         @Nullable
         String reason;
 
         @Option(
                 names = "--digest",
                 paramLabel = "SHA256",
-                description = "Only if this is the digest of action and arguments, as show --json prints it.")
+                description = "Decide only if the action and its arguments have this digest, as show --json prints it.")
         @Nullable
         String digest;
 

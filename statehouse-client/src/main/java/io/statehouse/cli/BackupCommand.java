@@ -9,15 +9,15 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Copies the state of a node of --address into a directory while the cluster goes on: every commit"
-                + " acknowledged before it began, with its numbers and times. statehoused restore begins a new cluster"
-                + " with it.",
+        description = "Copies the state of one node into a directory while the cluster keeps serving. The"
+                + " backup holds every commit acknowledged before it began, with its commit_ts and time."
+                + " statehoused restore creates a new cluster from it.",
         footer = {
             "",
             "Examples:",
             "  statehousectl backup /backups/2026-11-21",
             "  statehousectl backup /backups/2026-11-21 --address node2:50051",
-            "The directory must be new or empty. Of several nodes the first one that answers is asked."
+            "The directory must be new or empty. The first node of --address that answers is used."
         })
 final class BackupCommand extends CliCommand {
     private static final long MIB = 1L << 20;

@@ -24,8 +24,9 @@ final class BenchCommand extends CliCommand {
             names = "--mode",
             paramLabel = "closed|open",
             description = {
-                "closed: each caller waits for its answer before it goes on; open: operations start at --rate,",
-                "and latency counts from when they were due, so a stall counts for all it delays. Default: closed."
+                "closed: each caller waits for a response before its next operation; open: operations"
+                        + " start at --rate,",
+                "and latency counts from the scheduled start, so it includes stalls. Default: closed."
             })
     BenchPlan.Mode mode = BenchPlan.Mode.CLOSED;
 
@@ -41,10 +42,10 @@ final class BenchCommand extends CliCommand {
     @Option(names = "--value-size", paramLabel = "BYTES", description = "The size of a value. Default: 256.")
     int valueBytes = 256;
 
-    @Option(names = "--agents", paramLabel = "N", description = "Over how many agents to spread. Default: 64.")
+    @Option(names = "--agents", paramLabel = "N", description = "Number of agents. Default: 64.")
     int agents = 64;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Over how many keys of each. Default: 64.")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys per agent. Default: 64.")
     int keys = 64;
 
     @Option(names = "--warmup", paramLabel = "TIME", description = "How long to run before measuring. Default: 3s.")
@@ -59,7 +60,7 @@ final class BenchCommand extends CliCommand {
             description = "Client instances, each with its own connections. Default: 1.")
     int clients = 1;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides the order of operations. Default: 1.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed for the order of operations. Default: 1.")
     long seed = 1;
 
     @Override

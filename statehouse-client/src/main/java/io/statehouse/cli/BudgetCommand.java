@@ -31,7 +31,7 @@ final class BudgetCommand {
 
     /** Amounts by unit. They are sent as text, and the server says what is wrong with them. */
     static final class Amounts {
-        @Option(names = "--tokens", paramLabel = "N", description = "Tokens.")
+        @Option(names = "--tokens", paramLabel = "N", description = "Number of model tokens.")
         @Nullable
         String tokens;
 
@@ -39,7 +39,7 @@ final class BudgetCommand {
         @Nullable
         String money;
 
-        @Option(names = "--calls", paramLabel = "N", description = "Calls.")
+        @Option(names = "--calls", paramLabel = "N", description = "Number of calls.")
         @Nullable
         String calls;
 
@@ -68,9 +68,8 @@ final class BudgetCommand {
 
     @Command(
             name = "set",
-            description =
-                    "Sets the limits of a budget; a unit that is not named is counted and not bounded. Needs the role"
-                            + " operator in the namespace.",
+            description = "Sets the limits of a budget; an omitted unit is counted but not limited. Needs the"
+                    + " operator role in the namespace.",
             footer = {
                 "",
                 "Examples:",
@@ -109,7 +108,7 @@ final class BudgetCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a budget: it bounds nothing any more. Needs the role operator in the namespace.",
+            description = "Removes a budget and its limits. Needs the operator role in the namespace.",
             footer = {"", "Example:", "  statehousectl budget remove agent:buyer --per day"})
     static final class Remove extends CliCommand {
         @Parameters(index = "0", paramLabel = "BUDGET", description = "The budget.")
@@ -130,8 +129,7 @@ final class BudgetCommand {
 
     @Command(
             name = "show",
-            description =
-                    "Shows a budget over each period that it is set for, and the reservations that hold some of it.",
+            description = "Shows a budget for each of its periods, and its open reservations.",
             footer = {"", "Example:", "  statehousectl budget show agent:buyer"})
     static final class Show extends CliCommand {
         @Parameters(index = "0", paramLabel = "BUDGET", description = "The budget.")
@@ -184,16 +182,15 @@ final class BudgetCommand {
 
     @Command(
             name = "reserve",
-            description =
-                    "Reserves the most that a call can take, from all budgets that bound it or from none, and prints the"
-                            + " id of the reservation.",
+            description = "Reserves the maximum cost of a call from all budgets that apply, or from none, and"
+                    + " prints the reservation id.",
             footer = {"", "Example:", "  statehousectl budget reserve --agent buyer --model large --money 0.25"})
     static final class Reserve extends CliCommand {
         @Option(names = "--agent", paramLabel = "NAME", description = "The agent that makes the call.")
         @Nullable
         String agent;
 
-        @Option(names = "--session", paramLabel = "ID", description = "The session that it is made in.")
+        @Option(names = "--session", paramLabel = "ID", description = "The session of the call.")
         @Nullable
         String sessionId;
 
@@ -212,7 +209,7 @@ final class BudgetCommand {
                 names = "--expires-in",
                 paramLabel = "TIME",
                 description =
-                        "A reservation that is neither settled nor released expires after 90s, 15m or 12h. Default: 10m.")
+                        "The reservation expires after this time unless settled or released: 90s, 15m, 12h. Default: 10m.")
         String life = "10m";
 
         @Mixin
@@ -237,7 +234,7 @@ final class BudgetCommand {
 
     @Command(
             name = "settle",
-            description = "Charges the actual cost of a call; for a unit that is not named, the reserved amount.",
+            description = "Charges the actual cost of a call; an omitted unit is charged as reserved.",
             footer = {"", "Example:", "  statehousectl budget settle ID --money 0.19"})
     static final class Settle extends CliCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The reservation.")
@@ -266,7 +263,7 @@ final class BudgetCommand {
 
     @Command(
             name = "release",
-            description = "Gives back what was reserved for a call that took nothing.",
+            description = "Releases a reservation without a charge.",
             footer = {"", "Example:", "  statehousectl budget release ID"})
     static final class Release extends CliCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The reservation.")
@@ -291,7 +288,7 @@ final class BudgetCommand {
                 names = "--by",
                 paramLabel = "NAME",
                 split = ",",
-                description = "Tell apart by day, agent, model or tool; several with commas.")
+                description = "Group by day, agent, model or tool; separate several with commas.")
         List<String> by = new ArrayList<>();
 
         @Option(names = "--from", paramLabel = "DAY", description = "Since this day (UTC), such as 2026-10-01.")

@@ -35,7 +35,7 @@ final class ClusterCommand {
                 "  statehousectl cluster status --of node2:50051"
             })
     static final class Status extends CliCommand {
-        @Option(names = "--of", paramLabel = "HOST:PORT", description = "Ask this node and no other.")
+        @Option(names = "--of", paramLabel = "HOST:PORT", description = "Ask only this node.")
         String endpoint = "";
 
         @Override
@@ -101,9 +101,8 @@ final class ClusterCommand {
 
     @Command(
             name = "snapshot",
-            description =
-                    "Has every member, or one node, force its state to its disk now and purge its Raft log behind it."
-                            + " History is not touched.",
+            description = "Takes a snapshot on every member, or on one node: flushes the state to disk and purges"
+                    + " the Raft log up to it. History is not touched.",
             footer = {
                 "",
                 "Examples:",
@@ -180,8 +179,8 @@ final class ClusterCommand {
     @Command(
             name = "reset-time",
             description = {
-                "Sets log time, by which keys expire and commits are dated, back to the clocks of the members.",
-                "For a cluster whose clocks were ahead for long. Put the clocks right before."
+                "Resets log time to the members' clocks. Log time expires keys and timestamps commits.",
+                "Use it after the clocks ran ahead for a long time. Correct the clocks first."
             },
             footer = {"", "Example:", "  statehousectl cluster reset-time"})
     static final class ResetTime extends CliCommand {

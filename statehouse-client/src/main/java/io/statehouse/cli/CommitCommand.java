@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "commit",
-        description = "Commits a transaction written as JSON: all of it or nothing.",
+        description = "Commits a transaction, given as JSON, atomically.",
         footer = {
             "",
             "Example:",
@@ -23,10 +23,11 @@ import picocli.CommandLine.Option;
             "  END",
             "",
             "Fields: txn_id, operations, conditions, read_set, actor, trace_id, labels.",
-            "An operation has one of value, put_if_absent, append, add, merge_patch, json_patch, and of delete, delete_prefix,"
-                    + " touch, which are true. A value, an item and a touch may have a ttl such as 1h.",
+            "An operation has one of value, put_if_absent, append, add, merge_patch, json_patch,"
+                    + " delete, delete_prefix, touch; set the last three to true. A put, an append and a touch"
+                    + " may have a ttl such as 1h.",
             "A condition has one of version_equals, exists, unchanged_since; an entry of read_set has a version.",
-            "Everything with a key may have a namespace."
+            "Each operation, condition and read_set entry may have its own namespace."
         })
 final class CommitCommand extends CliCommand {
     @Option(

@@ -26,7 +26,7 @@ final class DeleteCommand extends CliCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
     String key = "";
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Delete all keys that start so, up to 10000.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Delete all keys with this prefix, up to 10000.")
     String prefix = "";
 
     @Option(names = "--all", description = "Delete all keys of the agent, up to 10000.")

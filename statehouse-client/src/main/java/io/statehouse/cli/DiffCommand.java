@@ -21,30 +21,34 @@ import picocli.CommandLine.Parameters;
             "  statehousectl diff ada plan --from-version 3 --to-version 5",
             "  statehousectl diff ada --from 1041 --to 2026-11-21T10:15:30Z",
             "  statehousectl diff ada --with bob",
-            "Without --to the present is compared. Exit code 0, whether or not something differs."
+            "Without --to, the new side is the latest state. Exit code 0, whether or not something differs."
         })
 final class DiffCommand extends CliCommand {
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
     String agent = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key; without it all of them.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "The key. Default: all keys of the agent.")
     String key = "";
 
-    @Option(names = "--from", paramLabel = "WHEN", description = "The moment before: a commit_ts or a time.")
+    @Option(names = "--from", paramLabel = "WHEN", description = "The old side: a commit_ts or a time.")
     String from = "";
 
-    @Option(names = "--to", paramLabel = "WHEN", description = "The moment after: a commit_ts or a time.")
+    @Option(names = "--to", paramLabel = "WHEN", description = "The new side: a commit_ts or a time.")
     String to = "";
 
-    @Option(names = "--from-version", paramLabel = "N", description = "The version of KEY before.")
+    @Option(names = "--from-version", paramLabel = "N", description = "The old version of KEY.")
     @Nullable
     Long fromVersion;
 
-    @Option(names = "--to-version", paramLabel = "N", description = "The version of KEY after.")
+    @Option(names = "--to-version", paramLabel = "N", description = "The new version of KEY.")
     @Nullable
     Long toVersion;
 
-    @Option(names = "--with", paramLabel = "AGENT", description = "Compare with this agent instead of with itself.")
+    @Option(names = "--with", paramLabel = "AGENT", description = "Take the new side from this agent instead of AGENT.")
     String other = "";
 
     @Override

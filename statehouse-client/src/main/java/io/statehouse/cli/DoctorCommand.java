@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Looks for what is wrong with a cluster, or with one node, and says what to do about it: nodes that do not"
-                    + " answer, leadership, quorum, lag, disk space, clocks, versions, settings that differ, and old timelines that keep the past.",
+            "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
+                    + " quorum, lag, disk space, clocks, versions, settings that differ, and old timelines that"
+                    + " hold back history retention.",
             "Exit code: 0 nothing to do, 2 something to look at, 3 something to repair."
         },
         footer = {
@@ -31,7 +32,7 @@ final class DoctorCommand extends CliCommand {
     /** A node that needs longer to say how it is counts as one that does not answer. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
-    @Option(names = "--of", paramLabel = "HOST:PORT", description = "Look at this node only.")
+    @Option(names = "--of", paramLabel = "HOST:PORT", description = "Check only this node.")
     String endpoint = "";
 
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "dump",
-        description = "Writes all that the keys of an agent, or of all agents, hold or held at one commit_ts.",
+        description = "Writes the keys and values of an agent, or of all agents, as of one commit_ts.",
         footer = {
             "",
             "Examples:",
@@ -38,7 +38,7 @@ final class DumpCommand extends CliCommand {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "Write there instead of to stdout; the file appears when it is complete.")
+            description = "Write to FILE instead of stdout; the file appears when it is complete.")
     String file = "";
 
     @Option(

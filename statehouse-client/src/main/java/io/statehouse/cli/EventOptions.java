@@ -9,13 +9,13 @@ import picocli.CommandLine.Option;
 
 /** Which events a command shows, and how. */
 final class EventOptions {
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only events with a key that starts so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only events on a key with this prefix.")
     String prefix = "";
 
     @Option(
             names = "--kind",
             paramLabel = "any|put|delete|expiry",
-            description = "Only events with a put, with a delete, or with a delete because a deadline had come.")
+            description = "Only events with a put, a delete, or the expiry of a key.")
     ReplayQuery.Kind kind = ReplayQuery.Kind.ANY;
 
     @Option(

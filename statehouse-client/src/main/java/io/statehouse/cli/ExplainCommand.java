@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  statehousectl explain 0193f0a4-0006 --replaced --downstream",
             "  statehousectl explain ada plan --version 3",
-            "Reads are shown as far as the writer recorded them; a transaction of the client SDK records them automatically."
+            "Only reads that the writer recorded are shown; a transaction of the client SDK records"
+                    + " them automatically."
         })
 final class ExplainCommand extends CliCommand {
     private static final String ERASED = "(erased by retention)";

@@ -15,10 +15,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
-        description =
-                "Writes every commit of a namespace as JSON Lines, in order: what was put and deleted, the versions,"
-                        + " the times, who and why. import puts them into another cluster; only backup and restore keep the"
-                        + " numbers.",
+        description = "Writes every commit of a namespace as JSON Lines, in order: puts, deletes, versions,"
+                + " times, origin and read set. import loads them into another cluster; only backup and"
+                + " restore preserve commit_ts.",
         footer = {
             "",
             "Examples:",
@@ -31,16 +30,16 @@ final class ExportCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "NAMESPACE",
-            description = "The namespace; without it that of --namespace.")
+            description = "The namespace. Default: --namespace.")
     String namespace = "";
 
-    @Option(names = "--all", description = "Every namespace: each commit whole, also where it spans several.")
+    @Option(names = "--all", description = "Export all namespaces; a commit that spans several stays whole.")
     boolean isOfAll;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "Write there instead of to stdout; the file appears when it is complete.")
+            description = "Write to FILE instead of stdout; the file appears when it is complete.")
     String file = "";
 
     @Override

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "get",
-        description = "Shows what a key holds, or held; or several keys, all at one commit_ts.",
+        description = "Shows the current or a past value of one or more keys, all at one commit_ts.",
         footer = {
             "",
             "Examples:",
@@ -46,7 +46,7 @@ final class GetCommand extends CliCommand {
                     "Write the value to a file, or to stdout (-): as bytes if it was put with a content type, or as JSON.")
     String file = "";
 
-    @Option(names = "--pretty", description = "Lay the JSON out, one field per line.")
+    @Option(names = "--pretty", description = "Pretty-print the JSON, one field per line.")
     boolean isPretty;
 
     @Option(names = "--version", paramLabel = "N", description = "Show this version of the key instead of the latest.")

@@ -32,7 +32,7 @@ import picocli.CommandLine.ScopeType;
             "  statehousectl --address node1:50051,node2:50051 cluster status",
             "",
             "Exit codes: 0 done, 1 refused, unreachable or missing, 130 interrupted.",
-            "Data goes to stdout, everything else to stderr. Ids that begin with - come behind --."
+            "Data goes to stdout, everything else to stderr. Put -- before ids that begin with -."
         })
 final class GlobalOptions {
     /** Where the nodes are; the first that is set counts. */
@@ -62,9 +62,9 @@ final class GlobalOptions {
             paramLabel = "HOST:PORT[,...]",
             scope = ScopeType.INHERIT,
             description = {
-                "Addresses of nodes; one is enough, all are better.",
-                "Default: $STATEHOUSE_ADDRESS or $STATEHOUSE_ADDR, else what $STATEHOUSE_MEMBERS says of"
-                        + " $STATEHOUSE_NODE_ID, else localhost:50051."
+                "Node addresses. One is enough; list all for failover.",
+                "Default: $STATEHOUSE_ADDRESS or $STATEHOUSE_ADDR, else the API address of"
+                        + " $STATEHOUSE_NODE_ID in $STATEHOUSE_MEMBERS, else localhost:50051."
             })
     String address = "";
 
@@ -140,7 +140,7 @@ final class GlobalOptions {
     @Option(
             names = "--json",
             scope = ScopeType.INHERIT,
-            description = "Answer in JSON: one object, or one object per line where events or entries are listed.")
+            description = "Print JSON: one object, or one object per line where events or entries are listed.")
     boolean isJson;
 
     @Option(
@@ -149,7 +149,7 @@ final class GlobalOptions {
             description = "Print only data and errors.")
     boolean isQuiet;
 
-    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Never color anything. Also: $NO_COLOR.")
+    @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Disable colors. Also: $NO_COLOR.")
     boolean isColorless;
 
     /** The environment's options, overruled by those that were typed. */

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "health",
-        description = "Checks whether a node serves.",
+        description = "Checks whether a node is serving.",
         footer = {"", "Example:", "  statehousectl health --address node1:50051 --timeout 1"})
 final class HealthCommand extends CliCommand {
     private static final String SERVING = "ok";

@@ -13,9 +13,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
-        description =
-                "Commits the commits of an export again, or, with an AGENT, puts the values of a dump. Versions and"
-                        + " commit_ts are made anew. An import of an export that broke off goes on when it is run again.",
+        description = "Imports the commits of an export or, with AGENT, the values of a dump. The cluster"
+                + " assigns new versions and commit_ts. To resume an interrupted import of an export, run it"
+                + " again.",
         footer = {
             "",
             "Examples:",
@@ -32,8 +32,7 @@ final class ImportCommand extends CliCommand {
     @Parameters(
             arity = "1..2",
             paramLabel = "[AGENT] FILE",
-            description =
-                    "What export wrote, or - to read stdin; behind the agent to write to: what dump wrote as JSON.")
+            description = "FILE is an export or, after AGENT, a JSON dump to write to that agent; - reads stdin.")
     List<String> words = new ArrayList<>();
 
     @Override

@@ -9,14 +9,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "keys",
-        description =
-                "Lists the keys of an agent that hold a value, in the order of their bytes unless told otherwise.",
+        description = "Lists the keys of an agent that hold a value, in byte order by default.",
         footer = {"", "Example:", "  statehousectl keys ada --prefix tool/"})
 final class KeysCommand extends CliCommand {
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
     String agent = "";
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that start so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
     String prefix = "";
 
     @Option(

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "leases",
-        description = "Lists the leases that are held in the namespace, by whom, and how many wait for each.",
+        description = "Lists the held leases of the namespace, with holder and number of waiters.",
         footer = {"", "Example:", "  statehousectl leases --prefix order/"})
 final class LeasesCommand extends CliCommand {
     /** Where the agent layer keeps who holds what. */
@@ -17,7 +17,7 @@ final class LeasesCommand extends CliCommand {
 
     private static final String HELD = "held/";
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only resources that start so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only resources with this prefix.")
     String prefix = "";
 
     @Override

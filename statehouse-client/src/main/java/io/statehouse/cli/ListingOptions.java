@@ -22,10 +22,10 @@ final class ListingOptions {
             ">", Comparison.GREATER,
             ">=", Comparison.GREATER_OR_EQUAL);
 
-    @Option(names = "--newest", description = "What was written last comes first.")
+    @Option(names = "--newest", description = "Most recently written keys first.")
     boolean isNewestFirst;
 
-    @Option(names = "--last", description = "The last key comes first.")
+    @Option(names = "--last", description = "Reverse key order.")
     boolean isLastFirst;
 
     @Option(names = "--limit", paramLabel = "N", description = "At most N keys.")
@@ -34,7 +34,8 @@ final class ListingOptions {
     @Option(
             names = "--where",
             paramLabel = "FIELD=JSON",
-            description = "Only objects with such a field; also !=, <, <=, > and >=; may be given several times.")
+            description =
+                    "Only JSON objects whose FIELD has this value; also !=, <, <=, > and >=; may be given several times.")
     List<String> conditions = new ArrayList<>();
 
     Range choose(Range all) {

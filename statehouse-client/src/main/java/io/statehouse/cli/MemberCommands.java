@@ -26,9 +26,8 @@ final class MemberCommands {
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
-                description =
-                        "How long to wait until it is done, also for a node that is still starting: 600 (seconds), 10m."
-                                + " A change that has begun goes on afterwards.",
+                description = "How long to wait for the change, and for a node that is still starting: 600 (seconds),"
+                        + " 10m. A change that has begun continues after the timeout.",
                 defaultValue = "600")
         String wait = "";
 
@@ -110,8 +109,9 @@ final class MemberCommands {
     @Command(
             name = "replace",
             description = {
-                "Replaces a node that lost its disk: it joins in its old place, and copies the state from the others.",
-                "Before: start it with an empty data directory and --join."
+                "Replaces a node that lost its disk: the new node takes over its membership and copies"
+                        + " the state from the others.",
+                "First start the node with an empty data directory and --join."
             },
             footer = {
                 "",
@@ -120,13 +120,13 @@ final class MemberCommands {
                 "  statehousectl cluster replace n2 --by n4=10.0.0.4:50061/10.0.0.4:50051"
             })
     static final class Replace extends Change {
-        @Parameters(index = "0", paramLabel = "NODE", description = "The member that is gone.")
+        @Parameters(index = "0", paramLabel = "NODE", description = "The member to replace.")
         String node = "";
 
         @Option(
                 names = "--by",
                 paramLabel = "ID=RAFT/API",
-                description = "Who takes its place. Default: a node of its name at its addresses.")
+                description = "The replacement node. Default: the same id and addresses.")
         String successor = "";
 
         @Override
@@ -149,8 +149,8 @@ final class MemberCommands {
     @Command(
             name = "add",
             description = {
-                "Adds a node. It copies the state from the others, and votes when it has caught up.",
-                "Before: start it with an empty data directory and --join."
+                "Adds a node. It copies the state from the others, and becomes a voter when it has caught up.",
+                "First start the node with an empty data directory and --join."
             },
             footer = {"", "Example:", "  statehousectl cluster add n4=10.0.0.4:50061/10.0.0.4:50051"})
     static final class Add extends Change {

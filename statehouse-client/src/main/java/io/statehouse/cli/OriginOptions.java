@@ -13,10 +13,10 @@ final class OriginOptions {
             description = "Record a label with the event; may be given several times.")
     List<String> labels = new ArrayList<>();
 
-    @Option(names = "--actor", paramLabel = "NAME", description = "Record who acts.")
+    @Option(names = "--actor", paramLabel = "NAME", description = "Record an actor with the event.")
     String actor = "";
 
-    @Option(names = "--trace-id", paramLabel = "ID", description = "Record the trace this belongs to.")
+    @Option(names = "--trace-id", paramLabel = "ID", description = "Record a trace id with the event.")
     String traceId = "";
 
     Origin origin() {

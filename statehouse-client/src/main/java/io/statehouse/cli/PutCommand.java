@@ -33,17 +33,20 @@ final class PutCommand extends CliCommand {
     @Parameters(index = "2", paramLabel = "JSON|-|@FILE", description = "The value, or - to read stdin, or @FILE.")
     String value = "";
 
-    @Option(names = "--skip-existing", description = "Do nothing if the key holds a value; --if-absent fails then.")
+    @Option(names = "--skip-existing", description = "Do nothing if the key holds a value (--if-absent fails instead).")
     boolean isSkipping;
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "The key loses the value after 90s, 15m, 12h or 30d.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "The value expires after this time: 90s, 15m, 12h, 30d.")
     @Nullable
     String timeToLive;
 
     @Option(
             names = "--content-type",
             paramLabel = "TYPE",
-            description = "The input is no JSON but bytes of this type, such as image/png; get -o writes them back.")
+            description = "Store the input as bytes of this media type, such as image/png; get -o writes them back.")
     String contentType = "";
 
     @Mixin

@@ -39,8 +39,8 @@ final class QuotaCommand {
     @Command(
             name = "set",
             description = {
-                "Sets the quota of a namespace; a limit that is not named is removed. Data beyond the quota is kept."
-                        + " Deletes, and writes that make data smaller, are always accepted."
+                "Sets the quota of a namespace; an omitted limit is removed. Data beyond the quota is"
+                        + " kept. Deletes, and writes that make data smaller, are always accepted."
             },
             footer = {
                 "",
@@ -56,17 +56,18 @@ final class QuotaCommand {
         @Option(
                 names = "--bytes",
                 paramLabel = "SIZE",
-                description = "Keys and values that it holds now: 1000000, 512MiB, 2GiB.")
+                description = "Maximum size of current keys and values: 1000000, 512MiB, 2GiB.")
         String bytes = "";
 
-        @Option(names = "--agents", paramLabel = "N", description = "Agents that it lists.")
+        @Option(names = "--agents", paramLabel = "N", description = "Maximum number of agents.")
         @Nullable
         Long agents;
 
         @Option(
                 names = "--operations-per-second",
                 paramLabel = "N",
-                description = "Operations of its transactions; callers beyond it are refused and may retry.")
+                description =
+                        "Maximum rate of transaction operations, per node; calls above it are refused and may be retried.")
         @Nullable
         Long operations;
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "replay",
-        description = "Shows what an agent did, in the order of the commits.",
+        description = "Shows the events of an agent in commit order.",
         footer = {
             "",
             "Examples:",

@@ -42,8 +42,9 @@ final class RetentionCommand {
     @Command(
             name = "set",
             description = {
-                "Sets how much history a namespace keeps from now on. Each rule deletes history by itself, and for good."
-                        + " The newest version of every key stays, and so does the state of the last ten seconds."
+                "Sets how much history a namespace keeps from now on. Each rule applies independently and"
+                        + " deletes history permanently. The newest version of every key stays, and so does the"
+                        + " state of the last ten seconds."
             },
             footer = {
                 "",
@@ -59,13 +60,13 @@ final class RetentionCommand {
         @Option(
                 names = "--max-age",
                 paramLabel = "TIME",
-                description = "Keep what can be read as of the last TIME: 90s, 15m, 12h, 30d.")
+                description = "Keep the history of the last TIME: 90s, 15m, 12h, 30d.")
         String maxAge = "";
 
         @Option(
                 names = "--max-commits",
                 paramLabel = "N",
-                description = "Keep what can be read as of the last N commits of the namespace.")
+                description = "Keep the history of the last N commits of the namespace.")
         @Nullable
         Long maxCommits;
 

@@ -22,14 +22,18 @@ final class RevertCommand extends CliCommand {
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
     String agent = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key; without it all of them.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "The key. Default: all keys of the agent.")
     @Nullable
     String named;
 
-    @Option(names = "--to", paramLabel = "WHEN", description = "To the state at a commit_ts or a time.")
+    @Option(names = "--to", paramLabel = "WHEN", description = "Revert to the state at a commit_ts or a time.")
     String to = "";
 
-    @Option(names = "--to-version", paramLabel = "N", description = "To what this version of KEY held.")
+    @Option(names = "--to-version", paramLabel = "N", description = "Revert KEY to this version.")
     @Nullable
     Long toVersion;
 
@@ -39,7 +43,8 @@ final class RevertCommand extends CliCommand {
     @Option(
             names = "--txn-id",
             paramLabel = "ID",
-            description = "Commit under this transaction id: repeated it does nothing twice; a conflict ends it.")
+            description =
+                    "Use this transaction id, which makes the command safe to retry. A conflict then fails the command.")
     String transactionId = "";
 
     @Override
@@ -60,7 +65,7 @@ final class RevertCommand extends CliCommand {
 
     private Revert target() {
         if ("".equals(named)) {
-            // Of a variable that nobody has set a shell makes this, and it would revert all keys.
+            // An unset shell variable expands to this, which would revert all keys.
             throw new UsageError("KEY is blank; leave it out to revert all keys of the agent");
         }
         String key = named == null ? "" : named;

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "scan",
-        description = "Lists the keys of an agent with what they hold, all at one commit_ts.",
+        description = "Lists the keys and values of an agent, all at one commit_ts.",
         footer = {
             "",
             "Examples:",
@@ -23,7 +23,7 @@ final class ScanCommand extends CliCommand {
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
     String agent = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "PREFIX", description = "Only keys that start so.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
     String prefix = "";
 
     @Option(

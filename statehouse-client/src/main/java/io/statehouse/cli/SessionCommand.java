@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code session}: what one session did and took. */
 @Command(
         name = "session",
-        description = "Shows what a session did and used; exports and imports sessions.",
+        description = "Shows the events and usage of a session; exports and imports sessions.",
         subcommands = {
             SessionCommand.Events.class,
             SessionCommand.Stats.class,
@@ -47,14 +47,14 @@ final class SessionCommand {
         @Option(
                 names = "--format",
                 paramLabel = "timeline|json",
-                description = "timeline: a line for each, with the time since the first that is shown; json: one array."
-                        + " With --json a line for each.")
+                description = "timeline: one line per event, with the time since the first one shown; json: one array."
+                        + " --json prints one object per line.")
         Format format = Format.TIMELINE;
 
         @Option(names = "--type", split = ",", paramLabel = "TYPE", description = "Only events of these types.")
         List<String> types = new ArrayList<>();
 
-        @Option(names = "--from-seq", paramLabel = "N", description = "Begin with the event of this number.")
+        @Option(names = "--from-seq", paramLabel = "N", description = "Start at this sequence number.")
         long first = 1;
 
         @Option(
@@ -129,7 +129,7 @@ final class SessionCommand {
 
     @Command(
             name = "replay",
-            description = "Shows a session of users and goals: each goal with its executions.",
+            description = "Shows a user session: each goal with its executions.",
             footer = {"", "Example:", "  statehousectl session replay 4b6cfa6e-58c9-4f0e-9a57-1d2f0c9a7f11"})
     static final class Replay extends CliCommand {
         @Parameters(index = "0", paramLabel = "SESSION", description = "The session's id, a UUID.")
@@ -158,13 +158,13 @@ final class SessionCommand {
                 "  statehousectl session export saved --all"
             })
     static final class Export extends CliCommand {
-        @Parameters(index = "0", paramLabel = "DIR", description = "The directory; it is made if it is not there.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "The directory; created if missing.")
         String directory = "";
 
         @Parameters(index = "1", arity = "0..*", paramLabel = "SESSION", description = "The sessions.")
         List<String> ids = new ArrayList<>();
 
-        @Option(names = "--all", description = "All sessions of typed events of the namespace.")
+        @Option(names = "--all", description = "All event sessions of the namespace.")
         boolean isAll;
 
         @Override
@@ -222,9 +222,9 @@ final class SessionCommand {
 
     @Command(
             name = "import",
-            description =
-                    "Imports sessions from exported files. Events keep their numbers and times; snapshots are computed anew."
-                            + " Run it again to continue an import that was interrupted. A session that exists and differs is refused.",
+            description = "Imports sessions from exported files. Events keep their numbers and times; snapshots are"
+                    + " recomputed. Run it again to continue an import that was interrupted. A session that"
+                    + " exists and differs is refused.",
             footer = {"", "Example:", "  statehousectl session import saved --address elsewhere:50051"})
     static final class Import extends CliCommand {
         @Parameters(index = "0", paramLabel = "DIR", description = "The directory.")

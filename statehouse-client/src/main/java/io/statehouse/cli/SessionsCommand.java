@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sessions",
         description = {
-            "Lists the sessions of typed events of the namespace, the newest first.",
-            "With --status it lists the sessions of users and goals instead."
+            "Lists the event sessions of the namespace, newest first.",
+            "With --status it lists user sessions (those with goals) instead."
         },
         footer = {
             "",
@@ -30,19 +30,20 @@ final class SessionsCommand extends CliCommand {
     @Option(names = "--limit", paramLabel = "N", description = "At most N sessions, up to 1000. Default: 100.")
     long limit = 100;
 
-    @Option(names = "--offset", paramLabel = "N", description = "Leave out the N newest, up to 10000.")
+    @Option(names = "--offset", paramLabel = "N", description = "Skip the N newest, up to 10000.")
     long offset;
 
     @Option(
             names = "--label",
             paramLabel = "NAME=VALUE",
-            description = "Only sessions that carry this label; may be given several times. Pages are cut after that.")
+            description = "Only sessions that carry this label; may be given several times. Applied before --offset"
+                    + " and --limit.")
     List<String> labels = new ArrayList<>();
 
     @Option(
             names = "--status",
             paramLabel = "STATUS",
-            description = "Sessions of users with this status: active, paused, completed, failed or abandoned.")
+            description = "User sessions with this status: active, paused, completed, failed or abandoned.")
     String status = "";
 
     @Override

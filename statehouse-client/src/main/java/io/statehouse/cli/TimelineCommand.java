@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "timeline",
         description = {
-            "Makes, compares, merges and deletes timelines: branches of the namespace.",
-            "A timeline has what its parent had at some moment; what is written on it stays there. Other commands work on"
-                    + " one with --timeline NAME."
+            "Creates, compares, merges and deletes timelines: branches of the namespace.",
+            "A timeline starts with its parent's state at one commit; writes to it do not affect the"
+                    + " parent. Other commands work on one with --timeline NAME."
         },
         subcommands = {
             TimelineCommand.Create.class,
@@ -35,9 +35,8 @@ import picocli.CommandLine.Parameters;
 final class TimelineCommand {
     @Command(
             name = "create",
-            description =
-                    "Makes a timeline of main, or of the one that --timeline names. Takes the same short time whatever"
-                            + " the namespace holds.",
+            description = "Creates a timeline that branches from main, or from --timeline. Takes constant time,"
+                    + " whatever the size of the namespace.",
             footer = {
                 "",
                 "Examples:",
@@ -49,26 +48,26 @@ final class TimelineCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "NAME",
-                description = "1 to 63 of a-z 0-9 . _ - beginning with a letter or digit.")
+                description = "1 to 63 characters of a-z 0-9 . _ -, beginning with a letter or digit.")
         String name = "";
 
         @Option(
                 names = "--at",
                 paramLabel = "COMMIT_TS|TIME",
-                description = "Begin with what there was right after this commit, or at this time. Default: now.")
+                description = "Branch from the state as of this commit or time. Default: now.")
         @Nullable
         String at;
 
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
-                description = "Delete it after 90s, 15m, 12h, 30d. Default: never.")
+                description = "Delete the timeline after this time: 90s, 15m, 12h, 30d. Default: never.")
         @Nullable
         String timeToLive;
 
         @Option(
                 names = "--no-effects",
-                description = "Grant no tool effect on it: a claim answers a known outcome, or is refused.")
+                description = "Run no tools on this timeline: a tool call returns its recorded outcome, or is refused.")
         boolean isWithoutEffects;
 
         @Override
@@ -92,7 +91,7 @@ final class TimelineCommand {
 
     @Command(
             name = "list",
-            description = "Lists the timelines of the namespace beside main, and where they come from.",
+            description = "Lists the timelines of the namespace other than main, with their parents.",
             footer = {"", "Example:", "  statehousectl timeline list"})
     static final class ListAll extends CliCommand {
         @Override
@@ -119,9 +118,8 @@ final class TimelineCommand {
 
     @Command(
             name = "compare",
-            description =
-                    "Shows what was changed on a timeline since it was made, or last merged, and is not the same on its"
-                            + " parent.",
+            description = "Shows the keys that changed on a timeline since its creation or last merge and differ"
+                    + " from its parent.",
             footer = {
                 "",
                 "Examples:",
@@ -132,13 +130,13 @@ final class TimelineCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The timeline.")
         String name = "";
 
-        @Option(names = "--agent", paramLabel = "NAME", description = "Only what this agent has changed.")
+        @Option(names = "--agent", paramLabel = "NAME", description = "Only changes to this agent's keys.")
         @Nullable
         String agent;
 
         @Option(
                 names = "--values",
-                description = "Show what each key holds on both, and held when the timeline was made or last merged.")
+                description = "Show each key's value on the timeline, on the parent, and at the merge base.")
         boolean isWithValues;
 
         @Override
@@ -221,9 +219,9 @@ final class TimelineCommand {
     @Command(
             name = "merge",
             description = {
-                "Takes over into its parent what was changed on a timeline, or by one agent there, in one transaction.",
-                "Where the parent has changed a key too, nothing is merged unless an option says what to do. As in git, ours is"
-                        + " what the parent holds, and theirs is what the timeline holds."
+                "Merges the changes of a timeline, or of one agent on it, into its parent in one transaction.",
+                "If both changed a key, nothing is merged unless an option resolves the conflict. As in"
+                        + " git, ours is the parent's value and theirs is the timeline's."
             },
             footer = {
                 "",
@@ -243,14 +241,14 @@ final class TimelineCommand {
         @Option(
                 names = "--agent",
                 paramLabel = "NAME",
-                description = "Only what this agent has changed; the rest stays for later merges.")
+                description = "Only changes to this agent's keys; the rest stays for later merges.")
         @Nullable
         String agent;
 
         @Option(
                 names = "--conflicts",
                 paramLabel = "refuse|ours|theirs",
-                description = "For all keys that both have changed. Default: refuse.")
+                description = "How to resolve keys that both sides changed. Default: refuse.")
         String conflicts = "refuse";
 
         @Option(
@@ -258,7 +256,7 @@ final class TimelineCommand {
                 arity = "2",
                 paramLabel = "AGENT KEY",
                 hideParamSyntax = true,
-                description = "Leave this key as the parent holds it. May be repeated.")
+                description = "Keep the parent's value of this key. May be repeated.")
         List<String> ours = new ArrayList<>();
 
         @Option(
@@ -266,7 +264,7 @@ final class TimelineCommand {
                 arity = "2",
                 paramLabel = "AGENT KEY",
                 hideParamSyntax = true,
-                description = "Take this key as the timeline holds it. May be repeated.")
+                description = "Take the timeline's value of this key. May be repeated.")
         List<String> theirs = new ArrayList<>();
 
         @Option(
@@ -274,7 +272,7 @@ final class TimelineCommand {
                 arity = "3",
                 paramLabel = "AGENT KEY JSON|-|@FILE",
                 hideParamSyntax = true,
-                description = "Give this key another value. May be repeated.")
+                description = "Set this key to the given value. May be repeated.")
         List<String> values = new ArrayList<>();
 
         @Override
@@ -313,7 +311,7 @@ final class TimelineCommand {
 
     @Command(
             name = "delete",
-            description = "Deletes a timeline and all that was written on it. Others must not have been made from it.",
+            description = "Deletes a timeline and its data. It must have no child timelines.",
             footer = {"", "Example:", "  statehousectl timeline delete try"})
     static final class Delete extends CliCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The timeline.")

@@ -45,7 +45,7 @@ final class TokenCommand {
                 names = "--grant",
                 paramLabel = "ROLE:NAMESPACE",
                 required = true,
-                description = "A role in a namespace; namespace * is all of them. May be given 16 times.")
+                description = "A role in a namespace; * means all namespaces. May be given up to 16 times.")
         List<String> grants = new ArrayList<>();
 
         @Option(
@@ -58,7 +58,7 @@ final class TokenCommand {
         @Option(
                 names = {"-o", "--output"},
                 paramLabel = "FILE",
-                description = "Write the token there, for the owner of the file alone, instead of to stdout.")
+                description = "Write the token to FILE, readable only by its owner, instead of stdout.")
         @Nullable
         String file;
 
@@ -69,7 +69,7 @@ final class TokenCommand {
             List<TokenGrant> parsed = grants.stream().map(Create::parse).toList();
             Duration time = life == null ? Duration.ZERO : OptionValues.age(life, "--expires-in");
             if ("".equals(file)) {
-                // A shell makes this of a variable that nobody has set, and the secret would be in the log of a script.
+                // An unset shell variable expands to this, and the secret would end up in the log of a script.
                 throw new UsageError("--output is ''; name a file, or leave it out to print the token");
             }
             if (file != null && !CompleteFile.isStdout(file)) {
@@ -115,7 +115,7 @@ final class TokenCommand {
             }
         }
 
-        /** Otherwise its name would be taken by a token whose secret nobody has. */
+        /** Otherwise its name would be taken by a token whose secret is lost. */
         private void revokeUnread() {
             session.client().access().revokeToken(name);
             session.output().remark("Token " + name + " could not be written, and is revoked.");
@@ -174,7 +174,7 @@ final class TokenCommand {
 
     @Command(
             name = "show",
-            description = "Shows what the token grants that this command itself shows to the cluster.",
+            description = "Shows the grants of the token that this command authenticates with.",
             footer = {"", "Example:", "  statehousectl token show --token-file ci.token"})
     static final class Show extends CliCommand {
         @Override

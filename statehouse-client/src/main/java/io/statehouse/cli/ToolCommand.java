@@ -14,12 +14,12 @@ import picocli.CommandLine.Parameters;
 /** {@code tool}: what became of the tool calls of agents. */
 @Command(
         name = "tool",
-        description = "Shows tool calls, and settles those whose outcome is unknown.",
+        description = "Shows tool calls, and reconciles those whose outcome is unknown.",
         subcommands = {ToolCommand.Show.class, ToolCommand.Reconcile.class})
 final class ToolCommand {
     @Command(
             name = "show",
-            description = "Shows what became of tool calls.",
+            description = "Shows the status and outcome of tool calls.",
             footer = {"", "Example:", "  statehousectl tool show mail-7"})
     static final class Show extends CliCommand {
         @Parameters(
@@ -71,8 +71,9 @@ final class ToolCommand {
     @Command(
             name = "reconcile",
             description = {
-                "Says what became of an ambiguous tool call.",
-                "Its worker ended without a result, so the call is not repeated until you have found out whether it happened."
+                "Records the outcome of an ambiguous tool call.",
+                "Its worker ended without a result, so the call is not retried until you record whether"
+                        + " it took effect."
             },
             footer = {
                 "",
@@ -84,13 +85,13 @@ final class ToolCommand {
         @Parameters(index = "0", paramLabel = "KEY", description = "The key under which the tool was called.")
         String key = "";
 
-        @Option(names = "--succeeded", description = "It happened. A repeated call gets its output.")
+        @Option(names = "--succeeded", description = "The call took effect. A retry returns --output.")
         boolean hasSucceeded;
 
         @Option(
                 names = "--failed",
                 description =
-                        "It did not happen. A repeated call gets the error, or runs the tool if attempts are left.")
+                        "The call did not take effect. A retry returns --error, or runs the tool if attempts are left.")
         boolean hasFailed;
 
         @Option(
@@ -100,7 +101,10 @@ final class ToolCommand {
         @Nullable
         String output;
 
-        @Option(names = "--error", paramLabel = "TEXT", description = "Why it failed. Default: it did not happen.")
+        @Option(
+                names = "--error",
+                paramLabel = "TEXT",
+                description = "The error message. Default: 'it did not happen'.")
         @Nullable
         String error;
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "touch",
-        description = "Gives the value of a key another time to live, without sending the value.",
+        description = "Sets or removes the time to live of a key, without sending the value.",
         footer = {
             "",
             "Examples:",
@@ -25,10 +25,13 @@ final class TouchCommand extends CliCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     String key = "";
 
-    @Option(names = "--ttl", paramLabel = "TIME", description = "It ends after 90s, 15m, 12h or 30d from now.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "The value expires this long from now: 90s, 15m, 12h, 30d.")
     String timeToLive = "";
 
-    @Option(names = "--no-ttl", description = "It does not end.")
+    @Option(names = "--no-ttl", description = "The value never expires.")
     boolean isForGood;
 
     @Override

@@ -7,8 +7,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "verify",
-        description = "Proves the store of every node of --address against its journal: each event, the hash chain over"
-                + " them, and the state derived from them. The nodes go on meanwhile.",
+        description = "Verifies the store of every node in --address against its journal: each event, the hash"
+                + " chain over them, and the state derived from them. The nodes keep serving.",
         footer = {
             "",
             "Example:",
@@ -20,7 +20,7 @@ final class VerifyCommand extends CliCommand {
 
     private long remarkedNanos = System.nanoTime();
 
-    @Option(names = "--start-ts", paramLabel = "COMMIT_TS", description = "Prove only from this commit on.")
+    @Option(names = "--start-ts", paramLabel = "COMMIT_TS", description = "Verify only from this commit on.")
     long start;
 
     @Override

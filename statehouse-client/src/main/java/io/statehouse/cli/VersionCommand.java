@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "version",
-        description = "Asks a node for its release. (--version is that of statehousectl.)",
+        description = "Shows the version of a node. (--version shows that of statehousectl.)",
         footer = {"", "Example:", "  statehousectl version --json"})
 final class VersionCommand extends CliCommand {
     @Override

@@ -21,17 +21,17 @@ final class WatchCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "AGENT",
-            description = "The agent; without it every agent of the namespace.")
+            description = "The agent. Default: all agents of the namespace.")
     String agent = "";
 
     @Option(
             names = "--from",
             paramLabel = "COMMIT_TS",
-            description = "Begin with this commit_ts, which may lie in the past, instead of now.")
+            description = "Start at this commit_ts, which may be in the past. Default: now.")
     @Nullable
     Long from;
 
-    @Option(names = "--limit", paramLabel = "N", description = "End after N events; 0 = never.")
+    @Option(names = "--limit", paramLabel = "N", description = "Exit after N events; 0 = never.")
     long limit;
 
     @Mixin

@@ -29,7 +29,7 @@ final class WriteOptions {
     @Option(
             names = "--txn-id",
             paramLabel = "ID",
-            description = "Commit under this transaction id: the same command repeated applies nothing twice.")
+            description = "Use this transaction id, which makes the command safe to retry.")
     String transactionId = "";
 
     boolean isAboutOneKey() {

@@ -31,8 +31,7 @@ public final class Flags {
         CommandSpec main = withSettings(CommandSpec.create().name(NAME), ALL);
         main.usageMessage()
                 .description(
-                        "Runs one node of Statehouse.",
-                        "A flag comes before the environment, that before the file, that before the default.")
+                        "Runs one node of Statehouse.", "Precedence: flag, then environment, then file, then default.")
                 .abbreviateSynopsis(true);
         main.version(version);
         main.addOption(OptionSpec.builder("--version")
@@ -40,7 +39,7 @@ public final class Flags {
                 .description("Prints the version.")
                 .build());
         CommandSpec config = withHelp(CommandSpec.create());
-        config.usageMessage().description("Everything about the configuration.");
+        config.usageMessage().description("Inspects the configuration.");
         CommandSpec print = withSettings(CommandSpec.create(), ALL);
         print.usageMessage()
                 .description("Prints every setting and where it comes from.")
@@ -63,7 +62,7 @@ public final class Flags {
                 .addOption(OptionSpec.builder(CONFIG)
                         .type(Path.class)
                         .paramLabel("FILE")
-                        .description("Settings as key=value lines. (" + CONFIG_ENV + ")")
+                        .description("Configuration file of key=value lines. (" + CONFIG_ENV + ")")
                         .build());
         for (Setting setting : settings) {
             spec.addOption(OptionSpec.builder(setting.flag())

@@ -34,57 +34,60 @@ final class OfflineFlags {
                 REBUILD,
                 described(
                         usual.get(),
-                        "Derives the state of a data directory anew from its events and compares both row by row.",
-                        "The directory is left as it was. The node must not run. Ends with 76 when they differ."));
+                        "Rebuilds the state of a data directory from its events and compares it with the stored"
+                                + " state, row by row.",
+                        "The directory is not changed. The node must be stopped. Exit code 76 if the states differ."));
         main.addSubcommand(SALVAGE, salvage(usual.get()));
         main.addSubcommand(
                 REPAIR_LOG,
                 described(
                         usual.get(),
-                        "Proves the Raft log of a node that does not run, as its start does.",
-                        "A last record that a crash cut short, and that was never acknowledged, is taken off. Everything else"
-                                + " that is not as it must be is refused with 66, and nothing is changed."));
+                        "Checks the Raft log of a stopped node, as startup does.",
+                        "Truncates a torn last record, which was never acknowledged. Any other damage gives exit"
+                                + " code 66, and nothing is changed."));
         main.addSubcommand(VERIFY_AUDIT, verifyAudit(usual.get()));
     }
 
     private static CommandSpec restore(CommandSpec spec) {
         return described(
                         spec,
-                        "Makes an empty data directory into one of a founding member that begins with a backup.",
-                        "Every founding member is restored the same way, from the same backup to the same point.")
+                        "Restores a backup into an empty data directory, for a founding member of a new cluster.",
+                        "Restore every founding member from the same backup to the same point.")
                 .addPositional(path("1", "BACKUP", "The directory that statehousectl backup wrote."))
-                .addOption(option(TO_COMMIT_TS, Long.class, "COMMIT_TS", "Only up to this commit, included."))
+                .addOption(option(TO_COMMIT_TS, Long.class, "COMMIT_TS", "Restore up to and including this commit."))
                 .addOption(option(
                         TO_TIME,
                         String.class,
                         "TIME",
-                        "Only up to the latest commit at or before it, such as 2026-11-21T10:15:30Z."));
+                        "Restore up to the last commit at or before this time, such as 2026-11-21T10:15:30Z."));
     }
 
     private static CommandSpec salvage(CommandSpec spec) {
         return described(
                         spec,
-                        "Makes a backup of all that a node holds whose majority is lost for good: its state, and its log to"
-                                + " the end.",
-                        "A new cluster is restored from it. The node must not run. Of several survivors take the one whose"
-                                + " log ends with the greatest term, and in it the greatest index.")
+                        "Writes a backup from a surviving node after quorum is permanently lost: its state and"
+                                + " its whole Raft log.",
+                        "Restore a new cluster from the backup. The node must be stopped. Of several survivors,"
+                                + " use the one whose last log entry has the highest term, then the highest index.")
                 .addPositional(path("1", "BACKUP", "The directory to write; it must not exist."));
     }
 
     private static CommandSpec verifyAudit(CommandSpec spec) {
         return described(
                         spec,
-                        "Proves that the lines of an audit are as they were written, and none missing between the first and the last.",
-                        "The node may run. Ends with 70, and the file and the line, when it is not so.")
+                        "Verifies the hash chain of an audit log: no line was changed, and none is missing"
+                                + " between the first and the last.",
+                        "The node may be running. On damage it prints the file and line, with exit code 70.")
                 .addPositional(path(
                         "0..1",
                         "PATH",
-                        "A directory or file of an audit, such as a copy; else that of the data directory."))
-                .addOption(option(
-                        CONTAINS,
-                        String.class,
-                        "CHAIN",
-                        "A chain that a line of the node's log has shown: its line must still be there."));
+                        "An audit directory or file, such as a copy. Default: the audit log in the data directory."))
+                .addOption(
+                        option(
+                                CONTAINS,
+                                String.class,
+                                "CHAIN",
+                                "A chain hash from the node's log. Fail unless the audit log still has the line with this hash."));
     }
 
     private static CommandSpec described(CommandSpec spec, String... description) {
