@@ -21,33 +21,35 @@ public enum Setting {
             "",
             "All members, this node included: n1=RAFT_HOST:PORT/API_HOST:PORT,n2=... Empty = a"
                     + " cluster of this node alone."),
-    INIT("init", Kind.SWITCH, "false", "An empty data directory may found a new cluster, unless join is on."),
+    INIT("init", Kind.SWITCH, "false", "Bootstrap a new cluster if the data directory is empty, unless join is on."),
     JOIN(
             "join",
             Kind.SWITCH,
             "false",
-            "An empty data directory may join the running cluster of the members; an operator then lets the node in."),
+            "Join the running cluster in members if the data directory is empty; an operator then"
+                    + " admits the node with cluster add or cluster replace."),
     DATA_DIR("data.dir", Kind.TEXT, "./data", "Directory for the data of this node. No other node may use it."),
     ADDR("addr", Kind.TEXT, "127.0.0.1:50051", "Address of the gRPC API."),
-    RAFT_ADDR("raft.addr", Kind.TEXT, "127.0.0.1:50061", "Address for the other members."),
+    RAFT_ADDR("raft.addr", Kind.TEXT, "127.0.0.1:50061", "Address for Raft traffic from the other members."),
     ADVERTISED_ADDRS(
             "advertised.addrs",
             Kind.TEXT,
             "",
             "API addresses of the members as clients see them, if they differ from members: n1=HOST:PORT,n2=..."),
-    HTTP_ADDR("http.addr", Kind.TEXT, "127.0.0.1:3030", "Address of HTTP: health, metrics, dashboard, JSON."),
+    HTTP_ADDR(
+            "http.addr", Kind.TEXT, "127.0.0.1:3030", "Address of the HTTP server: health, metrics, dashboard, JSON."),
     HTTP_ORIGINS(
             "http.origins",
             Kind.TEXT,
             "",
-            "Origins of web pages that may call over HTTP, separated by commas; * = all, null ="
+            "Browser origins allowed to call over HTTP (CORS), separated by commas; * = all, null ="
                     + " local files. Empty = none."),
     HTTP_HOSTS(
             "http.hosts",
             Kind.TEXT,
             "",
-            "Host names by which HTTP may be called, beside IP addresses and localhost, separated"
-                    + " by commas; *.x = all below x."),
+            "Host names accepted in HTTP requests besides IP addresses and localhost, separated by"
+                    + " commas; *.x = all subdomains of x."),
     HTTP_DASHBOARD("http.dashboard", Kind.SWITCH, "true", "Serve the dashboard at /ui/ of the HTTP port."),
     HTTP_MCP(
             "http.mcp",
@@ -64,14 +66,18 @@ public enum Setting {
             "agent.reducers.dir",
             Kind.TEXT,
             "",
-            "Directory of jars with reducers for sessions of events. Their code runs in the node. Empty = none."),
+            "Directory of jars with reducers for event sessions. Their code runs in the node. Empty = none."),
     AGENT_REDUCER_TIME_MAX_MS(
-            "agent.reducer.time.max.ms", Kind.NUMBER, "5s", "Longest time for one call of such a reducer."),
+            "agent.reducer.time.max.ms",
+            Kind.NUMBER,
+            "5s",
+            "Timeout of one call to a reducer from agent.reducers.dir."),
     AGENT_SNAPSHOT_EVENTS(
             "agent.snapshot.events",
             Kind.NUMBER,
             "100",
-            "Keep the state of such a reducer in memory after each so many events. 0 = never."),
+            "Number of events between in-memory snapshots of the state of a reducer from"
+                    + " agent.reducers.dir. 0 = never."),
     USE_MEMORY(
             "use.memory",
             Kind.SWITCH,
@@ -81,24 +87,24 @@ public enum Setting {
             "fsync.on.commit",
             Kind.SWITCH,
             "true",
-            "Without effect, known for compatibility: a commit is always on the disks of a majority."),
+            "Ignored, accepted for compatibility: a commit is always on the disks of a majority."),
     SNAPSHOT_INTERVAL(
             "snapshot.interval",
             Kind.NUMBER,
             Long.toString(LogRetention.DEFAULT.purgeEntries()),
-            "Log entries after which the Raft log is purged."),
+            "Number of log entries between purges of the Raft log."),
     LOG_SEGMENT_BYTES(
             "log.segment.bytes",
             Kind.NUMBER,
             (LogRetention.DEFAULT.segmentBytes() >> 20) + "MiB",
-            "Size of a file of the Raft log. The log is purged in whole files."),
-    TX_TIMEOUT_MS("tx.timeout.ms", Kind.NUMBER, "30s", "Timeout of a staged transaction that names none."),
+            "Size of a Raft log segment. The log is purged in whole segments."),
+    TX_TIMEOUT_MS("tx.timeout.ms", Kind.NUMBER, "30s", "Default timeout of a staged transaction."),
     TX_TIMEOUT_MAX_MS("tx.timeout.max.ms", Kind.NUMBER, "1h", "Longest timeout that a staged transaction may ask for."),
     STAGED_TRANSACTIONS_MAX(
             "staged.transactions.max",
             Kind.NUMBER,
             "10000",
-            "Staged transactions that one caller may have open on this node."),
+            "Maximum open staged transactions per caller on this node."),
     STAGED_BYTES_MAX(
             "staged.bytes.max", Kind.NUMBER, "64MiB", "Memory for the staged transactions of one caller on this node."),
     ID_BYTES_MAX("id.bytes.max", Kind.NUMBER, "1KiB", "Longest namespace, agent or transaction id."),
@@ -107,65 +113,69 @@ public enum Setting {
             "value.bytes.max",
             Kind.NUMBER,
             "1MiB",
-            "Largest value that travels whole, as JSON text. Larger ones travel in parts; a"
-                    + " setting below the default refuses them."),
+            "Largest value sent in one piece, as JSON text. Larger values are sent in parts, or"
+                    + " refused if this is below the default."),
     JSON_DEPTH_MAX("json.depth.max", Kind.NUMBER, "200", "Deepest nesting of a value."),
-    TRANSACTION_OPERATIONS_MAX("transaction.operations.max", Kind.NUMBER, "1000", "Most operations in a transaction."),
+    TRANSACTION_OPERATIONS_MAX(
+            "transaction.operations.max", Kind.NUMBER, "1000", "Maximum number of operations in a transaction."),
     TRANSACTION_BYTES_MAX(
             "transaction.bytes.max",
             Kind.NUMBER,
             "4MiB",
-            "Keys and values of a transaction together, without values in parts."),
+            "Maximum total size of the keys and values of a transaction, excluding values sent in parts."),
     REQUEST_BYTES_MAX(
-            "request.bytes.max",
-            Kind.NUMBER,
-            "8MiB",
-            "Largest request. What was staged in smaller ones counts together."),
+            "request.bytes.max", Kind.NUMBER, "8MiB", "Largest request. A staged transaction counts as one request."),
     RESPONSE_BYTES_MAX(
             "response.bytes.max",
             Kind.NUMBER,
             "4MiB",
-            "Largest message of an answer. A single value as a Struct may be larger."),
+            "Largest response message. A single value as a Struct may be larger."),
     CALLS_MAX(
             "calls.max",
             Kind.NUMBER,
             "10000",
-            "Calls that one caller may have under way on this node, and as many watches and replays."),
+            "Maximum in-flight calls per caller on this node. Watches and replays have a separate"
+                    + " limit of the same size."),
     DISK_RESERVE_BYTES(
             "disk.reserve.bytes",
             Kind.NUMBER,
             "512MiB",
             "With less free disk space than this, the leader accepts only deletes."),
-    CALL_TIMEOUT_MS("call.timeout.ms", Kind.NUMBER, "10s", "Timeout of a call that names no deadline."),
+    CALL_TIMEOUT_MS("call.timeout.ms", Kind.NUMBER, "10s", "Timeout of a call without a deadline."),
     CALL_TIMEOUT_MAX_MS(
-            "call.timeout.max.ms", Kind.NUMBER, "10min", "Longest timeout of a call, whatever deadline it names."),
+            "call.timeout.max.ms",
+            Kind.NUMBER,
+            "10min",
+            "Longest timeout of a call; later deadlines are capped to it."),
     WATCH_STALL_MAX_MS(
             "watch.stall.max.ms",
             Kind.NUMBER,
             "1min",
-            "A watch, backup or verification ends when its reader takes nothing for so long."),
+            "A watch, backup or verification ends when its client reads nothing for this long."),
     SHUTDOWN_GRACE_MS(
-            "shutdown.grace.ms", Kind.NUMBER, "10s", "Time for calls under way to finish when the node stops."),
+            "shutdown.grace.ms", Kind.NUMBER, "10s", "Time for in-flight calls to finish when the node stops."),
     ELECTION_TIMEOUT_MIN_MS(
             "election.timeout.min.ms",
             Kind.NUMBER,
             written(RaftOptions.ELECTION_TIMEOUT_MIN),
-            "Shortest silence of the leader before an election."),
+            "Minimum election timeout: how long a follower waits for the leader before it starts an election."),
     ELECTION_TIMEOUT_MAX_MS(
             "election.timeout.max.ms",
             Kind.NUMBER,
             written(RaftOptions.ELECTION_TIMEOUT_MAX),
-            "Longest silence of the leader before an election."),
+            "Maximum election timeout."),
     FEATURE_LEVEL_MAX(
             "feature.level.max",
             Kind.NUMBER,
             Integer.toString(FeatureLevel.LATEST),
-            "Highest feature level that this node takes part in. Lower = it behaves like an earlier release."),
+            "Highest feature level that this node supports. With a lower level it behaves like an"
+                    + " earlier release."),
     REFUSAL_WAIT(
             "refusal.wait",
             Kind.SWITCH,
             "false",
-            "After a refused start, wait to be stopped. For container engines, which restart whatever has ended."),
+            "If startup is refused, stay up until stopped instead of exiting. Prevents restart loops"
+                    + " in containers."),
     LOG_FORMAT("log.format", Kind.TEXT, "text", "Format of log lines: text or json."),
     METRICS_OPEN(
             "metrics.open",
@@ -178,46 +188,56 @@ public enum Setting {
             "",
             "Send a span for each call to this collector (OTLP over HTTP), such as"
                     + " http://collector:4318/v1/traces. Empty = none."),
-    OTEL_SAMPLE_PERCENT("otel.sample.percent", Kind.NUMBER, "100", "Share of the traces begun here that are sent."),
+    OTEL_SAMPLE_PERCENT(
+            "otel.sample.percent",
+            Kind.NUMBER,
+            "100",
+            "Percentage of the traces started on this node that are exported."),
     GRPC_REFLECTION(
-            "grpc.reflection", Kind.SWITCH, "false", "Offer gRPC server reflection to callers that may make a call."),
-    INSECURE("insecure", Kind.SWITCH, "false", "Allow ports that other machines reach without TLS."),
-    TLS_CERT("tls.cert", Kind.TEXT, "", "Certificate chain of the API and HTTP, a PEM file. Empty = no TLS there."),
+            "grpc.reflection", Kind.SWITCH, "false", "Offer gRPC server reflection; with auth it needs a token."),
+    INSECURE("insecure", Kind.SWITCH, "false", "Allow listening on non-loopback addresses without TLS."),
+    TLS_CERT(
+            "tls.cert",
+            Kind.TEXT,
+            "",
+            "Certificate chain of the API and HTTP, a PEM file. Empty = no TLS on these ports."),
     TLS_KEY("tls.key", Kind.TEXT, "", "Private key of tls.cert, a PEM file."),
     TLS_CA(
             "tls.ca",
             Kind.TEXT,
             "",
-            "Authorities that sign the certificates of callers and of the other nodes' APIs, a"
-                    + " PEM file. Empty = those of Java."),
+            "CA certificates that verify clients and the other nodes' APIs, a PEM file. Empty ="
+                    + " Java's trust store."),
     TLS_CLIENT_AUTH(
             "tls.client.auth",
             Kind.SWITCH,
             "false",
-            "Callers of the API and HTTP must show a certificate signed by tls.ca."),
+            "Callers of the API and HTTP must present a certificate signed by tls.ca."),
     RAFT_TLS_CERT(
             "raft.tls.cert",
             Kind.TEXT,
             "",
             "Certificate chain of this member, a PEM file. It names the node as URI:urn:statehouse:node:ID."),
     RAFT_TLS_KEY("raft.tls.key", Kind.TEXT, "", "Private key of raft.tls.cert, a PEM file."),
-    RAFT_TLS_CA("raft.tls.ca", Kind.TEXT, "", "Authorities that sign the certificates of members, a PEM file."),
-    AUTH("auth", Kind.SWITCH, "false", "Callers must show a token. Without one only health and version are answered."),
+    RAFT_TLS_CA("raft.tls.ca", Kind.TEXT, "", "CA certificates that verify members, a PEM file."),
+    AUTH(
+            "auth",
+            Kind.SWITCH,
+            "false",
+            "Callers must present a token. Without one only health and version are answered."),
     AUTH_BOOTSTRAP(
             "auth.bootstrap",
             Kind.SECRET,
             "",
-            "A secret of at least 32 characters that may create and revoke tokens, such as the first one."),
+            "Bootstrap secret of at least 32 characters. It can create and revoke tokens; use it to"
+                    + " create the first one."),
     AUDIT_FILE_BYTES_MAX(
-            "audit.file.bytes.max",
-            Kind.NUMBER,
-            "16MiB",
-            "Size of an audit file; then the next one begins (with auth)."),
+            "audit.file.bytes.max", Kind.NUMBER, "16MiB", "Size at which an audit file is rotated (with auth)."),
     AUDIT_FILES_MAX(
             "audit.files.max",
             Kind.NUMBER,
             "16",
-            "Files that are kept of the audit of admitted calls, and as many of denied ones. The oldest is deleted.");
+            "Number of audit files kept for allowed calls, and again for denied calls. The oldest is deleted.");
 
     private static final String ENV_PREFIX = "STATEHOUSE_";
     private static final String LISTEN_ADDR_KEY = "listen.addr";

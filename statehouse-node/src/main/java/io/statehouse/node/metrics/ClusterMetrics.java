@@ -39,7 +39,7 @@ final class ClusterMetrics {
                 view -> view.applied().value());
         ofCluster(
                 "statehouse.durable.commit.ts",
-                "Latest commit_ts a crash would keep without the log",
+                "Latest commit_ts in the state flushed to disk",
                 view -> view.durable().value());
         ofCluster("statehouse.raft.term", "Current term", ClusterView::term);
         ofCluster(
@@ -69,33 +69,33 @@ final class ClusterMetrics {
         quantile("1", LogFigures.Spread::max);
         counter(
                 "statehouse.raft.log.flushes",
-                "Times the Raft log was forced to the disk; no commit is acknowledged without one on a majority",
+                "Fsyncs of the Raft log; a commit is acknowledged only after one on a majority",
                 LogFigures::segmentFlushes);
-        counter("statehouse.raft.elections", "Elections this node stood in", LogFigures::elections);
-        counter(
-                "statehouse.raft.election.timeouts",
-                "Times this node waited for a leader in vain",
-                LogFigures::electionTimeouts);
+        counter("statehouse.raft.elections", "Elections in which this node was a candidate", LogFigures::elections);
+        counter("statehouse.raft.election.timeouts", "Election timeouts on this node", LogFigures::electionTimeouts);
     }
 
     private void showStore() {
-        ofStore("rows.estimate", "Rows of all tables, about", StoreFigures::rowsEstimate);
-        ofStore("file.bytes", "Bytes of the tables' files", StoreFigures::fileBytes);
-        ofStore("live.bytes", "Bytes of the rows that count, about", StoreFigures::liveBytes);
-        ofStore("memtable.bytes", "Bytes written and not in a file yet", StoreFigures::memtableBytes);
-        ofStore("cache.bytes", "Bytes of blocks kept in memory", StoreFigures::cacheBytes);
-        ofStore("reader.bytes", "Memory for open files beside the cache", StoreFigures::readerBytes);
-        ofStore("level.zero.files", "Files that no compaction has merged yet", StoreFigures::levelZeroFiles);
-        ofStore("compaction.pending.bytes", "Bytes to be compacted, about", StoreFigures::compactionBytesPending);
-        ofStore("compactions.running", "Compactions at the moment", StoreFigures::compactionsRunning);
-        ofStore("flushes.running", "Flushes at the moment", StoreFigures::flushesRunning);
+        ofStore("rows.estimate", "Estimated number of rows in all tables", StoreFigures::rowsEstimate);
+        ofStore("file.bytes", "Bytes of SST files", StoreFigures::fileBytes);
+        ofStore("live.bytes", "Estimated bytes of live data", StoreFigures::liveBytes);
+        ofStore("memtable.bytes", "Bytes in memtables", StoreFigures::memtableBytes);
+        ofStore("cache.bytes", "Bytes in the block cache", StoreFigures::cacheBytes);
+        ofStore(
+                "reader.bytes",
+                "Estimated memory of SST readers, excluding the block cache",
+                StoreFigures::readerBytes);
+        ofStore("level.zero.files", "SST files at level 0", StoreFigures::levelZeroFiles);
+        ofStore("compaction.pending.bytes", "Estimated bytes pending compaction", StoreFigures::compactionBytesPending);
+        ofStore("compactions.running", "Running compactions", StoreFigures::compactionsRunning);
+        ofStore("flushes.running", "Running memtable flushes", StoreFigures::flushesRunning);
         ofStore(
                 "write.stopped",
                 "1 when writes wait for flushes or compactions",
                 store -> store.isWriteStopped() ? 1 : 0);
         ofStore(
                 "delayed.write.bytes.per.second",
-                "To which writes are slowed; 0 = they are not",
+                "Rate to which writes are throttled; 0 = not throttled",
                 StoreFigures::delayedWriteBytesPerSecond);
         ofStore("snapshots.open", "Snapshots that readers hold", StoreFigures::snapshotsOpen);
     }

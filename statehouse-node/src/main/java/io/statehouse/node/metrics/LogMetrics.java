@@ -42,14 +42,14 @@ public final class LogMetrics implements LogObserver {
                 .register(registry);
         bytes = DistributionSummary.builder("statehouse.batch.size")
                 .baseUnit("bytes")
-                .description("Sizes of those batches in the log")
+                .description("Size in the log of the batches this node proposed as leader")
                 .serviceLevelObjectives(BYTES)
                 .register(registry);
         queue = stage("queue");
         replicate = stage("replicate");
         apply = stage("apply");
         flush = Timer.builder("statehouse.state.flush")
-                .description("Time to force the applied state to the disk; commits do not wait for it")
+                .description("Time to flush the applied state to disk; commits do not wait for it")
                 .serviceLevelObjectives(STAGES)
                 .register(registry);
     }

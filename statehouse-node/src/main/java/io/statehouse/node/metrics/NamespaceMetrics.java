@@ -26,18 +26,20 @@ final class NamespaceMetrics {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ReplicatedLog log;
-    private final MultiGauge bytes = gauge("statehouse.namespace.bytes", "Bytes of the keys and values it holds");
-    private final MultiGauge bytesMax = gauge("statehouse.namespace.quota.bytes", "How many it may hold");
-    private final MultiGauge agents = gauge("statehouse.namespace.agents", "Agents it lists");
-    private final MultiGauge agentsMax = gauge("statehouse.namespace.quota.agents", "How many it may list");
-    private final MultiGauge operationsMax =
-            gauge("statehouse.namespace.quota.operations.per.second", "Operations a second its transactions may have");
+    private final MultiGauge bytes =
+            gauge("statehouse.namespace.bytes", "Bytes of the current keys and values of the namespace");
+    private final MultiGauge bytesMax = gauge("statehouse.namespace.quota.bytes", "Byte quota of the namespace");
+    private final MultiGauge agents = gauge("statehouse.namespace.agents", "Agents in the namespace");
+    private final MultiGauge agentsMax = gauge("statehouse.namespace.quota.agents", "Agent quota of the namespace");
+    private final MultiGauge operationsMax = gauge(
+            "statehouse.namespace.quota.operations.per.second",
+            "Rate quota of the namespace, in operations per second");
     private volatile long bounded;
 
     NamespaceMetrics(ReplicatedLog log) {
         this.log = log;
         Gauge.builder("statehouse.quota.namespaces", () -> bounded)
-                .description("Namespaces with a quota, shown or not")
+                .description("Namespaces with a quota, including those left out of the per-namespace metrics")
                 .register(registry);
     }
 

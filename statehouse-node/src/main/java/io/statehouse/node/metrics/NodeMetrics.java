@@ -48,8 +48,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final Map<End, Counter> ends = new ConcurrentHashMap<>();
     private final MultiGauge certificates = MultiGauge.builder("statehouse.certificate.end.timestamp")
             .baseUnit("seconds")
-            .description(
-                    "When a certificate in use ceases to be valid, in seconds since 1970; 0 = its files are of no use")
+            .description("Expiry of a certificate in use, in Unix seconds; 0 = its files are unusable")
             .register(registry);
     private volatile Supplier<Map<String, @Nullable Instant>> certificateEnds = Map::of;
     private volatile @Nullable ClusterMetrics cluster;
@@ -138,7 +137,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public void watchCalls(Supplier<Number> inFlight) {
-        gauge("statehouse.calls.in.flight", "API calls under way", inFlight);
+        gauge("statehouse.calls.in.flight", "API calls in flight", inFlight);
     }
 
     public LogMetrics logMetrics() {
@@ -153,18 +152,18 @@ public final class NodeMetrics implements AutoCloseable {
 
     public void showBuild(String version, String gitSha) {
         Gauge.builder("statehouse.build", () -> 1)
-                .description("1; which build this is")
+                .description("Always 1; the labels identify the build")
                 .tag("version", version)
                 .tag("git_sha", gitSha)
                 .register(registry);
     }
 
     public void watchDisk(Supplier<Number> freeBytes, Supplier<Number> totalBytes, long reserveBytes) {
-        gauge("statehouse.disk.free.bytes", "Free on the disk of the data directory; 0 = in memory", freeBytes);
+        gauge("statehouse.disk.free.bytes", "Free bytes on the disk of the data directory; 0 = in memory", freeBytes);
         gauge("statehouse.disk.total.bytes", "Size of the disk of the data directory; 0 = in memory", totalBytes);
         gauge(
                 "statehouse.disk.reserve.bytes",
-                "With less than this free, a leader takes only deletes",
+                "With less free disk space than this, a leader accepts only deletes",
                 () -> reserveBytes);
     }
 
@@ -175,7 +174,7 @@ public final class NodeMetrics implements AutoCloseable {
                         NotReady now = obstacle.get();
                         return now != null && now.reason() == reason ? 1 : 0;
                     })
-                    .description("1 for the reason why this node does not serve")
+                    .description("1 for the reason why this node is not ready")
                     .tag("reason", reason.name())
                     .register(registry);
         }
