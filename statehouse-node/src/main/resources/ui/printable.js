@@ -43,7 +43,7 @@ function isJoinerInPlace(c, before, after) {
 }
 
 /**
- * The flags of Scotland and its like are a black flag and the letters of a region that nobody sees.
+ * The flags of Scotland and its like are a black flag and the invisible letters of a region.
  *
  * @param {string[]} text
  * @param {number} at

@@ -52,7 +52,7 @@ function Approval({ approval }) {
     const { id, status, action, requester, reason, decision } = approval;
     const left = Date.parse(approval.expires_at) - now.value - aheadMs.value;
     const isOpen = status === "pending" || status === "approved";
-    // Nobody approves what they have not seen.
+    // An operator must see all arguments before approving.
     const approving = isShownWhole(approval.arguments)
         ? html`<${CopyButton} text=${deciding(approval, "approve")}>Copy the command that approves<//>`
         : html`<${CopyButton} text=${shell("approval show", [id])}>Copy the command that shows all arguments<//>`;

@@ -193,7 +193,7 @@ export function Live({ query }) {
             waiting = newestRows([...waiting, ...more], ROWS_MAX);
             seen = paused.current ? seen + more.length : 0;
         };
-        // A tab that nobody sees holds no stream; seen again, it goes on after the last commit that it has.
+        // A hidden tab holds no stream; once visible, it resumes after the last commit that it has.
         const look = () => {
             if (document.hidden) {
                 running?.abort();

@@ -83,7 +83,7 @@ public final class AdminClient {
     }
 
     /**
-     * Sets log time, by which keys expire and commits are dated, back to the clocks of the members, after these were ahead for long.
+     * Resets log time, which expires keys and timestamps commits, to the members' clocks after these ran ahead for a long time.
      * Commits after it have earlier times than those before.
      *
      * @return how far log time was ahead; zero if there was nothing to do
@@ -119,7 +119,7 @@ public final class AdminClient {
      * on meanwhile, and asking again waits for it.
      *
      * @param nodeId the voter that is gone; a node of that name waits at its addresses
-     * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if it would be unsafe, nobody is named so, nobody
+     * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if it would be unsafe, no member has that id, no node
      *     waits there, or another change is under way; the detail {@code reason} says which
      * @throws StatehouseException.Unavailable if it was not done within the call's time
      */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes an arriving backup beside its target, and deletes it unless it was completed.
  *
- * <p>The node that sends it may be anybody: names are plain names or refused, a file is written once, and no more is taken
+ * <p>The sending node is not trusted: names are plain names or refused, a file is written once, and no more is taken
  * than was announced and fits.
  */
 final class BackupStaging implements AutoCloseable {

@@ -76,7 +76,7 @@ public final class Budgets {
                 Spend.of(told.get("spent")), Spend.of(told.get("over")), Boolean.TRUE.equals(told.get("late")));
     }
 
-    /** Gives back what was reserved for a call that took nothing. */
+    /** Releases a reservation without a charge. */
     public void release(Reservation reservation) {
         agents.execute("budget.release", Map.of("id", reservation.id()));
     }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  */
 final class ConflictLoop {
     /**
-     * A body that takes longer than a call may still be run this often; one that meets the same conflict so often without
-     * anybody having written meanwhile has a condition that does not become true.
+     * A body that takes longer than a call may still be run this often; one that meets the same conflict so often with
+     * no write in between has a condition that does not become true.
      */
     private static final int RUNS_MIN = 10;
 

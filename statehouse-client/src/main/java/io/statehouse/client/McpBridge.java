@@ -27,7 +27,7 @@ public final class McpBridge implements AutoCloseable {
 
     private static final int INTERNAL_ERROR = -32603;
 
-    /** Nobody writes to it. */
+    /** An agent id that is never written to, for a watch that must match no commit. */
     private static final String NO_AGENT = "@";
 
     private final CallSender caller;

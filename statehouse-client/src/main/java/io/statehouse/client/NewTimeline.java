@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A timeline to be made. Start from {@link #of}.
  *
- * @param name 1 to 63 of a-z 0-9 . _ - beginning with a letter or digit, and not main
+ * @param name 1 to 63 characters of a-z 0-9 . _ -, beginning with a letter or digit, and not main
  * @param from the moment of its parent with which it begins; one that names none: now
  * @param timeToLive it is deleted after so long; null = it is not
  * @param isWithoutEffects whether no {@link Tools tool} may do on it what has no known outcome

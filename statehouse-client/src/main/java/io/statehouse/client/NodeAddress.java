@@ -42,7 +42,7 @@ record NodeAddress(String host, int port) {
         return new NodeAddress(parsed.host(), parsed.port());
     }
 
-    /** As gRPC sees it. It throws only when a call comes to the endpoint, and after a try elsewhere nobody hears of that. */
+    /** Whether gRPC accepts the host. gRPC itself throws only on the first call, and a retry on another node hides that error. */
     private static boolean isCallable(HostPort address) {
         try {
             return new URI("//" + address).getHost() != null;

@@ -29,7 +29,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
     /** As many as the server takes ahead of its answers; those beyond go by calls of their own. */
     static final int UNDER_WAY_MAX = 4_096;
 
-    /** Larger requests go by calls of their own: while one is written, nobody else's can be. */
+    /** Larger requests go by calls of their own: writing one would block all other requests. */
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
     /** A node that does not know the call may be another release by then. */
@@ -156,7 +156,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
         AttemptFailure refusal = AttemptFailure.ofCallNotLetIn(status, Status.trailersFromThrowable(failure));
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             onUnfit.accept(UNKNOWN_FOR);
-            // Nobody has looked at what was sent.
+            // The node has not processed any of the requests.
             breakWith(AttemptFailure.of(
                     Status.UNAVAILABLE.withDescription(kind.name() + " are not streamed here"), null, false));
         } else if (refusal != null && !isAnswering) {

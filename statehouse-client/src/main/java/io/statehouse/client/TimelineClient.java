@@ -96,7 +96,7 @@ public final class TimelineClient {
     }
 
     /**
-     * Deletes a timeline and all that was written on it.
+     * Deletes a timeline and its data.
      *
      * @throws StatehouseException.Refused with INVALID_REQUEST while others were made from it
      */
@@ -137,7 +137,7 @@ public final class TimelineClient {
     }
 
     /**
-     * Takes over into its parent what was changed on a timeline, in one transaction, and returns how many keys that were. A key that
+     * Merges the changes of a timeline into its parent in one transaction, and returns the number of merged keys. A key that
      * changes meanwhile has it tried again.
      *
      * @throws StatehouseException.Refused with RULE_BROKEN if both have changed a key and nothing says what to do; with INVALID_REQUEST if a

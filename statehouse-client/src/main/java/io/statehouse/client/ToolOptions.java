@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param claim how long after its last sign of life a claimer is held to be dead; signs are sent while the effect is being done
  * @param attemptsMax how often the effect is tried in all, when it fails
  * @param retryAfter how long after its first failure it may be tried again; twice as long after each further one, at most an hour
- * @param isRepeatable whether it harms nobody when it happens twice: then it is granted once more when its claimer died, instead of
+ * @param isRepeatable whether the effect is safe to repeat: then it is granted once more when its claimer died, instead of
  *     being {@link ToolException.Reason#AMBIGUOUS}
  * @param approval the id of the approval that the claim uses up; null = none is needed
  */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Effects of tools that happen once, however many callers ask for them: of all callers under one key one does it, the
  * others get its outcome.
  *
- * <p>This is as honest as can be, no more: where the one that did it died before it could say so, nobody knows whether the effect
- * happened, and {@link ToolException.Reason#AMBIGUOUS} says that instead of doing it again.
+ * <p>If the worker died before it recorded the outcome, it is unknown whether the effect happened. The call then fails with
+ * {@link ToolException.Reason#AMBIGUOUS} instead of repeating the effect.
  */
 public final class Tools {
     private static final int SIGNS_PER_CLAIM = 3;
@@ -196,7 +196,7 @@ public final class Tools {
     /**
      * What is known of an effect, as {@code tools.get} answers it, with its whole output.
      *
-     * @throws StatehouseException.Refused with KEY_NOT_FOUND if nobody has claimed it, or its outcome is not kept any more
+     * @throws StatehouseException.Refused with KEY_NOT_FOUND if it was never claimed, or its outcome is not kept any more
      */
     public Json get(String key) {
         Map<String, @Nullable Object> known = new LinkedHashMap<>(

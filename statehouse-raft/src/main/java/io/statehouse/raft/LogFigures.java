@@ -9,7 +9,7 @@ import io.statehouse.statemachine.storage.StoreFigures;
  * @param segmentFlushes of the Raft log to the disk since this process started; a commit waits for one on a majority
  * @param segmentFlush how long the recent ones took
  * @param elections this member has stood for since this process started
- * @param electionTimeouts how often it waited for a leader in vain since then
+ * @param electionTimeouts how often its election timeout expired since then
  */
 public record LogFigures(
         long entries,

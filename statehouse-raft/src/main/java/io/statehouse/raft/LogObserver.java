@@ -19,7 +19,7 @@ public interface LogObserver {
     /** A batch that this member proposed is on the disks of a majority and applied here, this long after it was proposed. */
     default void replicated(long nanos) {}
 
-    /** This replica has applied a batch, whoever proposed it. */
+    /** This replica has applied a batch, whichever member proposed it. */
     default void applied(int commands, long nanos) {}
 
     /** This replica has forced its state to the disk. */

@@ -8,7 +8,7 @@ import java.util.List;
  * @param name who shows it, in logs too
  * @param secretSha256 of the token's secret, in hexadecimal digits
  * @param createdBy who made it
- * @param expiresMillis from then on nobody can show it, milliseconds since 1970; 0 = it does not expire
+ * @param expiresMillis when it expires, milliseconds since 1970; 0 = it does not expire
  * @param createdMillis log time of its making, milliseconds since 1970; 0 = not made yet
  */
 public record AccessToken(

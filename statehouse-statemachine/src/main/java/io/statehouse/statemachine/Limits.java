@@ -86,7 +86,7 @@ public record Limits(
     /** How many of the largest transactions may have their parts here before they are committed. */
     private static final int TRANSACTIONS_AHEAD = 4;
 
-    /** How many times as many operations a merge may have: it comes once, and nobody can take it apart. */
+    /** How many times as many operations a merge may have: it is rare and cannot be split. */
     private static final int TIMES_MERGED = 10;
 
     /** How many bytes each part of a large value has but the last. */

@@ -150,7 +150,7 @@ public record NodeConfig(
         }
         List<Member> members = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        // One that is missing between two commas may be a variable that nobody has set.
+        // An empty entry between two commas may be an unset variable.
         for (String part : text.replaceFirst(",\\s*$", "").split(",", -1)) {
             Member member = member(settings, part.strip());
             for (String unique : List.of(member.id(), member.raftAddress(), member.apiAddress())) {

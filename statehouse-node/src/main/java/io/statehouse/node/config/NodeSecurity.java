@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * How a node protects its ports.
  *
  * @param api the certificates of the API and HTTP; null = no TLS there
- * @param wantsClientCertificate whether callers of the API and HTTP must show a certificate
+ * @param wantsClientCertificate whether callers of the API and HTTP must present a certificate
  * @param raft the certificates between members; null = no TLS there
  * @param tokens null = callers need to show none
  */
@@ -26,7 +26,7 @@ public record NodeSecurity(
     private static final int BOOTSTRAP_CHARACTERS_MIN = 32;
 
     /**
-     * Callers must show a token.
+     * Callers must present a token.
      *
      * @param bootstrap a secret that may make and revoke tokens; empty = there is none
      */

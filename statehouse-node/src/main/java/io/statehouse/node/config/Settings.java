@@ -100,7 +100,7 @@ public final class Settings {
         return settings;
     }
 
-    /** As {@code --auth "$AUTH"} with a variable that nobody has set, or {@code auth} alone in a file. */
+    /** As {@code --auth "$AUTH"} with an unset variable, or {@code auth} alone in a file. */
     private List<String> blankSwitches() {
         return values.keySet().stream()
                 .filter(setting -> setting.isSwitch() && text(setting).isEmpty())

@@ -33,7 +33,7 @@ final class McpEvents implements Framing {
 
     static final int PROGRESS_MILLIS = 15_000;
 
-    /** Nobody writes to it. */
+    /** An agent id that is never written to, for a watch that must match no commit. */
     private static final String NO_AGENT = "@";
 
     /** Keeps the connection, and finds out when it is gone. */

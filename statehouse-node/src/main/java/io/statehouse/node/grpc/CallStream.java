@@ -219,7 +219,7 @@ final class CallStream<Q, A extends MessageLite> implements StreamObserver<Q> {
             }
             left -= Math.max(1, sent);
             if (left <= 0) {
-                // Nobody else sends meanwhile: there are wake-ups until the executor has seen to them.
+                // No other thread sends meanwhile: wakeUps stays above 0 until the executor has run.
                 sendLater();
                 return;
             }

@@ -60,7 +60,7 @@ record HistoryEndpoint(
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
         calls.answer(observer, () -> {
-            // What a transaction has read and written comes whole, so nobody could ask for less of it.
+            // The reads and writes of a transaction come whole, so a caller cannot ask for fewer.
             ValueForm form = ValueForm.of(request.getOptions().getFormat(), starts.atMost(ReadCost.PARTS_MAX));
             return past.provenance()
                     .explain(Calls.caller(), ProvenanceMapper.query(request))

@@ -90,7 +90,7 @@ final class DashboardFiles {
     private final File index;
 
     /** A file in both forms that browsers take. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and nobody changes them
+    @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record File(String type, String caching, byte[] plain, byte[] zipped) {
         static File of(String name, String caching, byte[] plain) {
             String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));

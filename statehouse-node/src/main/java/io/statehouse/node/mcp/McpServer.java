@@ -87,7 +87,7 @@ public final class McpServer {
      * @param headers null = it did not come over HTTP
      * @param next goes on with a subscription that was broken, from this commit; 0 = it begins
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and nobody changes it
+    @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     public record Message(
             TimelineId timeline,
             String namespace,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The TLS of the API and of HTTP.
  *
  * @param certificates what this node shows, and whom it believes
- * @param wantsClientCertificate whether callers must show a certificate
+ * @param wantsClientCertificate whether callers must present a certificate
  */
 public record ApiTls(LiveCertificates certificates, boolean wantsClientCertificate) {
     /** The one that a configuration describes; null = no TLS. */

@@ -131,7 +131,7 @@ public final class ClusterService {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(failure)));
     }
 
-    /** What follows a commit says that nothing was applied; of a change nobody can. */
+    /** For a commit, unavailable means that nothing was applied. A membership change may still complete, so it is unfinished. */
     private static Throwable told(Throwable failure) {
         return switch (Refusals.unwrap(failure)) {
             case TimeoutException late -> Refusals.unfinished("the new member is still being copied to");

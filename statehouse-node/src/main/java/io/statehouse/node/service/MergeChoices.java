@@ -61,7 +61,7 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         }
     }
 
-    /** What to do with a key that differs; a conflict that nobody has decided is refused. */
+    /** What to do with a key that differs; an unresolved conflict is refused. */
     Decision of(MergeService.Difference change) {
         Key key = change.key();
         Decision own = decisions.get(LayerKeys.followsEvents(key) ? key.agent().key(LayerKeys.EVENTS) : key);

@@ -297,7 +297,7 @@ public final class RevertService {
                 List.of(compared.guard()),
                 changes.stream().map(Change::read).toList(),
                 request.labelled(),
-                // Like a merge it comes once, and nobody can take it apart; so it may have as many operations.
+                // Like a merge, a revert is rare and cannot be split, so it may have as many operations.
                 changes.size() > limits.transactionOperationsMax());
         List<String> names = changes.stream().map(change -> change.key().name()).toList();
         CompletableFuture<Reply.Committed> commit =

@@ -97,7 +97,7 @@ public record StoredApproval(
         return new StoredApproval(id, request, deadlineOf(request), null, Status.PENDING, 0);
     }
 
-    /** Null = nobody has asked for it. */
+    /** Null = it was not requested. */
     public static @Nullable StoredApproval find(StateView view, String namespace, String id) {
         Written request = written(view.find(requestKey(namespace, id)));
         if (request == null) {

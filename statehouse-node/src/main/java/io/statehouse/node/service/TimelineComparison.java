@@ -257,8 +257,8 @@ final class TimelineComparison {
     }
 
     /**
-     * Whether the parent has the events that the timeline had at the base. It has where nobody has appended since the fork, and
-     * where the last ones came by a merge that took them; an earlier merge may have left the parent its own.
+     * Whether the parent has the events that the timeline had at the base. It has if none was appended since the fork, or
+     * if the last ones came by a merge that took them; an earlier merge may have left the parent its own.
      */
     private boolean hasSameEvents(Key events, PastViews past) {
         StoredEntry then = past.at(sides.base()).find(events);

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Creates, lists and revokes tokens. A caller manages only tokens of namespaces in which it is admin. */
 public final class TokenService {
-    /** No SHA-256 in hex that anybody can find a secret for: the ledger answers a repetition, and nothing else happens. */
+    /** A SHA-256 in hex that matches no known secret: the ledger answers a retry, and nothing else happens. */
     private static final String SECRET_OF_NONE = "0".repeat(64);
 
     private static final int FORGOTTEN_AT_ONCE = 100;

@@ -63,7 +63,7 @@ public final class AppliedWaiters {
         return reached.get();
     }
 
-    /** Whether anybody waits. A wait that begins later finds {@link #reached} at least as high as it is now. */
+    /** Whether any caller waits. A wait that begins later finds {@link #reached} at least as high as it is now. */
     boolean hasWaits() {
         return waiting.get() > 0;
     }

@@ -40,7 +40,7 @@ final class ClusterFormation {
 
     /**
      * Returns this node as one of the founders; nothing but the caller has recorded it yet. Null when it is to join a cluster,
-     * and the others have founded one without it or there are none: it has promised nothing to anybody.
+     * and the others have founded one without it or there are none: it has promised nothing to any peer.
      */
     @Nullable
     NodeIdentity meet(NodeIdentity forming) {

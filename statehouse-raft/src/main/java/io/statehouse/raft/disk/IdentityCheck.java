@@ -21,7 +21,7 @@ final class IdentityCheck {
             "Nothing was changed. Keep this directory, start the node with an empty one and --join, and"
                     + " let it in: statehousectl cluster replace NODE. A cluster of one member is restored from a backup.";
 
-    /** A new file system has the last one before anybody used it. */
+    /** A new, unused file system already has lost+found. */
     private static final Set<String> MEANS_NOTHING =
             Set.of(DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, "lost+found");
 

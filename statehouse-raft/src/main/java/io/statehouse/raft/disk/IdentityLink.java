@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The question "who are you?" between members, on the Raft port.
  *
- * <p>It must be answered before Ratis runs, because Ratis is not to run before everybody has answered. So a forming
+ * <p>It must be answered before Ratis runs, because Ratis is not to run before every peer has answered. So a forming
  * node holds the Raft port itself and gives it free for Ratis, whose server then carries the same service. In between
- * nobody answers, and a peer that asks then asks again.
+ * the port is closed, and a peer that asks then asks again.
  */
 final class IdentityLink implements IdentityProbe {
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);

@@ -43,7 +43,7 @@ final class LeadershipRound {
 
     private record Sent(LogAppender appender, long firstCall) {}
 
-    /** A round that has not asked anybody yet; it has failed already where this member does not lead. */
+    /** A round that has not asked any follower yet; it has failed already where this member does not lead. */
     LeadershipRound(RaftServer.Division division) {
         this.division = division;
         this.term = division.getInfo().getCurrentTerm();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One round at a time for all waiting callers; one that comes during a round waits for the next.
  *
- * <p>So the answer of a round is never older than the question of anybody who gets it.
+ * <p>So the answer of a round is never older than the request of any caller that gets it.
  */
 final class SharedRounds {
     private final Supplier<CompletableFuture<Long>> round;

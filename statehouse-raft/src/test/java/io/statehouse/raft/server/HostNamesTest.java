@@ -123,7 +123,8 @@ class HostNamesTest {
             resolve(follower, moved);
             // A new process remembers no names. This one does, and the member would listen at its old address.
             HostPort own = HostPort.parse(member(follower).raftAddress());
-            await().atMost(RESOLVED_AGAIN).until(() -> own.resolve().getAddress().getHostAddress(), moved::equals);
+            await().atMost(RESOLVED_AGAIN)
+                    .until(() -> own.resolve().getAddress().getHostAddress(), moved::equals);
             cluster.start(follower);
             cluster.commit(LogCommands.put("after", "after", "1"));
 

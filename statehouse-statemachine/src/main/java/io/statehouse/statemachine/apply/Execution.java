@@ -244,7 +244,7 @@ final class Execution {
         }
         Reply reply = switch (command) {
             case CommitTransaction commit -> commit(commit);
-            // Nobody has committed it, so from now on nobody can.
+            // The transaction has not committed; aborting it prevents a later commit.
             case ResolveTransaction resolve -> new Reply.Aborted();
             case SettingCommand setting -> set(setting);
         };

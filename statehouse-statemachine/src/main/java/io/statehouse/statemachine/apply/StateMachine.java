@@ -119,7 +119,7 @@ public final class StateMachine implements AutoCloseable {
         return execute(position, batch, commit -> {});
     }
 
-    /** The same for a caller who is given each new commit, before anybody can read it. */
+    /** The same for a caller who is given each new commit, before readers can see it. */
     public List<Reply> execute(LogPosition position, LoggedBatch batch, Consumer<CommittedTransaction> commits) {
         Applied before = applied;
         if (position.compareTo(before.position()) <= 0) {

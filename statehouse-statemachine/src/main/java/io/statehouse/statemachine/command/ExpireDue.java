@@ -1,4 +1,4 @@
 package io.statehouse.statemachine.command;
 
-/** Moves log time on, so that keys whose deadline has come lose their values although nobody writes. */
+/** Advances log time, so that keys expire even when no client writes. */
 public record ExpireDue() implements SystemCommand {}

@@ -1,4 +1,4 @@
 package io.statehouse.statemachine.command;
 
-/** Moves log time on and works off what retention lets go, where nobody writes. */
+/** Advances log time, so that retention deletes old history even when no client writes. */
 public record RetainDue() implements SystemCommand {}

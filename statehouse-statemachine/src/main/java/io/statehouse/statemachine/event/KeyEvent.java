@@ -28,7 +28,7 @@ public sealed interface KeyEvent {
     /**
      * The key lost its value, or was marked deleted without having had one.
      *
-     * @param isExpiry its deadline had come; nobody asked for it
+     * @param isExpiry the key expired; no client deleted it
      */
     record EntryDeleted(Key key, long version, boolean isExpiry) implements KeyEvent {
         public EntryDeleted(Key key, long version) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members of an object in their order, in one array: most objects have few, and a hash table would be most of their memory.
  *
- * <p>Only {@link #set} changes it. The object keeps this very map, so nobody may call that once the object is made.
+ * <p>Only {@link #set} changes it. The object keeps this very map, so it must not be called once the object is made.
  */
 final class ObjectMembers extends AbstractMap<String, JsonNode> {
     private static final int USUAL_MEMBERS = 4;

@@ -193,8 +193,8 @@ public final class PartUploads {
     }
 
     /**
-     * A commit has its answer for good, so nobody needs what was sent for it and not put, such as after a conflict: the room is for
-     * others. Not what was sent again for another commit.
+     * Frees the parts that were uploaded for a decided commit and not stored, such as after a conflict. Parts that were uploaded
+     * again for another commit stay.
      */
     public void decided(CommitTransaction commit, WriteUnit unit) {
         List<Place> over = new ArrayList<>();

@@ -123,7 +123,7 @@ public final class Verification implements AutoCloseable {
      * @param chainHash of the last commit found right
      * @param digest as apply kept it
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared; two hashes that nobody changes
+    @SuppressWarnings("ArrayRecordComponent") // never compared; the two hashes are never modified
     public record Verdict(@Nullable CommitTs firstBad, String reason, byte[] chainHash, byte[] digest) {
         public boolean isIntact() {
             return firstBad == null;

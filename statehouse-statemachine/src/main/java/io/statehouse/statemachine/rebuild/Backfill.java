@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
  * Gives a store of an earlier release the index rows of this one: from its journal those that were in memory only when its
  * process died, and a row for each commit that it lists together with others.
  *
- * <p>It runs before anybody reads the store. A process that dies meanwhile begins anew: the same rows are put again. The earlier
+ * <p>It runs before the first read of the store. A process that dies meanwhile begins anew: the same rows are put again. The earlier
  * release may open the store instead, and believes what it said of missing rows. So only heads are put that it knows to lack.
  */
 public final class Backfill {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes a store again from the journal of another: every event through the projector into an empty one.
  *
- * <p>For a store that nobody writes to. What does not follow from events alone, kept replies, the order of deadlines, parts of large values and what
+ * <p>For a store without writers. What does not follow from events alone, kept replies, the order of deadlines, parts of large values and what
  * retention has come to, is carried over as it is, so that the new store can take the old one's place.
  */
 public final class Rebuild {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes a store back to what it was right after a commit: what later commits left behind is taken away, the newest first.
  *
- * <p>What stays is not touched, so versions, times, chain and digest are those of then. For a copy that nobody uses: when it
+ * <p>What stays is not touched, so versions, times, chain and digest are those of then. For a copy that is not in use: when it
  * fails halfway, the copy is of no use.
  */
 public final class Rewind {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * of its commits, and the names of its keys.
  */
 public final class DeletedTimelines {
-    /** The last commit may pass them. Ticks come about twice a second, and nobody waits for what goes. */
+    /** The last commit may pass them. Ticks come about twice a second, and no caller waits for the deletion. */
     private static final int OPERATIONS_BY_TICK_MAX = 4_000;
 
     private static final long BYTES_BY_TICK_MAX = 8 << 20;

@@ -50,7 +50,7 @@ public final class HistoryRetention {
 
     private static final int RELEASED_BY_TICK_MAX = 8;
 
-    /** One namespace gets at most this part of what a tick has left, so that a long backlog holds up nobody for long. */
+    /** One namespace gets at most this part of what a tick has left, so that a long backlog does not starve the others. */
     private static final int SHARES_OF_A_TICK = 2;
 
     private final long nowMillis;

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * @param countedTo the row of the last key counted; later keys are not in the numbers yet
  * @param isCounted whether all keys are: only then the quota binds
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared as a record; the row is a key that nobody changes
+@SuppressWarnings("ArrayRecordComponent") // never compared as a record; the row is a key that is never modified
 public record Usage(Quota quota, long bytes, long agents, byte[] countedTo, boolean isCounted) {
     private static final byte[] NOTHING = new byte[0];
 
@@ -20,7 +20,7 @@ public record Usage(Quota quota, long bytes, long agents, byte[] countedTo, bool
         return new Usage(quota, 0, 0, NOTHING, false);
     }
 
-    /** A namespace that nobody has bounded. */
+    /** A namespace without a quota. */
     public static Usage unbounded() {
         return new Usage(Quota.NONE, 0, 0, NOTHING, true);
     }

@@ -90,7 +90,7 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Reads every block of a database that nobody has open, without changing it.
+     * Reads every block of a closed database, without changing it.
      *
      * @throws StoreFailedException when a checksum of RocksDB's own does not hold
      */

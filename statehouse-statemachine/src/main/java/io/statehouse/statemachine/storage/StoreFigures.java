@@ -3,14 +3,14 @@ package io.statehouse.statemachine.storage;
 /**
  * What a store can say of itself.
  *
- * @param rowsEstimate rows of all tables, about
- * @param fileBytes of the tables' files, with those that readers or a backup still hold
- * @param liveBytes of the rows that count, about; far below {@code fileBytes} there is much to clean up
- * @param memtableBytes written and not in a file yet
- * @param cacheBytes of blocks kept in memory
- * @param readerBytes memory for open files beside the cache
+ * @param rowsEstimate estimated number of rows in all tables
+ * @param fileBytes of SST files, including those that readers or a backup still hold
+ * @param liveBytes of live data, estimated; far below {@code fileBytes} there is much to clean up
+ * @param memtableBytes in memtables
+ * @param cacheBytes in the block cache
+ * @param readerBytes memory of SST readers, excluding the block cache
  * @param levelZeroFiles files that flushes made and no compaction has merged; reads look into each of them
- * @param compactionBytesPending to be rewritten, about; writes are slowed when there is too much
+ * @param compactionBytesPending to be rewritten, estimated; writes are slowed when there is too much
  * @param compactionsRunning at the moment
  * @param flushesRunning at the moment
  * @param isWriteStopped whether writes wait because flushes or compactions do not keep up

@@ -237,7 +237,7 @@ public final class TimelineChanges {
         }
     }
 
-    /** Takes the rows of a timeline away, so that nobody finds it from now on. What was written on it goes later. */
+    /** Deletes the rows of a timeline, so that lookups no longer find it. Its data is deleted later. */
     private static void remove(LivingTimeline gone, WriteUnit unit) {
         forget(gone, unit);
         var deleted = new TimelineCodec.Deleted(gone.timeline(), gone.namespace(), CommitTs.ZERO);

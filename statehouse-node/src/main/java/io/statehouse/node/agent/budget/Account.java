@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a budget in one of its periods, read from a view.
  *
  * <p>What was spent is a sum. What is reserved is not: each reservation holds a numbered place, a key with a time to live, so an
- * expired one frees its amounts without anybody doing anything. Places are used again, and the gate says which is the last one
+ * expired one frees its amounts without any call. Places are used again, and the gate says which is the last one
  * held, so reading them costs as much as there are reservations at once.
  *
  * @param limits a unit that is not named is not bounded

@@ -319,8 +319,8 @@ public final class ToolMethods {
     }
 
     /**
-     * Says what came of the effect. The claimer is believed also when its claim had ended and the effect was held to be ambiguous:
-     * nobody knows better. It is not where another has claimed since.
+     * Records the outcome of the effect. The claimer's report is accepted even after its claim expired and the effect became
+     * ambiguous, since it is the best source. It is refused if another worker has claimed the effect since.
      */
     public static JsonNode finish(MethodCall ask, Params params) {
         String key = params.name("key");

@@ -182,7 +182,7 @@ public final class FollowerState extends Daemon implements ReplacesRatis {
     private TimeDuration timeout() {
         TimeDuration random = server.getRandomElectionTimeout();
         if (random.compareTo(server.properties().minRpcTimeout()) < 0) {
-            // The first election since the start has shorter timeouts of its own: nobody is known to lead yet.
+            // The first election since the start has shorter timeouts of its own: no leader is known yet.
             return random;
         }
         List<String> voters = server.getState().getRaftConf().getCurrentPeers().stream()
