@@ -152,7 +152,7 @@ final class ClusterCommand {
                             .number("commit_ts", taken.commitTs())
                             .number("log_entries_purged", taken.logEntriesPurged())
                             .number("log_entries_kept", taken.logEntriesKept()),
-                    taken.nodeId() + " holds commit_ts " + taken.commitTs() + " without its log: "
+                    taken.nodeId() + " took a snapshot at commit_ts " + taken.commitTs() + ": "
                             + taken.logEntriesPurged() + " log entries purged, " + taken.logEntriesKept() + " kept");
         }
     }
@@ -191,7 +191,7 @@ final class ClusterCommand {
                     new JsonLine().number("ahead_ms", ahead.toMillis()),
                     ahead.isZero()
                             ? "Log time is not ahead of the clocks: nothing was changed"
-                            : "Log time is that of the clocks again; it was ahead by " + text(ahead));
+                            : "Log time was reset to the clocks; it was ahead by " + text(ahead));
         }
 
         private static String text(Duration ahead) {

@@ -92,7 +92,7 @@ final class EventImport {
             } catch (StatehouseException e) {
                 throw new UsageError(
                         "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; "
-                                + (applied + found) + " commits are imported, and the same command goes on behind them",
+                                + (applied + found) + " commits are imported; the same command resumes after them",
                         e);
             }
         }

@@ -28,7 +28,7 @@ final class QuotaCommand {
                 session.output().line(json(quota));
                 return;
             }
-            String taken = quota.isCounted() ? "" : " counted so far; binds when all is counted";
+            String taken = quota.isCounted() ? "" : " counted so far; enforced once counting is complete";
             session.output().line("Namespace: " + quota.namespace());
             session.output().line("Bytes: " + quota.bytes() + " of " + bound(quota.bytesMax()) + taken);
             session.output().line("Agents: " + quota.agents() + " of " + bound(quota.agentsMax()) + taken);
@@ -90,7 +90,7 @@ final class QuotaCommand {
             if (session.isJson()) {
                 session.output().line(json(session.client().quotas().get(namespace)));
             } else {
-                session.output().success("Namespace " + namespace + (isNone ? " is not bounded" : " is bounded"));
+                session.output().success("Namespace " + namespace + (isNone ? " has no quota" : " has a quota"));
             }
         }
 

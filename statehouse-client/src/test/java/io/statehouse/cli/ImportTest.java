@@ -236,7 +236,7 @@ class ImportTest {
             var shell = CommandShell.on(server.address());
 
             assertThat(shell.runWith(exported(), "import", "-").err())
-                    .contains("no room", "0 commits are imported, and the same command goes on behind them");
+                    .contains("no room", "0 commits are imported; the same command resumes after them");
             assertThat(taken.values()).containsExactly(1_000);
             hasRoomForMore = true;
             var run = shell.runWith(exported(), "import", "-");
@@ -257,7 +257,7 @@ class ImportTest {
             var run = CommandShell.on(server.address()).runWith(exported(), "import", "-", "--timeout", "2");
 
             assertThat(run.err())
-                    .contains("OUTCOME_UNKNOWN", "the same command goes on behind them")
+                    .contains("OUTCOME_UNKNOWN", "the same command resumes after them")
                     .doesNotContain("txn resolve");
         }
     }

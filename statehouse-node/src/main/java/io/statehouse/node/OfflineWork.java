@@ -61,14 +61,14 @@ final class OfflineWork {
     private ExitCode verifyAudit(OfflineCommand.VerifyAudit wish) {
         try {
             for (AuditProof.Stream found : AuditProof.run(wish.audit(), wish.chain())) {
-                say("The audit " + found.name() + " is as it was written: "
+                say("The audit log " + found.name() + " is intact: "
                         + (found.last() < found.first() ? "no line" : "lines " + found.first() + " to " + found.last())
                         + " in " + found.files() + (found.files() == 1 ? " file" : " files") + ", chain "
                         + found.chain());
             }
             return ExitCode.OK;
         } catch (AuditProof.BrokenException e) {
-            say("The audit is not as it was written: " + e.getMessage());
+            say("The audit log was altered: " + e.getMessage());
             return ExitCode.AUDIT_DAMAGED;
         } catch (IOException e) {
             throw new StartRefusedException(

@@ -14,7 +14,7 @@ public enum ExitCode {
     BACKUP_REFUSED(68),
     /** The cluster has removed this member. */
     REMOVED(69),
-    /** An audit is not as it was written; only its proof ends so. */
+    /** An audit log was altered; only its verification ends with this. */
     AUDIT_DAMAGED(70),
     /** The disk refused to read, write or keep. */
     STORAGE_FAILED(75),

@@ -221,8 +221,9 @@ public final class Settings {
         try {
             return TypedPath.of(text(setting));
         } catch (InvalidPathException e) {
-            throw new ConfigException(name(setting) + " is no path that the locale of this process can name: "
-                    + text(setting) + "; set one of UTF-8: LC_ALL=C.UTF-8");
+            throw new ConfigException(
+                    name(setting) + " has characters that the locale of this process cannot encode in a path: "
+                            + text(setting) + "; set one of UTF-8: LC_ALL=C.UTF-8");
         } catch (IllegalArgumentException e) {
             throw new ConfigException(name(setting) + ": " + e.getMessage());
         }

@@ -94,7 +94,7 @@ public final class MergeService {
                 throw Refusals.invalid(
                         "decisions",
                         "key " + key.name() + " of " + key.agent().id()
-                                + " takes no other value: it is a list, or the agent layer's");
+                                + " cannot be given a value: it is a list or belongs to the agent layer");
             }
         }
     }

@@ -146,7 +146,7 @@ public final class ClusterClock implements InstantSource {
         if (now - seen.atNanos < JUMP_LASTS.toNanos()) {
             return steady;
         }
-        LOG.warn("the clocks of a majority are believed, their jump has lasted jump_ms={}", byMillis);
+        LOG.warn("accepting a lasting clock jump of a majority jump_ms={}", byMillis);
         jump = null;
         return new Reading(clocksMillis, now);
     }

@@ -107,7 +107,7 @@ final class IdentityLink implements IdentityProbe {
                 if (!server.awaitTermination(PORT_FREE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     throw new StartRefusedException(
                             ExitCode.ALREADY_RUNNING,
-                            "the Raft port was not given free within " + PORT_FREE_TIMEOUT.toSeconds() + " s");
+                            "the Raft port was not released within " + PORT_FREE_TIMEOUT.toSeconds() + " s");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

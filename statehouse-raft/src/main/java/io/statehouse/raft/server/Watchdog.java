@@ -56,7 +56,7 @@ final class Watchdog extends PeriodicTask {
             replica.requireHealthy();
             lookAtMember();
         } catch (LogException.Unavailable e) {
-            LOG.debug("nothing to look at, the state is closed", e);
+            LOG.debug("watchdog skips its check, the state is closed", e);
         } catch (RuntimeException | Error e) {
             halt.now(ExitCode.ZOMBIE, "the replica cannot be looked at", e);
         }

@@ -61,7 +61,7 @@ public final class AppliedCodec {
         }
         long upTo = late.length == 2 * Long.BYTES ? ByteBuffer.wrap(late).getLong(place) : -1;
         if (upTo < 0 || upTo > last) {
-            throw new StoreFailedException("the row cannot be read that says what is missing in the tables");
+            throw new StoreFailedException("cannot read the row that records which indexes are incomplete");
         }
         return new CommitTs(upTo);
     }
