@@ -55,12 +55,19 @@ public final class Fingerprints {
 
     /** Every part is ended or has a fixed length by its tag, so that no two requests lay out the same bytes. */
     public static Fingerprint of(ClientCommand command) {
-        ByteWriter out = ByteWriter.begin();
-        switch (command) {
-            case CommitTransaction commit -> add(out, commit);
-            case ResolveTransaction resolve -> {
-                return Fingerprint.NOTHING_ASKED;
-            }
+        return switch (command) {
+            case ResolveTransaction resolve -> Fingerprint.NOTHING_ASKED;
+            case CommitTransaction commit -> of(add(ByteWriter.begin(), commit));
+            case SettingCommand setting -> of(add(ByteWriter.begin(), setting));
+        };
+    }
+
+    private static Fingerprint of(ByteWriter asked) {
+        return Fingerprint.ofBytes(Arrays.copyOf(asked.toSha256(), BYTES));
+    }
+
+    private static ByteWriter add(ByteWriter out, SettingCommand setting) {
+        return switch (setting) {
             case SetRetention set ->
                 out.put(SET_RETENTION)
                         .put(KeyCodec.ofNamespace(TimelineId.MAIN, set.namespace()))
@@ -77,11 +84,10 @@ public final class Fingerprints {
             // Which token has the name is what the node adds that logs it; a repetition may find another one, or none.
             case RevokeToken revoke -> KeyCodec.write(out.put(REVOKE_TOKEN), revoke.name());
             case SettingCommand later -> out.put(COMMAND_AS_LOGGED).put(LogCodec.encodeRequest(later));
-        }
-        return Fingerprint.ofBytes(Arrays.copyOf(out.toSha256(), BYTES));
+        };
     }
 
-    private static void add(ByteWriter out, CommitTransaction commit) {
+    private static ByteWriter add(ByteWriter out, CommitTransaction commit) {
         for (KeyOperation operation : commit.operations()) {
             add(out, operation);
         }
@@ -102,6 +108,7 @@ public final class Fingerprints {
         for (RecordedRead read : commit.readSet()) {
             add(out, READ, read.key()).putLong(read.version());
         }
+        return out;
     }
 
     private static void add(ByteWriter out, KeyOperation operation) {
@@ -152,15 +159,13 @@ public final class Fingerprints {
         };
     }
 
-    private static void add(ByteWriter out, AccessToken token) {
+    private static ByteWriter add(ByteWriter out, AccessToken token) {
         KeyCodec.write(out.put(CREATE_TOKEN), token.name());
         KeyCodec.write(out, token.secretSha256());
         for (Grant grant : token.grants()) {
             KeyCodec.write(out, grant.role().name());
             KeyCodec.write(out, grant.namespace());
         }
-        if (token.expiresMillis() != 0) {
-            out.putLong(token.expiresMillis());
-        }
+        return token.expiresMillis() == 0 ? out : out.putLong(token.expiresMillis());
     }
 }
