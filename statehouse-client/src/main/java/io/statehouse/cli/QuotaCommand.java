@@ -67,7 +67,7 @@ final class QuotaCommand {
                 names = "--operations-per-second",
                 paramLabel = "N",
                 description =
-                        "Maximum rate of transaction operations, per node; calls above it are refused and may be retried.")
+                        "Maximum rate of transaction operations in the namespace; calls above it are refused and may be retried.")
         @Nullable
         Long operations;
 

@@ -68,7 +68,7 @@ final class OfflineWork {
             }
             return ExitCode.OK;
         } catch (AuditProof.BrokenException e) {
-            say("The audit log was altered: " + e.getMessage());
+            say("Audit log verification failed: " + e.getMessage());
             return ExitCode.AUDIT_DAMAGED;
         } catch (IOException e) {
             throw new StartRefusedException(

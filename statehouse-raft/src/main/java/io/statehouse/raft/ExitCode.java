@@ -14,7 +14,7 @@ public enum ExitCode {
     BACKUP_REFUSED(68),
     /** The cluster has removed this member. */
     REMOVED(69),
-    /** An audit log was altered; only its verification ends with this. */
+    /** An audit log failed verification. */
     AUDIT_DAMAGED(70),
     /** The disk refused to read, write or keep. */
     STORAGE_FAILED(75),

@@ -30,7 +30,7 @@ public final class AuditProof {
      */
     public record Stream(String name, int files, long first, long last, String chain) {}
 
-    /** An audit log was altered. */
+    /** An audit log fails verification. */
     public static final class BrokenException extends Exception {
         private static final long serialVersionUID = 1;
 
