@@ -44,7 +44,7 @@ final class CompareCommand extends PeerBenchmark {
             names = "--priming",
             paramLabel = "N",
             description =
-                    "Seconds that each system does each workload first, divided among the numbers of callers; 0 = none. Default: 30.")
+                    "Seconds that each system does each workload first (other systems 30 at most), divided among the numbers of callers; 0 = none. Default: 30.")
     int priming = 30;
 
     @Option(names = "--concurrency", paramLabel = "N,…", description = "Callers. Default: 1,16,64,256,1024.")
@@ -104,7 +104,8 @@ final class CompareCommand extends PeerBenchmark {
                     "rounds",
                     rounds + " of " + seconds + " s after " + warmup
                             + " s of warm-up, systems in turn; each workload was done before by each for " + priming
-                            + " s, divided among the numbers of callers");
+                            + " s (other systems " + ComparisonRun.OTHERS_PRIMING_MAX.toSeconds()
+                            + " s at most), divided among the numbers of callers");
             var comparison = new Comparison(new ComparisonRun(peers, plan(), this::progress).run());
             if (svg != null) {
                 Path drawings = Shell.directory(svg);

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * else happens on the machine meanwhile happens to all of them.
  */
 final class ComparisonRun {
+    /** The other servers compile nothing; only the driver does. */
+    static final Duration OTHERS_PRIMING_MAX = Duration.ofSeconds(30);
+
     private final Map<PeerKind, Peer> peers;
     private final Plan plan;
     private final Consumer<String> progress;
@@ -49,24 +52,24 @@ final class ComparisonRun {
         // Histories come first: they are read while the stores hold little else.
         for (PeerWorkload workload : plan.workloads().stream().sorted().toList()) {
             List<Integer> steps = workload.isForOne() ? List.of(1) : plan.callers();
-            // Few callers take other paths than many. The first to be measured are the last to be primed.
-            steps.reversed()
-                    .forEach(callers -> prime(workload, callers, plan.priming().dividedBy(steps.size())));
+            peers.keySet().forEach(kind -> prime(kind, workload, steps));
             steps.forEach(callers -> figures.addAll(compare(workload, callers)));
         }
         return figures;
     }
 
-    private void prime(PeerWorkload workload, int callers, Duration time) {
-        if (time.isZero()) {
-            return;
-        }
-        peers.forEach((kind, peer) -> {
-            if (peer.can(workload, callers)) {
+    /** Few callers take other paths than many. The first to be measured are the last to be primed. */
+    private void prime(PeerKind kind, PeerWorkload workload, List<Integer> steps) {
+        Duration all = kind == PeerKind.STATEHOUSE
+                ? plan.priming()
+                : Collections.min(List.of(plan.priming(), OTHERS_PRIMING_MAX));
+        for (int callers : steps.reversed()) {
+            if (!all.isZero() && peer(kind).can(workload, callers)) {
                 progress.accept(workload.word() + ", " + callers + " callers, warming up " + kind.word() + " ...");
-                var unused = peer.measure(workload, new Schedule(callers, Duration.ZERO, time));
+                var unused =
+                        peer(kind).measure(workload, new Schedule(callers, Duration.ZERO, all.dividedBy(steps.size())));
             }
-        });
+        }
     }
 
     private List<Figure> compare(PeerWorkload workload, int callers) {
