@@ -43,6 +43,7 @@ public final class RocksStore implements Store {
     /** The writer's. */
     private final BatchBytes rows;
 
+    private final RecentHeads heads = new RecentHeads();
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
 
     /** Guarded by its own monitor: what readers hold open, and must be let go before the database is. */
@@ -149,7 +150,9 @@ public final class RocksStore implements Store {
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         try {
-            return database().get(handle(table), key);
+            RocksDB open = database();
+            byte[] recent = heads.get(table, key);
+            return recent == null ? open.get(handle(table), key) : recent;
         } catch (RocksDBException e) {
             throw failed("cannot read table " + table, e);
         }
@@ -240,6 +243,7 @@ public final class RocksStore implements Store {
         } catch (RocksDBException e) {
             throw failed("cannot write a unit of " + unit.rowCount() + " rows", e);
         }
+        unit.replay(heads);
     }
 
     @Override
