@@ -105,9 +105,9 @@ class MemberEndpointsTest {
         var whole = shell(all).run("cluster", "snapshot");
         var part = shell(all.split(",", -1)[0]).run("cluster", "snapshot");
 
-        assertThat(whole.out()).contains("n1 holds", "n2 holds", "n3 holds");
+        assertThat(whole.out()).contains("n1 took", "n2 took", "n3 took");
         assertThat(whole.code()).isEqualTo(CommandExit.OK);
-        assertThat(part.out()).contains("n1 holds").hasLineCount(1);
+        assertThat(part.out()).contains("n1 took").hasLineCount(1);
         assertThat(part.err())
                 .contains("n2 cannot be asked from here", "n3 cannot")
                 .hasLineCount(2);
@@ -122,7 +122,7 @@ class MemberEndpointsTest {
 
         var run = shell(all[0] + "," + all[2]).run("cluster", "snapshot");
 
-        assertThat(run.out()).contains("n1 holds", "n3 holds").hasLineCount(2);
+        assertThat(run.out()).contains("n1 took", "n3 took").hasLineCount(2);
         assertThat(run.err()).startsWith("✗ n2: ").hasLineCount(1);
         assertThat(run.code()).isEqualTo(CommandExit.ERROR);
     }
