@@ -79,8 +79,7 @@ public final class ByteWriter {
                 : put(text.substring(from, to).getBytes(StandardCharsets.UTF_8));
     }
 
-    @SuppressWarnings(
-            "deprecation") // It takes the lowest byte of each character, and alone copies without an array between.
+    @SuppressWarnings("deprecation") // right for ASCII, and the only getBytes that needs no temporary array
     private ByteWriter putAscii(String text, int from, int to) {
         reserve(to - from);
         text.getBytes(from, to, bytes, length);

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Adds numbers to numbers at the same places, exactly: a thousand times 0.001 is 1.000. */
 public final class JsonAddition {
-    private static final int LONG_DIGITS = 19;
-
     private JsonAddition() {}
 
     /** Where an amount is; made a pointer only where one is refused. */
@@ -90,12 +88,7 @@ public final class JsonAddition {
 
     /** Most amounts are counts, and the sum of two is a long within the bound. */
     private static boolean isCount(JsonNumber number, int digitsMax) {
-        String text = number.text();
-        boolean isCount = text.length() < Math.min(digitsMax, LONG_DIGITS);
-        for (int index = 0; isCount && index < text.length(); index++) {
-            isCount = text.charAt(index) >= '0' && text.charAt(index) <= '9';
-        }
-        return isCount;
+        return number.isWhole() && number.text().length() < digitsMax;
     }
 
     private static BigDecimal decimal(JsonNumber number, Place at, int digitsMax) throws JsonPatchException {

@@ -23,7 +23,20 @@ public sealed interface JsonNode {
     record JsonBoolean(boolean value) implements JsonNode {}
 
     /** A number, as the text of RFC 8259 that it was written with. */
-    record JsonNumber(String text) implements JsonNode {}
+    record JsonNumber(String text) implements JsonNode {
+        /** Any text of so many digits is a long, and so is the sum of two. */
+        private static final int WHOLE_DIGITS_MAX = 18;
+
+        /** Whether it is written as a whole number that is not negative, and is a long. */
+        public boolean isWhole() {
+            for (int index = 0; index < text.length(); index++) {
+                if (text.charAt(index) < '0' || text.charAt(index) > '9') {
+                    return false;
+                }
+            }
+            return !text.isEmpty() && text.length() <= WHOLE_DIGITS_MAX;
+        }
+    }
 
     /** A string without lone surrogates. */
     record JsonString(String value) implements JsonNode {}

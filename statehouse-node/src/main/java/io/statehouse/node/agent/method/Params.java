@@ -202,7 +202,7 @@ public final class Params {
         if (node == null) {
             return fallback;
         }
-        if (node instanceof JsonNumber number && isWhole(number)) {
+        if (node instanceof JsonNumber number && number.isWhole()) {
             long value = Long.parseLong(number.text());
             if (value > max) {
                 throw Refusals.invalid(name, value + " is more than " + max);
@@ -210,20 +210,6 @@ public final class Params {
             return value;
         }
         throw Refusals.invalid(name, "not a whole number from 0 to " + max);
-    }
-
-    /** Any text of so many digits is a long. */
-    private static final int DIGITS_MAX = 18;
-
-    /** Whether a number is written as a whole one that is not negative, and is a long. */
-    public static boolean isWhole(JsonNumber number) {
-        String text = number.text();
-        for (int index = 0; index < text.length(); index++) {
-            if (text.charAt(index) < '0' || text.charAt(index) > '9') {
-                return false;
-            }
-        }
-        return !text.isEmpty() && text.length() <= DIGITS_MAX;
     }
 
     /** A whole number that must be given. */

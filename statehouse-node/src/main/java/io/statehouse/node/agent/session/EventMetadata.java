@@ -139,7 +139,7 @@ final class EventMetadata {
     }
 
     private static boolean isWhole(JsonNode value) {
-        return value instanceof JsonNumber number && Params.isWhole(number);
+        return value instanceof JsonNumber number && number.isWhole();
     }
 
     private void cost() {
