@@ -44,7 +44,7 @@ final class CompareCommand extends PeerBenchmark {
             names = "--priming",
             paramLabel = "N",
             description =
-                    "Seconds that each system does each workload first (other systems 30 at most), divided among the numbers of callers; 0 = none. Default: 30.")
+                    "Seconds of unmeasured load before each workload, divided among the numbers of callers; 0 = none. Systems other than Statehouse get 30 at most. Default: 30.")
     int priming = 30;
 
     @Option(names = "--concurrency", paramLabel = "N,…", description = "Callers. Default: 1,16,64,256,1024.")

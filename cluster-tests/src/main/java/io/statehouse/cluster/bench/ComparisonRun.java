@@ -58,7 +58,7 @@ final class ComparisonRun {
         return figures;
     }
 
-    /** Few callers take other paths than many. The first to be measured are the last to be primed. */
+    /** Each number of callers runs different code. The order is reversed, so that the first to be measured is primed last. */
     private void prime(PeerKind kind, PeerWorkload workload, List<Integer> steps) {
         Duration all = kind == PeerKind.STATEHOUSE
                 ? plan.priming()
