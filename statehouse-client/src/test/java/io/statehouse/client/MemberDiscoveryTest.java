@@ -37,18 +37,20 @@ class MemberDiscoveryTest {
                 var writer = StatehouseClient.connect(
                         FakeCluster.patient(cluster.node(1).address()));
                 var client = StatehouseClient.connect(
-                        FakeCluster.patient(cluster.node(0).address()).memberDiscovery(true));
-                Watch watch = client.watch(WatchQuery.of("ada").from(1))) {
+                        FakeCluster.patient(cluster.node(0).address()).memberDiscovery(true))) {
+            // Before the watch opens: its first answer starts the search, and the next one is due a minute later.
             cluster.node(0).clusterMembers(List.of(cluster.node(1).address()));
-            writer.put("ada", "plan", Json.of(1));
-            assertThat(watch.next().commitTs()).isEqualTo(1);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> cluster.node(1).calls.contains("GetClusterStatus"));
+            try (Watch watch = client.watch(WatchQuery.of("ada").from(1))) {
+                writer.put("ada", "plan", Json.of(1));
+                assertThat(watch.next().commitTs()).isEqualTo(1);
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> cluster.node(1).calls.contains("GetClusterStatus"));
 
-            cluster.node(0).die();
-            writer.put("ada", "plan", Json.of(2));
+                cluster.node(0).die();
+                writer.put("ada", "plan", Json.of(2));
 
-            assertThat(watch.next().commitTs()).isEqualTo(2);
+                assertThat(watch.next().commitTs()).isEqualTo(2);
+            }
         }
     }
 
