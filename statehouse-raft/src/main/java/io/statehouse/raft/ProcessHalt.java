@@ -89,7 +89,7 @@ final class ProcessHalt implements Halt {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("nothing will kill this process should its end hang", e);
+            LOG.warn("cannot start the helper that kills this process if its exit hangs", e);
         }
     }
 }

@@ -71,7 +71,7 @@ public final class RatisFailures {
             case ReconfigurationInProgressException busy ->
                 new LogException.Unavailable("a change of the members is under way", busy);
             case ReconfigurationTimeoutException silent ->
-                new LogException.Unavailable("the new member stopped answering while it was copied to", silent);
+                new LogException.Unavailable("the new member stopped answering while it was catching up", silent);
             case SetConfigurationException other ->
                 new LogException.Unavailable("another change of the members was made at the same time", other);
             default -> new LogException.Unavailable(unfinished, root);

@@ -51,7 +51,7 @@ public record LargeValue(long bytes, List<PartId> parts) {
 
     static LargeValue ofBytes(byte[] stored) {
         if (stored.length < HEAD_BYTES || (stored.length - HEAD_BYTES) % Sha256.BYTES != 0) {
-            throw new StoreFailedException("what stands for a large value has " + stored.length + " bytes");
+            throw new StoreFailedException("the reference to a large value has " + stored.length + " bytes");
         }
         ByteBuffer rest = ByteBuffer.wrap(stored, HEAD_BYTES, stored.length - HEAD_BYTES);
         List<PartId> parts = new ArrayList<>();

@@ -71,10 +71,10 @@ public final class TimedCommands extends PeriodicTask {
                 }
             }
         } catch (LogException e) {
-            LOG.debug("nothing was looked after", e);
+            LOG.debug("skipped the check of expiry, retention and digests", e);
         } catch (RuntimeException e) {
             // An exception that left would end all looks: no key would expire without a write.
-            LOG.warn("expiry, retention and digests were not looked after; they will be again", e);
+            LOG.warn("the check of expiry, retention and digests failed; it will be retried", e);
         }
     }
 

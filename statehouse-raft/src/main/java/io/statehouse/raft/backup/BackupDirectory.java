@@ -81,7 +81,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
                 throw refused(BackupNames.SUMS + " holds a line that is no checksum of a plain file name");
             }
             if (match.group(2).equals(BackupNames.SUMS) || sums.put(match.group(2), match.group(1)) != null) {
-                throw refused(BackupNames.SUMS + " names " + match.group(2) + " in a way it must not");
+                throw refused(BackupNames.SUMS + " names " + match.group(2) + " twice, or lists itself");
             }
             if (sums.size() > FILES_MAX) {
                 throw refused(BackupNames.SUMS + " names more than " + FILES_MAX + " files");

@@ -126,10 +126,10 @@ public final class OfflineRebuild {
 
     private static @Nullable String difference(Rebuild.Outcome outcome) {
         if (!outcome.isDigestSame()) {
-            return "the rows made of the events add up to another digest";
+            return "the rows rebuilt from the events have a different digest";
         }
         Table table = outcome.firstDiffering();
-        return table == null ? null : "table " + table.diskName() + " is not what the events make of it";
+        return table == null ? null : "table " + table.diskName() + " differs from the one rebuilt from the events";
     }
 
     private static void requireRoom(Path database) throws IOException {

@@ -184,7 +184,7 @@ public final class Restore {
             rewind(store, at);
             String wrong = OfflineRebuild.prove(store).difference();
             if (wrong != null) {
-                throw BackupDirectory.refused("the state at commit_ts " + at + " cannot be had: " + wrong);
+                throw BackupDirectory.refused("the state at commit_ts " + at + " cannot be restored: " + wrong);
             }
         }
     }

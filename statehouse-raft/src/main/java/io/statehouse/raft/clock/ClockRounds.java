@@ -46,7 +46,7 @@ public final class ClockRounds extends PeriodicTask {
             looks++;
         } catch (RuntimeException e) {
             // An exception that left would end all rounds.
-            LOG.warn("the clocks were not compared; they will be again", e);
+            LOG.warn("the clock comparison failed; it will be retried", e);
         }
     }
 

@@ -158,7 +158,7 @@ public final class DiskGuard implements AutoCloseable {
             check.write(identity);
             LOG.info(
                     "{} a cluster cluster={} member={} founders={}",
-                    identity.isFounder() ? "founded" : "waits to be let in to",
+                    identity.isFounder() ? "founded" : "waiting to be added to",
                     identity.clusterId(),
                     identity.nodeId(),
                     identity.founders().keySet());
@@ -370,7 +370,7 @@ public final class DiskGuard implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            LOG.warn("cannot give the lock of {} free", directory, e);
+            LOG.warn("cannot release the lock of {}", directory, e);
         }
     }
 }

@@ -192,7 +192,7 @@ final class IdentityLink implements IdentityProbe {
         } catch (UnreadableException e) {
             throw new StartRefusedException(
                     ExitCode.IDENTITY_REFUSED,
-                    "the answer of " + peer.id() + " at " + peer.raftAddress() + " to who it is cannot be read: "
+                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: "
                             + e.getMessage() + "; are all members of the same release?",
                     e);
         } finally {

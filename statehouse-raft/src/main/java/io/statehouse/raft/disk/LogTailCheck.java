@@ -186,7 +186,8 @@ final class LogTailCheck {
     private void finishCut(SegmentScan scan) throws IOException {
         SegmentFile segment = scan.segment();
         LOG.warn(
-                "finished taking back entries that a new leader replaced; a crash had interrupted it file={} last_index={}",
+                "finished truncating entries that a new leader replaced; a crash had interrupted it"
+                        + " file={} last_index={}",
                 segment.name(),
                 last.index());
         if (last.index() < segment.first()) {

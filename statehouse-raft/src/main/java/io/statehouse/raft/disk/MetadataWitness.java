@@ -71,7 +71,7 @@ public final class MetadataWitness {
         try {
             Map<String, Sums> sums = witness.readSums();
             if (!sums.containsKey(META)) {
-                throw refused(directory.resolve(SUMS), "it does not witness " + META);
+                throw refused(directory.resolve(SUMS), "it has no checksum for " + META);
             }
             for (String name : WITNESSED) {
                 witness.requireWitnessed(name, sums.get(name));

@@ -95,7 +95,7 @@ public final class MemberConnections extends PeriodicTask {
             }
         } catch (RuntimeException e) {
             // An exception that left would end all rounds.
-            LOG.warn("the addresses of the members were not compared; they will be again", e);
+            LOG.warn("the comparison of member addresses failed; it will be retried", e);
         }
     }
 

@@ -141,7 +141,7 @@ public final class RemovalDetector extends PeriodicTask {
             try {
                 answers.add(question.get());
             } catch (ExecutionException e) {
-                LOG.debug("a member that does not lead or does not answer has no say", e);
+                LOG.debug("ignoring a member that is not the leader or does not answer", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Set.of();

@@ -125,7 +125,8 @@ public final class PeerLink implements AutoCloseable {
             @Override
             public void onCompleted() {
                 // Without effect after a reply.
-                answer.completeExceptionally(new LogException.Unavailable("the member gave no number", null));
+                answer.completeExceptionally(
+                        new LogException.Unavailable("the member ended the call without a response", null));
             }
         });
         return answer;

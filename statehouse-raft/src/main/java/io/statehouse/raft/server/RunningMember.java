@@ -288,7 +288,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     }
 
     void onNotLeader() {
-        LOG.info("this member leads no more member={}", options.self().id());
+        LOG.info("this member is no longer the leader member={}", options.self().id());
         proposals.stop();
         time.logTime().startAnew();
         barrier.onNotLeader();

@@ -58,7 +58,7 @@ final class Watchdog extends PeriodicTask {
         } catch (LogException.Unavailable e) {
             LOG.debug("watchdog skips its check, the state is closed", e);
         } catch (RuntimeException | Error e) {
-            halt.now(ExitCode.ZOMBIE, "the replica cannot be looked at", e);
+            halt.now(ExitCode.ZOMBIE, "the watchdog cannot check the replica", e);
         }
     }
 

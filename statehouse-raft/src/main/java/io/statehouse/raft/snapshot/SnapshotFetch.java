@@ -115,7 +115,7 @@ public final class SnapshotFetch {
 
     private void requireComplete(SnapshotManifest manifest, Iterator<byte[]> frames) throws IOException {
         if (frames.hasNext()) {
-            throw new IOException("the snapshot goes on behind its manifest");
+            throw new IOException("the snapshot has data after its manifest");
         }
         if (!manifest.files().equals(written)) {
             throw new IOException("the files of the snapshot are not the "

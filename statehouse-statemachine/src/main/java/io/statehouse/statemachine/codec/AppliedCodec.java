@@ -103,7 +103,7 @@ public final class AppliedCodec {
     }
 
     private static AppliedRow parse(byte[] bytes) {
-        return Stored.parse(AppliedRow.parser(), bytes, "how far the store has come");
+        return Stored.parse(AppliedRow.parser(), bytes, "the applied position of the store");
     }
 
     public static Applied decode(byte[] bytes) {

@@ -22,7 +22,7 @@ public final class QuotaCodec {
     }
 
     public static Usage decode(byte[] bytes) {
-        QuotaRow row = Stored.parse(QuotaRow.parser(), bytes, "what a namespace takes");
+        QuotaRow row = Stored.parse(QuotaRow.parser(), bytes, "the quota and usage of a namespace");
         return new Usage(
                 toQuota(row.getRules()),
                 row.getBytes(),

@@ -22,7 +22,7 @@ public final class RetentionCodec {
     }
 
     public static Retained decode(byte[] bytes) {
-        RetentionRow row = Stored.parse(RetentionRow.parser(), bytes, "what a namespace keeps");
+        RetentionRow row = Stored.parse(RetentionRow.parser(), bytes, "the retention state of a namespace");
         return new Retained(
                 toPolicy(row.getRules()), new CommitTs(row.getFloor()), toMark(row.getCut()), toMark(row.getSeen()));
     }

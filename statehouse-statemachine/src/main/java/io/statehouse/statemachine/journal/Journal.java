@@ -58,7 +58,7 @@ public final class Journal {
      */
     public JournalPage read(JournalQuery query, int rowsMax, long bytesMax) {
         if (rowsMax < 1) {
-            throw new IllegalArgumentException("a page of " + rowsMax + " rows never ends");
+            throw new IllegalArgumentException("a page of " + rowsMax + " rows is too small; the minimum is 1");
         }
         long from = query.from().value();
         long to = Math.min(query.to().value(), latest.get().value());

@@ -135,7 +135,7 @@ final class DerivedRows {
             boolean isRight =
                     isSame(table, key, found, value) || (table == Table.HEADS && isLaterVersion(key, found, value));
             if (wrong == null && !isRight) {
-                wrong = "a row of table " + table.diskName() + (found == null ? " is missing" : " is another");
+                wrong = "a row of table " + table.diskName() + (found == null ? " is missing" : " differs");
             }
         }
 

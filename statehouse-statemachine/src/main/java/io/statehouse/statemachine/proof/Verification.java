@@ -50,7 +50,7 @@ public final class Verification implements AutoCloseable {
      */
     public Progress next(int rowsMax) {
         if (rowsMax < 1) {
-            throw new IllegalArgumentException("a page of " + rowsMax + " rows never ends");
+            throw new IllegalArgumentException("a page of " + rowsMax + " rows is too small; the minimum is 1");
         }
         Mismatch fault = nextFault(rowsMax);
         byte[] digest = target.digest().toBytes();
@@ -98,7 +98,7 @@ public final class Verification implements AutoCloseable {
         return at == null
                 ? new Mismatch(
                         target.commitTs(), "every row has its event, and their sum is not the digest that apply kept")
-                : new Mismatch(at, "a row of table versions has no event or says something else than it");
+                : new Mismatch(at, "a row of table versions has no event or differs from its event");
     }
 
     @Override

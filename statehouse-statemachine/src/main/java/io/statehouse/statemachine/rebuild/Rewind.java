@@ -87,7 +87,7 @@ public final class Rewind {
                 Retained retained = RetentionCodec.decode(row.value());
                 if (retained.floor().isAfter(point.commitTs())) {
                     throw new IllegalArgumentException("a namespace is kept since commit " + retained.floor()
-                            + ", so commit " + point.commitTs() + " cannot be had any more");
+                            + ", so commit " + point.commitTs() + " can no longer be restored");
                 }
                 Retained then = new Retained(
                         retained.policy(), retained.floor(), takenBack(retained.cut()), takenBack(retained.seen()));

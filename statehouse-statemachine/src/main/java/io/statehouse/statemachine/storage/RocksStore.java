@@ -195,7 +195,7 @@ public final class RocksStore implements Store {
                 throw new StoreFailedException("the database counts errors in the background; this replica must stop");
             }
         } catch (RocksDBException e) {
-            throw failed("cannot ask the database how it is", e);
+            throw failed("cannot read the background error count of the database", e);
         }
     }
 
@@ -220,7 +220,7 @@ public final class RocksStore implements Store {
                     open.getLongProperty("rocksdb.actual-delayed-write-rate"),
                     open.getLongProperty("rocksdb.num-snapshots"));
         } catch (RocksDBException e) {
-            throw failed("cannot ask the database for its figures", e);
+            throw failed("cannot read the statistics of the database", e);
         }
     }
 

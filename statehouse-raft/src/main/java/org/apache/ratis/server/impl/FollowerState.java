@@ -124,7 +124,7 @@ public final class FollowerState extends Daemon implements ReplacesRatis {
     public void run() {
         try {
             while (shouldRun() && !stoodOrFailed()) {
-                LOG.debug("{} starts to count anew", this);
+                LOG.debug("{} restarts its election timer", this);
             }
         } catch (InterruptedException e) {
             LOG.debug("{} is interrupted", this);
@@ -139,7 +139,7 @@ public final class FollowerState extends Daemon implements ReplacesRatis {
         try {
             return stoodForElection();
         } catch (RuntimeException e) {
-            LOG.warn("{} counts anew", this, e);
+            LOG.warn("{} restarts its election timer after a failure", this, e);
             TimeDuration.valueOf(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS).sleep();
             return false;
         }
@@ -168,7 +168,7 @@ public final class FollowerState extends Daemon implements ReplacesRatis {
                     .sleep();
             if (extra.compareTo(server.getSleepDeviationThreshold()) > 0) {
                 // It was this process that stood still, not the leader, whose messages may be waiting to be read.
-                LOG.warn("{} slept {} too long and counts anew", this, extra);
+                LOG.warn("{} slept {} too long and restarts its election timer", this, extra);
                 timeout.sleep();
                 return false;
             }
