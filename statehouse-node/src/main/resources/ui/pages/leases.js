@@ -41,6 +41,6 @@ export function Leases({ query }) {
     return html`<${Frame} title="Leases" head=${html`<h1>Leases</h1><${Namespaces} value=${ns} />`} words=${["leases"]}>
         <${Shown} answer=${answer}>${(/** @type {any} */ { leases, hasMore }) =>
             leases.length === 0
-                ? html`<${Empty}>Nobody holds a lease in ${printable(ns)}. An agent takes one by <code class="mono">lease.acquire</code>.<//>`
+                ? html`<${Empty}>No leases are held in ${printable(ns)}. An agent takes one by <code class="mono">lease.acquire</code>.<//>`
                 : html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Resource</th><th>Held by</th><th>Token</th><th>Until</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">The first ${SHOWN_MAX}; there are more.</p>`}</div></section>`}<//><//>`;
 }

@@ -158,7 +158,8 @@ public final class NodeMain {
             return code;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> Halt.ofRefusedStart(code), "statehouse-refused"));
-        complain("waits to be stopped, since no restart mends this (refusal.wait); its exit code is " + code.number());
+        complain("waiting to be stopped, since a restart would not help (refusal.wait); its exit code is "
+                + code.number());
         try {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
@@ -198,7 +199,7 @@ public final class NodeMain {
     /** One line: what an operator can mend is not in a stack trace. */
     private static ExitCode refuse(Logger log, ExitCode code, String why, Exception failure) {
         log.error("cannot start: {} exit={} code={}", why, code, code.number());
-        log.debug("the start failed there", failure);
+        log.debug("stack trace of the failed start", failure);
         return code;
     }
 

@@ -87,10 +87,10 @@ final class OfflineWork {
     private ExitCode rebuild(OfflineCommand.Rebuild wish) {
         OfflineRebuild.Outcome outcome = OfflineRebuild.run(wish.dataDirectory());
         if (outcome.difference() != null) {
-            say("The state in " + wish.dataDirectory() + " is not what its events make: " + outcome.difference());
+            say("The state in " + wish.dataDirectory() + " does not match its events: " + outcome.difference());
             return ExitCode.STATE_UNTRUSTED;
         }
-        say("The state in " + wish.dataDirectory() + " is what its events make, up to commit_ts " + outcome.at()
+        say("The state in " + wish.dataDirectory() + " matches its events, up to commit_ts " + outcome.at()
                 + ", chain " + outcome.chainHash() + ", state " + outcome.digest());
         return ExitCode.OK;
     }

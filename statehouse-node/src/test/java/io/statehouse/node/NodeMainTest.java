@@ -247,7 +247,7 @@ class NodeMainTest {
                 .start();
         try {
             await().atMost(Duration.ofSeconds(START_SECONDS_MAX))
-                    .until(() -> !process.isAlive() || Files.readString(log).contains("waits to be stopped"));
+                    .until(() -> !process.isAlive() || Files.readString(log).contains("waiting to be stopped"));
             assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
 
             process.destroy();

@@ -154,7 +154,7 @@ class BackupCase {
             node.terminate();
             var rebuilt = runbook.with("DATA", node.dataDirectory()).run("rebuild");
             assertThat(rebuilt.status()).as(rebuilt.output()).isZero();
-            assertThat(rebuilt.output()).contains("is what its events make");
+            assertThat(rebuilt.output()).contains("matches its events");
         }
     }
 

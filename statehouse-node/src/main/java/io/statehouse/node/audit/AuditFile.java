@@ -86,7 +86,7 @@ public final class AuditFile implements AutoCloseable {
             if (end != null) {
                 return new AuditFile(place, stream, clock, end);
             }
-            LOG.warn("the audit's file {} has no whole line and is begun anew", file);
+            LOG.warn("audit file {} has no complete line and is deleted", file);
             Files.delete(file);
         }
         return new AuditFile(place, stream, clock, null);
@@ -101,7 +101,7 @@ public final class AuditFile implements AutoCloseable {
                 last = line;
             }
             if (reader.isCut()) {
-                LOG.warn("the last line of the audit's file {} was cut short and is taken off", file);
+                LOG.warn("the last line of audit file {} is incomplete and is removed", file);
             }
             if (head == null || last == null) {
                 return null;
@@ -110,7 +110,7 @@ public final class AuditFile implements AutoCloseable {
             AuditChain.Line ended = AuditChain.parse(last);
             if (begun == null || ended == null) {
                 throw new IOException("the first or the last line of " + file
-                        + " is none of an audit, so nothing can be bound to it; look at it"
+                        + " is not an audit line, so the hash chain cannot continue; look at it"
                         + " with statehoused verify-audit, move the directory away and start again");
             }
             return new End(file, begun.number() + 1, ended, reader.wholeBytes());

@@ -88,7 +88,7 @@ public final class AuditProof {
         AuditChain.Line head = line == null ? null : AuditChain.parse(line);
         String stated = head == null ? null : head.before();
         if (head == null || stated == null) {
-            throw broken(file, 1, "is no head of an audit");
+            throw broken(file, 1, "is not an audit file header");
         }
         if (!head.isBoundTo(stated) || (head.number() == 0 && !stated.equals(AuditChain.START))) {
             throw broken(file, 1, "was changed");
@@ -112,14 +112,14 @@ public final class AuditProof {
             place++;
             AuditChain.Line line = AuditChain.parse(text);
             if (line == null || line.before() != null) {
-                throw broken(file, place, "is none of an audit: it was changed");
+                throw broken(file, place, "is not an audit line: it was changed");
             }
             if (line.number() != last.number() + 1) {
                 throw broken(
                         file,
                         place,
-                        "has the number " + line.number() + " and " + (last.number() + 1)
-                                + " was to come: lines are missing, or it was changed");
+                        "has the number " + line.number() + " where " + (last.number() + 1)
+                                + " was expected: lines are missing, or it was changed");
             }
             if (!line.isBoundTo(last.chain())) {
                 throw broken(file, place, "is not bound to the line before: one of the two was changed");

@@ -50,7 +50,7 @@ public record NodeAgents(
         for (String part : BrowserNames.parts(settings.text(Setting.HTTP_ORIGINS))) {
             if (BrowserNames.origin(part).isEmpty()) {
                 warnings.add(settings.name(Setting.HTTP_ORIGINS) + " holds " + part
-                        + ", which is no origin and lets no page in; write https://app.example.org, or * for all");
+                        + ", which is not an origin and allows no page; write https://app.example.org, or * for all");
             }
         }
         return warnings;

@@ -40,7 +40,7 @@ record HomeForwarding(ReplicatedLog log, PeerConnections peers, TransactionServi
                 call,
                 here,
                 lost -> CompletableFuture.failedFuture(
-                        Refusals.notReady("the transaction lives elsewhere: " + lost.getMessage())));
+                        Refusals.notReady("the transaction is staged on another node: " + lost.getMessage())));
     }
 
     /** The same for a commit: one that came through before its home died is answered, for it was this one. */

@@ -77,7 +77,7 @@ final class PendingRequests {
 
     private void endForRoom(ServedCall<?, ?> call) {
         crowded.reached(call.account(), max, count.get(), byCaller.getOrDefault(call.account(), 0));
-        end(call, "as many calls as may (" + max + ") wait for their requests");
+        end(call, "the maximum number of calls (" + max + ") already wait for their requests");
     }
 
     private static void end(ServedCall<?, ?> call, String reason) {

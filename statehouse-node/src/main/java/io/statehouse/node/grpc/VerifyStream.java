@@ -17,7 +17,7 @@ final class VerifyStream extends HoldingStream<VerifyService.Proof, VerifyRespon
             VerifyService.Proof proof,
             Duration stallMax,
             Executor executor) {
-        super(observer, stallMax, "the proof was not finished", executor);
+        super(observer, stallMax, "the verification was not finished", executor);
         this.proof = proof;
     }
 

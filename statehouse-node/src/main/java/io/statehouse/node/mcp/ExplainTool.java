@@ -88,7 +88,7 @@ record ExplainTool(ProvenanceService provenance) {
             }
             Matcher text = TEXT.matcher(next);
             if (!text.matches()) {
-                throw Refusals.invalid("after", "not the next of an answer of explain");
+                throw Refusals.invalid("after", "not the 'next' value of an earlier explain result");
             }
             CommitTs after = new CommitTs(Long.parseLong(text.group(4)));
             return new Rest(

@@ -188,7 +188,7 @@ final class AuditLog {
             refused.accept(line + " " + open.denied.append(line));
         } catch (UncheckedIOException e) {
             refused.accept(line + " kept=no");
-            LOG.error("a denial is in the log alone", e);
+            LOG.error("cannot write a denied call to the audit file; it is only in this log", e);
         }
     }
 

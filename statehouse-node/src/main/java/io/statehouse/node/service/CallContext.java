@@ -74,7 +74,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
     /** Refuses to work for a caller who has gone, or who must have given up while the call waited for its turn. */
     void requireWaiting() {
         if (hasHungUp() || isLate()) {
-            throw Refusals.notReady("the call's time was over before this node came to it");
+            throw Refusals.notReady("the call timed out or was cancelled before this node started it");
         }
     }
 

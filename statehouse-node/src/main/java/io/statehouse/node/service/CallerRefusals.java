@@ -49,9 +49,8 @@ public final class CallerRefusals {
     static ServiceException beyondShareOfParts(long max, long own) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                own
-                        + " parts of large values would wait for commits of this caller, or of this namespace, which is more than"
-                        + " that leaves to others of the " + max + " that the cluster keeps (" + Limits.UPLOADED_PARTS
+                own + " parts of large values would wait for commits of this caller, or of this namespace, which is"
+                        + " more than its share of the " + max + " that the cluster keeps (" + Limits.UPLOADED_PARTS
                         + "); commit what was sent, or try later",
                 Refusals.reached(Limits.UPLOADED_PARTS, max, own));
     }

@@ -72,7 +72,7 @@ public final class DiskWatch implements AutoCloseable {
             look();
         } catch (RuntimeException e) {
             // A timer that throws is never called again.
-            LOG.error("the disk could not be looked after once", e);
+            LOG.error("a periodic check of the disk failed", e);
         }
     }
 

@@ -44,7 +44,7 @@ public final class FaultLog {
         private void tellHeldBack(String kind) {
             if (repeated > REPEATED_MAX) {
                 log.error(
-                        "a fault came more often than it was written fault=\"{}\" more={}",
+                        "repeats of a fault were not logged fault=\"{}\" more={}",
                         kind,
                         repeated - REPEATED_MAX);
             }

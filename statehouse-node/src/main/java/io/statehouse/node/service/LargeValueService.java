@@ -60,7 +60,8 @@ public final class LargeValueService {
         return new ServiceException(
                 ErrorKind.COMPACTED,
                 "no version in namespace " + namespace + " has part " + part.sha256()
-                        + " any more: the value was replaced or deleted, and retention has let it go; read the key again",
+                        + " any more: the value was replaced or deleted, and retention has erased it;"
+                        + " read the key again",
                 Map.of("namespace", namespace, "sha256", part.sha256(), "oldest_commit_ts", oldest.toString()));
     }
 

@@ -215,7 +215,7 @@ public final class MergeService {
         if (LayerKeys.isOfLayer(agent)) {
             throw Refusals.invalid(
                     "decisions",
-                    "agent " + agent.id() + " is the agent layer's, and is not merged by itself; merge all agents");
+                    "agent " + agent.id() + " belongs to the agent layer and cannot be merged alone; merge all agents");
         }
     }
 

@@ -106,10 +106,10 @@ class AuditFileTest {
             List<String> rest = new ArrayList<>(lines);
             rest.remove(gone);
             Files.write(file, rest);
-            assertBroken(file, " line " + (gone + 1) + " ", "has the number " + (gone + 1) + " and " + gone);
+            assertBroken(file, " line " + (gone + 1) + " ", "has the number " + (gone + 1) + " where " + gone);
         }
         Files.write(file, lines.subList(1, lines.size()));
-        assertBroken(file, " line 1 is no head");
+        assertBroken(file, " line 1 is not an audit file header");
     }
 
     @Test
@@ -177,7 +177,7 @@ class AuditFileTest {
         lines.set(LINES, lines.getLast() + "x".repeat(AuditFiles.LINE_BYTES_MAX));
         Files.write(file, lines);
 
-        assertBroken(file, " line " + (LINES + 1) + " is none of an audit");
+        assertBroken(file, " line " + (LINES + 1) + " is not an audit line");
     }
 
     @Test

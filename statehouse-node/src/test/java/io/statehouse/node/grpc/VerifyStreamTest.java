@@ -47,7 +47,7 @@ class VerifyStreamTest {
                         .start();
 
                 assertThat(reader.end.join().getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-                assertThat(reader.end.join()).hasMessageContaining("the proof was not finished");
+                assertThat(reader.end.join()).hasMessageContaining("the verification was not finished");
             }
         }
     }

@@ -57,7 +57,7 @@ class FaultLogTest {
 
         assertThat(lines()).hasSize(1 + FaultLog.REPEATED_MAX + 2);
         assertThat(lines().getLast())
-                .startsWith("a fault came more often than it was written fault=\"java.lang.IllegalStateException at ")
+                .startsWith("repeats of a fault were not logged fault=\"java.lang.IllegalStateException at ")
                 .endsWith(" more=979");
     }
 

@@ -217,7 +217,7 @@ public final class LeaseMethods {
         } catch (ServiceException e) {
             // A step of this call has been applied: a repetition under its id goes on from there.
             throw NOT_APPLIED.contains(e.kind())
-                    ? Refusals.outcomeUnknown("it stands in the queue, and " + e.getMessage())
+                    ? Refusals.outcomeUnknown("the request is queued for the lease, and " + e.getMessage())
                     : e;
         }
     }

@@ -119,7 +119,7 @@ final class EventMetadata {
                 : new JsonString(JsonWriter.write(value).toString());
         JsonNode other = extra.putIfAbsent(name, text);
         if (other != null && !other.equals(text)) {
-            throw Refusals.invalid("metadata." + name, "given twice, and otherwise in extra");
+            throw Refusals.invalid("metadata." + name, "also given in extra, with a different value");
         }
     }
 

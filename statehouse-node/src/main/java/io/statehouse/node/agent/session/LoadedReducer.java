@@ -69,10 +69,11 @@ final class LoadedReducer {
             boolean isOverdue = runEnd != null && runEnd - System.nanoTime() < 0;
             throw overloaded(
                     isOverdue
-                            ? "is in use by an earlier call of the caller, who may have one (reducerRunsMax): it did"
-                                    + " not end when its time was over, and if it never does, only a restart of this"
-                                    + " node ends it"
-                            : "is in use by another call of the caller, who may have one (reducerRunsMax)",
+                            ? "is in use by an earlier call of the caller, and the limit is one per caller"
+                                    + " (reducerRunsMax): that call is still running after its timeout, and if it"
+                                    + " never returns, only a restart of this node ends it"
+                            : "is in use by another call of the caller, and the limit is one per caller"
+                                    + " (reducerRunsMax)",
                     "reducerRunsMax");
         }
         boolean isIn = false;
@@ -85,7 +86,7 @@ final class LoadedReducer {
         }
         if (!isIn) {
             throw overloaded(
-                    "is in use by " + RUNS_MAX + " calls, as many as may be (reducerRunsMax)", "reducerRunsMax");
+                    "is in use by " + RUNS_MAX + " calls, which is the limit (reducerRunsMax)", "reducerRunsMax");
         }
         ends.put(caller, end);
     }

@@ -71,7 +71,7 @@ class EventMetadataTest {
 
         assertThat(rpc.error("events.append", "{\"session_id\":\"s\",\"type\":\"error\",\"metadata\":" + twice + "}"))
                 .startsWith("-32602")
-                .contains("metadata.run: given twice");
+                .contains("metadata.run: also given in extra");
     }
 
     @Test

@@ -221,7 +221,7 @@ class ReducerPluginTest {
                     .until(() -> second.error("events.fold", fold("unruly")).contains("when its time was over"));
             await().atMost(PATIENCE)
                     .until(() -> third.error("events.fold", fold("unruly"))
-                            .contains("reducer unruly 2.0 is in use by 2 calls, as many as may be"));
+                            .contains("reducer unruly 2.0 is in use by 2 calls, which is the limit"));
 
             await().atMost(PATIENCE)
                     .until(() -> Rpc.member(there.answer("events.fold", fold("calls")), "result") != null);
