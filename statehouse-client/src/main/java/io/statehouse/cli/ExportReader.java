@@ -82,7 +82,7 @@ final class ExportReader {
             throw complaint(lines, "has another SHA-256 than the lines before it: one of them was changed");
         }
         if (lines.nextLine(lineBytesMax) != null) {
-            throw complaint(lines, "stands behind the end of the export");
+            throw complaint(lines, "comes after the end of the export");
         }
     }
 

@@ -68,7 +68,7 @@ sealed interface ExportedLine {
             throw new UsageError("is no JSON object");
         }
         if (line.contains(UNREAD_VALUE)) {
-            throw new UsageError("has the reason why a large value could not be read in the place of the value: export"
+            throw new UsageError("has an error message in place of a large value that could not be read: export"
                     + " again with this release's statehousectl");
         }
         var fields = new Fields(line);
@@ -127,7 +127,7 @@ sealed interface ExportedLine {
         try {
             return Instant.parse(text);
         } catch (DateTimeException e) {
-            throw new UsageError("has a time that is none: '" + text + "'", e);
+            throw new UsageError("has an invalid time: '" + text + "'", e);
         }
     }
 

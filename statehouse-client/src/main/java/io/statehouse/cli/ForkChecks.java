@@ -57,7 +57,7 @@ final class ForkChecks {
                 "namespace " + namespace,
                 Check.TIMELINES,
                 "timeline " + oldest.name() + others + " keeps the past since commit " + oldest.forkTs()
-                        + ", which retention would let go; it was made " + days + " days ago",
+                        + ", which retention would otherwise erase; it was made " + days + " days ago",
                 "delete it: statehousectl timeline delete " + oldest.name() + " --namespace "
                         + ShellWord.of(namespace)
                         + "; make the next one with --ttl");

@@ -90,7 +90,7 @@ final class NodeChecks {
                         Severity.NOTICE,
                         member.nodeId(),
                         Check.MEMBERS,
-                        "is being let in, " + lag + " log entries to go",
+                        "is joining, " + lag + " log entries to go",
                         "wait; cluster members shows how far it is"));
             } else if (lag != null && lag > LAG_ENTRIES_MAX) {
                 findings.add(new DoctorFinding(

@@ -25,7 +25,7 @@ record NodeReport(
     }
 
     static NodeReport refused(String name, String endpoint, RefusalCode refusal, String message) {
-        return new NodeReport(name, endpoint, null, refusal, false, "does not say how it is: " + message);
+        return new NodeReport(name, endpoint, null, refusal, false, "refused to report its status: " + message);
     }
 
     static NodeReport silent(String name, String endpoint, String failure) {

@@ -75,7 +75,7 @@ final class SessionImport {
                 Json line = lines.require();
                 if (!Json.parse(event).toMap().equals(line.toMap())) {
                     throw new UsageError("session " + id + " is there, and its event " + lines.number()
-                            + " is another than that of " + files.events(id));
+                            + " differs from that of " + files.events(id));
                 }
             });
         }

@@ -100,7 +100,7 @@ final class TimelineCommand {
             list(
                     timelines,
                     TimelineCommand::json,
-                    "Namespace '" + session.namespace() + "' has main alone",
+                    "Namespace '" + session.namespace() + "' has only the timeline main",
                     List.of("NAME", "FROM", "UP TO COMMIT", "CREATED", "ENDS"),
                     ListAll::row);
         }

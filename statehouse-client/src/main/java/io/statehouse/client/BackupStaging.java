@@ -143,7 +143,8 @@ final class BackupStaging implements AutoCloseable {
 
     private Arrival create(String name) throws IOException {
         if (!PLAIN_NAME.matcher(name).matches() || name.equals(BackupNames.SUMS) || name.equals(BackupNames.ABOUT)) {
-            throw new BackupFailedException("the node sends a file named '" + name + "', which is no name for one");
+            throw new BackupFailedException(
+                    "the node sends a file named '" + name + "', which is not an allowed file name");
         }
         if (sums.containsKey(name) || sums.size() >= FILES_MAX) {
             throw new BackupFailedException(

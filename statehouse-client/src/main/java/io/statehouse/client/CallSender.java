@@ -177,7 +177,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
             known.addSuppressed(new CallSite());
             return known;
         }
-        return new IllegalStateException("a call ended in a way it must not", cause);
+        return new IllegalStateException("a call failed with an unexpected exception", cause);
     }
 
     private static final class CallSite extends RuntimeException {

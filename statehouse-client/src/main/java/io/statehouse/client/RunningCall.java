@@ -246,7 +246,7 @@ final class RunningCall<Q, R> {
         if (!inDoubt && failure instanceof StatehouseException known) {
             end(known);
         } else {
-            giveUp("what it lacks could not be sent: " + (failure == null ? "" : failure.getMessage()));
+            giveUp("the missing parts could not be sent: " + (failure == null ? "" : failure.getMessage()));
         }
     }
 

@@ -81,7 +81,7 @@ public final class Tools {
                 throw new ToolException(
                         ToolException.Reason.AMBIGUOUS,
                         named,
-                        "nobody knows whether " + tool + " happened under key " + named + "; find out and reconcile",
+                        "the outcome of " + tool + " under key " + named + " is unknown; find out and reconcile",
                         null);
             default ->
                 throw new ToolException(
@@ -122,7 +122,7 @@ public final class Tools {
             throw new ToolException(
                     ToolException.Reason.AMBIGUOUS,
                     claim.key,
-                    "the effect happened, and no node took note of it; reconcile it: " + e.getMessage(),
+                    "the effect happened, but recording it failed; reconcile it: " + e.getMessage(),
                     e);
         }
     }

@@ -109,7 +109,7 @@ class SessionFilesTest {
         String whole = Files.readString(events());
 
         assertThat(refused(whole.replace("search first", "another thing"), full))
-                .contains("its event 3 is another");
+                .contains("its event 3 differs");
         assertThat(refused(whole.replace("\"sequence_number\":3", "\"sequence_number\":4"), empty))
                 .contains("line 3 has not the sequence_number 3");
         assertThat(refused(whole.substring(0, whole.lastIndexOf("{\"session_id\"")), empty))
