@@ -34,7 +34,7 @@ def badly(db: Client, *fates: Fate) -> Iterator[Client]:
 
 def doubt(call: Callable[[], Any]) -> str:
     """The id of a call that ends in doubt."""
-    with pytest.raises(OutcomeUnknown, match=r"; the same call with id='.*' tells what became of it$") as raised:
+    with pytest.raises(OutcomeUnknown, match=r"; the same call with id='.*' returns its outcome$") as raised:
         call()
     assert isinstance(raised.value.__cause__, Refused)
     return raised.value.id

@@ -84,7 +84,7 @@ def test_a_wrong_token(secured: Secured, token: str) -> None:
 def test_a_caller_without_the_right_connection(secured: Secured) -> None:
     for tls, told in (
         (False, r"connect with tls=True"),
-        (True, r"name that with tls='ca\.pem'"),
+        (True, r"name its CA with tls='ca\.pem'"),
         (secured.tls.ca, r"asks for a certificate"),
     ):
         with Client(secured.address, tls=tls, token=secured.token, retry=QUICK) as db:

@@ -38,7 +38,7 @@ export function unlessAborted<T>(
   return new Promise((resolve, reject) => {
     const forget = onAbort(signal, () => {
       reject(signal.reason);
-      // What cannot be undone ends by its time.
+      // A grant that cannot be undone expires.
       answer.then(undo).catch(() => undefined);
     });
     answer.finally(forget).then(resolve, reject);

@@ -101,7 +101,7 @@ export class Admin {
   /**
    * Makes an access token with grants such as "writer:shop" or "admin:*"; it ends after `lifeMs`.
    *
-   * The secret is made here, and the server hears its hash only: this is the one time that it is seen.
+   * The secret is made here, and only its hash is sent: this is the one time that it is seen.
    */
   async createToken(name: string, grants: readonly string[], o: Some<{ lifeMs: number }> = {}): Promise<string> {
     const granted = grants.map(grant);
@@ -127,7 +127,7 @@ export class Admin {
     return Number((await this.calls.ask("AccessService/ListTokens", {}, o)).logTimeMs) || Date.now();
   }
 
-  /** Makes a token worthless. */
+  /** Revokes a token. */
   async revokeToken(name: string, o: CallOptions = {}): Promise<void> {
     const id = newId();
     await this.calls.ask("AccessService/RevokeToken", { name, txnId: id }, o, { id });
@@ -169,7 +169,7 @@ export class Admin {
     };
   }
 
-  /** Has a namespace keep so much of its past from now on; without a rule all. What is let go does not come back. */
+  /** Has a namespace keep so much of its past from now on; without a rule all. Erased history does not come back. */
   async setRetention(namespace: string, o: Some<RetentionRules> = {}): Promise<void> {
     const id = newId();
     const policy = { maxAgeMs: o.maxAgeMs && Math.ceil(o.maxAgeMs), maxCommits: o.maxCommits, keepVersions: o.keepVersions };

@@ -43,7 +43,7 @@ export function commit(id: string, answer: wire.CommitResponse): values.Commit {
   };
 }
 
-/** What became of a transaction id. */
+/** The outcome of a transaction id. */
 export function fate(id: string, answer: wire.ResolveTransactionResponse): values.Fate {
   switch (answer.status) {
     case "TRANSACTION_STATUS_COMMITTED":

@@ -47,7 +47,7 @@ export class Approvals {
   ) {}
 
   /**
-   * Requests approval, or tells what has become of the request that was made under this `id`.
+   * Requests approval, or returns the status of the request that was made under this `id`.
    *
    * So an agent that was restarted asks again and goes on. After `ttlMs`, a day unless said, it can neither be decided nor used.
    */
@@ -61,7 +61,7 @@ export class Approvals {
     return this.execute("approval.request", { id, action, arguments: args ?? null, ...asked }, o);
   }
 
-  /** What has become of it; while it is pending, after `waitMs` at the latest. */
+  /** Its status; while it is pending, this returns after `waitMs` at the latest. */
   async get(id: string, o: { waitMs?: number | undefined } & CallOptions = {}): Promise<Approval> {
     const end = performance.now() + (o.waitMs ?? 0);
     while (true) {

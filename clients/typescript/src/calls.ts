@@ -110,13 +110,13 @@ export class Calls {
     try {
       return (await this.answer(tries, method, asked, o.signal, { ...how, mend: placedMend })) as Methods[M][1];
     } catch (error) {
-      // The agent layer commits under ids of its own, which nobody can ask for.
+      // The agent layer commits under ids of its own, which the caller cannot resolve.
       if (!(error instanceof OutcomeUnknown && error.cause instanceof Refused) || method === "AgentService/Execute") {
         throw error;
       }
       const fate = await this.settle(id, tries);
       if (fate !== undefined && method === "StatehouseService/ResolveTransaction") {
-        // That is the very question, asked once more.
+        // Resolving the id has repeated this very call.
         return fate as Methods[M][1];
       }
       if (fate?.status === "TRANSACTION_STATUS_ABORTED" || fate?.status === "TRANSACTION_STATUS_REFUSED") {
@@ -165,13 +165,13 @@ export class Calls {
       }
       return request;
     } catch (error) {
-      // There is time to settle what became of an earlier try.
+      // There is time to resolve an earlier try.
       tries.renew(performance.now());
-      throw tries.interrupted(error, "what it lacks could not be sent");
+      throw tries.interrupted(error, "the missing parts could not be sent");
     }
   }
 
-  /** Settles what became of a write whose last try was refused and an earlier one not answered; undefined when nobody tells. */
+  /** Resolves a write whose last try was refused and an earlier one not answered; undefined if still unknown. */
   private async settle(id: string, tries: Tries): Promise<ResolveTransactionResponse | undefined> {
     const left = tries.leftMs(performance.now());
     if (left <= 0) {
@@ -190,7 +190,7 @@ export class Calls {
     }
   }
 
-  /** Whom to ask next, and how long to wait for the answer; throws when the call is over. */
+  /** The node to ask next, and how long to wait for the answer; throws when the call is over. */
   async nextNode(tries: Tries, signal: AbortSignal | undefined): Promise<{ address: string; timeoutMs: number }> {
     while (true) {
       if (signal?.aborted) {

@@ -123,7 +123,7 @@ export class Statehouse {
     return transact(this.calls, work, o);
   }
 
-  /** What became of a transaction id. Changes nothing: "unknown" may still become "committed". */
+  /** The outcome of a transaction id. Changes nothing: "unknown" may still become "committed". */
   async fate(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return answers.fate(id, await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o));
   }

@@ -5,7 +5,7 @@
 /** The base of all errors of this package. */
 export class StatehouseError extends Error {
   override name = "StatehouseError";
-  /** What an effect came to that `once` did, where no node could keep that or be told: nobody else has it. */
+  /** The result of an effect that `once` ran, when it could not be recorded: this is the only copy. */
   declare readonly output?: unknown;
 }
 
@@ -13,7 +13,7 @@ export class StatehouseError extends Error {
 export type Details = Readonly<Record<string, string>>;
 
 /**
- * The server understood the call and said no. Nothing was applied; the same call again is refused again.
+ * The server refused the call. Nothing was applied; the same call again is refused again.
  *
  * `code` says why. Most codes have a class of their own.
  */
@@ -80,7 +80,7 @@ export class NotFound extends Refused {
   override name = "NotFound";
 }
 
-/** Retention has let that moment go. The detail `oldest_commit_ts` names the oldest one that is left. */
+/** Retention has erased that history. The detail `oldest_commit_ts` names the oldest one that is left. */
 export class Compacted extends Refused {
   override name = "Compacted";
 }
@@ -116,7 +116,7 @@ export class Unavailable extends StatehouseError {
 }
 
 /**
- * A write was sent, and within the call's time nobody said what became of it.
+ * A write was sent, and no node reported its outcome within the call's time.
  *
  * It may have been applied. The same call with this `id` is safe: it is applied once. Of a commit or a revert `resolve(id)` tells
  * too. It cannot of tools, leases, sessions, approvals and budgets, which commit under ids of their own.

@@ -104,7 +104,7 @@ export class WatchPosition implements Position<"WatchService/Watch", Ask<WatchRe
 
   take(message: WatchResponse): ReplayEvent | undefined {
     if (message.event === undefined) {
-      // A node that is behind says how far it has come itself; that takes nothing back.
+      // A lagging node reports its own position, which must not move this one back.
       this.next = Math.max(this.next ?? 0, Number(message.progressTs ?? 0) + 1);
       return undefined;
     }

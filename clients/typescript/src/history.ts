@@ -154,7 +154,7 @@ export class Watch implements AsyncIterable<Event> {
     }
   }
 
-  /** Ends the watch, also for who is reading it. */
+  /** Ends the watch, also for a caller that is reading it. */
   close(): void {
     this.aborter.abort(CLOSED);
   }

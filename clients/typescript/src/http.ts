@@ -57,7 +57,7 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /CERT|SELF_SIGNED|UnknownIssuer/,
-    "the node's certificate is not believed; in Node name its authority with NODE_EXTRA_CA_CERTS",
+    "the node's certificate is not trusted; in Node name its authority with NODE_EXTRA_CA_CERTS",
   ],
 ];
 

@@ -34,8 +34,8 @@ const ARGUMENTS_MAX = 1 << 13;
 /**
  * An answer with its value, which is fetched if only its parts were answered.
  *
- * When retention has let them go meanwhile, `again` reads what there is now. Without it, the reader of the value is told so, and
- * a listing or a watch goes on.
+ * When retention has erased them meanwhile, `again` reads what there is now. Without it, the reader of the value is told so,
+ * and a listing or a watch goes on.
  */
 export async function whole<T extends { readonly value?: unknown }>(
   calls: Calls,

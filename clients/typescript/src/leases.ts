@@ -23,7 +23,7 @@ const TTL_MS = 30_000;
 /**
  * Takes leases in a holder's name.
  *
- * Being held is no proof, for time passes between a look at the clock and a write. So name the lease with the write,
+ * A lease can expire between the holder's check of the clock and its write. So name the lease with the write,
  * `commit([…], { fence: lease })`: it is refused with `Fenced` when another has taken it or its time is over.
  */
 export class Leases {

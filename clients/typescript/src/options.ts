@@ -1,4 +1,4 @@
-/** How a client finds the cluster, who it is, and how patient it is. */
+/** How a client finds the cluster, how it authenticates, and how long it waits. */
 
 import { MAIN } from "./placing.js";
 import { Nodes } from "./tries.js";

@@ -15,10 +15,10 @@ const inOptions = <R extends { options?: Ask<ReadOptions> | undefined }>(request
   options: { ...request.options, timeline },
 });
 
-/** Of what is one on all timelines, or names them itself. */
+/** For requests that are the same on all timelines, or name their timelines themselves. */
 const nowhere = <R>(request: R): R => request;
 
-/** Of what is of main alone: a node would answer it of main, or change that. */
+/** For requests that work on main only: a node would read or change main instead of the timeline. */
 const onMainAlone = (): never => {
   throw new Unsupported("this call works on the timeline main alone; nothing was sent", "UNSUPPORTED");
 };

@@ -30,7 +30,7 @@ export interface KeyName {
   readonly key: string;
 }
 
-/** What a key holds, or held; `gone` is a version of which that is known to be gone. */
+/** What a key holds, or held; `gone` is a version whose value is known to be erased. */
 export async function get<T>(calls: Calls, name: KeyName, o: ReadingOptions, gone = 0): Promise<Entry<T>> {
   const { namespace, agent, key } = name;
   const request = { namespace, agentId: agent, key, options: reading(o.at, o.fresh) };

@@ -163,7 +163,7 @@ export class Timelines {
         throw error;
       }
       const answer = await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o).catch((cause: unknown) => {
-        throw new OutcomeUnknown(`timeline ${name} is gone, and no node said by whom`, id, { cause });
+        throw new OutcomeUnknown(`timeline ${name} is gone, possibly deleted by this call`, id, { cause });
       });
       if (answer.status !== "TRANSACTION_STATUS_COMMITTED") {
         throw error;

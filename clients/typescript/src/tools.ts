@@ -33,7 +33,7 @@ export interface OnceOptions extends CallOptions {
   key?: string | undefined;
   /** How long to wait for another who is doing it; as long as a call may take, unless said. */
   waitMs?: number | undefined;
-  /** How long after its last sign of life a caller is held to be dead; 30,000. */
+  /** How long after its last renewal a caller counts as dead; 30,000. */
   claimMs?: number | undefined;
   /** How often an effect that threw may be tried in all; 1. */
   attempts?: number | undefined;
@@ -75,7 +75,7 @@ const APART_MS = 31 * 86_400_000;
 /**
  * Of all callers under one key one does the effect, and the others get its result.
  *
- * This is as honest as can be, no more: where the one that did it died before it could say so, nobody knows whether the effect
+ * If the caller that ran the effect died before it recorded the outcome, it is unknown whether the effect
  * happened. Then `AmbiguousEffect` is thrown instead of doing it again, until a caller reconciles it.
  */
 export class Tools {
@@ -106,14 +106,14 @@ export class Tools {
       is_repeatable: o.repeatable ?? false,
       approval: o.approval,
     };
-    // Without the signal: a node may grant what is not waited for any more, and then nobody would say what became of it.
+    // Without the signal: a node may grant what is not waited for any more, and no caller would record its outcome.
     const ask = (id?: string): Promise<Claim> =>
       this.calls.execute("tools.claim", params, { id }, { patienceMs: waitMs, left: o.signal });
     const claimed = ask(o.id).catch((error: unknown) => {
       if (o.id === undefined || !(error instanceof TransactionIdRefused)) {
         throw error;
       }
-      // It was not the claim that was in doubt, but the word that the effect is over.
+      // The in-doubt id was that of the call that recorded the outcome, not that of the claim.
       return ask();
     });
     const claim = await unlessAborted(o.signal, claimed, (late) => this.leave(late));
@@ -125,14 +125,14 @@ export class Tools {
     try {
       const delayMs = Math.min((o.retryAfterMs ?? 0) * 2 ** (claim.attempt - 1), RETRY_AFTER_MS_MAX);
       const output = await this.do(granted, effect, delayMs);
-      // While the claim lives nobody else may take the effect over, so it is told for that long.
+      // No other caller may take the effect over while the claim lasts, so the outcome is retried for that long.
       return await new Tools(this.calls.onMain(claimMs), this.holder).tell(granted, output);
     } finally {
       stop();
     }
   }
 
-  /** Says of an effect that was granted to a caller who has left that it did not happen. */
+  /** Records an effect as failed when its claim was granted after the caller had cancelled. */
   private async leave({ key, token }: Claim): Promise<void> {
     if (typeof token === "number") {
       const error = "the caller left before the effect began";
@@ -150,7 +150,7 @@ export class Tools {
         if (error instanceof Refused) {
           return;
         }
-        // A sign that is lost on its way says nothing: the next may come through.
+        // One failed renewal does not end it: the next may succeed.
       }
       if (!isOver) {
         timer = setTimeout(sign, everyMs);
@@ -213,7 +213,7 @@ export class Tools {
         throw error;
       }
       // By itself it would say that nothing happened.
-      const told = `the effect happened, and no node took note of it: ${(error as Error).message}`;
+      const told = `the effect happened, but recording it failed: ${(error as Error).message}`;
       throw new AmbiguousEffect(`${told}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
     }
   }
@@ -277,7 +277,7 @@ function result(name: string, claim: Claim): unknown {
     case "failed":
       throw new EffectFailed(claim.error, key);
     case "ambiguous":
-      throw new AmbiguousEffect(`nobody knows whether ${name} happened; find out and reconcile('${key}', …)`, key);
+      throw new AmbiguousEffect(`the outcome of ${name} is unknown; find out and reconcile('${key}', …)`, key);
     default:
       throw new EffectUnderWay(`${claim.holder} is still doing ${name}`, key);
   }

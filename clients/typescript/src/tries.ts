@@ -126,7 +126,7 @@ export class Tries {
     }
   }
 
-  /** The server was sent what it lacked when it refused the last try: the call has all its time again, and its doubt. */
+  /** The missing parts were sent after a refusal: the timeout restarts, and an in-doubt write stays in doubt. */
   renew(now: number): void {
     this.start = now;
     this.end = undefined;
@@ -166,6 +166,6 @@ export class Tries {
     }
     const { name, id } = this.call;
     const remedy = name === "Execute" ? `the same call with the id '${id}'` : `resolve('${id}')`;
-    return new OutcomeUnknown(`${told}; ${remedy} tells what became of it`, id, options);
+    return new OutcomeUnknown(`${told}; ${remedy} returns its outcome`, id, options);
   }
 }

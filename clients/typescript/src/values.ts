@@ -35,7 +35,7 @@ export interface Commit {
   readonly time: Date;
   /** The version that each operation made, in their order. */
   readonly versions: readonly number[];
-  /** Whether this id had been committed before; then this is the answer of then. */
+  /** Whether this id had been committed before; if so, this is the original answer. */
   readonly replayed: boolean;
   /** What each `removeAll` has deleted. */
   readonly deleted: readonly Deleted[];
@@ -64,9 +64,9 @@ export interface Change {
   readonly value: Json | undefined;
   readonly version: number;
   readonly deleted: boolean;
-  /** A delete that nobody asked for: the time of the value had come. */
+  /** A delete caused by the expiry of the value's time to live. */
   readonly expired: boolean;
-  /** It was superseded, and retention has let its value go. */
+  /** It was superseded, and retention has erased its value. */
   readonly erased: boolean;
   /** When the key loses the value unless it is written again. */
   readonly expires: Date | undefined;
@@ -125,7 +125,7 @@ export interface ExplainedRead extends Read {
   /** The transaction that had written it. */
   readonly id: string;
   readonly commitTs: number;
-  /** Retention has let that version go. */
+  /** Retention has erased that version. */
   readonly erased: boolean;
 }
 
@@ -168,7 +168,7 @@ export interface Activity {
   readonly readTs: number;
 }
 
-/** What became of a transaction id. */
+/** The outcome of a transaction id. */
 export type Fate =
   | { readonly id: string; readonly status: "unknown" | "staged" | "aborted" }
   | { readonly id: string; readonly status: "committed"; readonly commit: Commit }

@@ -5,7 +5,7 @@ import { type Details, Refused } from "./errors.js";
 import type { StatehouseError as WireError } from "./wire.js";
 
 /**
- * From "the last word" to "no idea":
+ * From a final outcome to an unknown one:
  * - decided: the replicated state has decided this transaction id, which holds for every try of it;
  * - refused: this try was refused, and so would be the next; earlier tries may have fared better;
  * - not applied: another node, or the same one later, may do it;

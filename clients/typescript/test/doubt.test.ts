@@ -31,7 +31,7 @@ async function doubt(call: Promise<unknown>): Promise<string> {
   );
   assert(error instanceof OutcomeUnknown, String(error));
   assert(error.cause instanceof PermissionDenied);
-  assert.match(error.message, /; the same call with the id '.*' tells what became of it$/);
+  assert.match(error.message, /; the same call with the id '.*' returns its outcome$/);
   return error.id;
 }
 

@@ -66,7 +66,7 @@ def repeated(kind: Any, fate: Any, changed_keys: Sequence[str]) -> Any:
 
 
 def fate(id: str, answer: Any) -> Fate:
-    """What became of a transaction id."""
+    """The outcome of a transaction id."""
     names = answer.DESCRIPTOR.fields_by_name["status"].enum_type.values_by_number
     known = names.get(answer.status)
     status = known.name.removeprefix("TRANSACTION_STATUS_").lower() if known else "unknown"

@@ -60,7 +60,7 @@ class Arriving:
 
     def _begin_file(self, name: str) -> None:
         if not _PLAIN_NAME.fullmatch(name) or name in (_SUMS, _ABOUT) or name in self._sums:
-            raise StatehouseError(f"the node sends a file named {name!r}, which is no name for a new one")
+            raise StatehouseError(f"the node sends a file named {name!r}, which is a duplicate or not an allowed name")
         self._file = _create(self._staging / name)
         self._name = name
         self._hash = hashlib.sha256()

@@ -15,7 +15,7 @@ _CONNECT_MS_MAX = 20_000
 """A connection may take no longer than gRPC allows by default, however long a try may last."""
 
 _PING_MS = 20_000
-"""A host that vanishes without a word is noticed after this and the same again, however long a call waits there.
+"""A host that vanishes silently is detected after twice this time, however long a call waits there.
 
 Nodes close a connection that is pinged more often than every 5 seconds.
 """

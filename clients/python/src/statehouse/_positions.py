@@ -98,7 +98,7 @@ class WatchPosition:
     def take(self, message: Any) -> Any | None:
         """The event that a message completes, if it does; a mark only moves the place."""
         if not message.HasField("event"):
-            # A node that is behind says how far it has come itself; that takes nothing back.
+            # A lagging node reports its own position, which must not move this one back.
             self.next = max(self.next or 0, message.progress_ts + 1)
             return None
         event = self._parts.take(message.event)

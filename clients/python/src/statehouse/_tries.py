@@ -142,7 +142,7 @@ class Tries:
             self._go_on(address, verdict.retry_after)
 
     def renew(self, now: float) -> None:
-        """The server was sent what it lacked when it refused the last try: the call has all its time again, and its doubt."""
+        """The missing parts were sent after a refusal: the timeout restarts, and an in-doubt write stays in doubt."""
         self._start, self._end = now, None
         self._rounds, self._wait, self._round = 0, 0.0, []
 
@@ -165,6 +165,6 @@ class Tries:
         if not self.is_in_doubt:
             return Unavailable(told)
         id = self._call.id
-        # The agent layer commits under ids of its own, which nobody can ask for.
+        # The agent layer commits under ids of its own, which the caller cannot resolve.
         remedy = f"the same call with id='{id}'" if self._call.name == "Execute" else f"resolve('{id}')"
-        return OutcomeUnknown(f"{told}; {remedy} tells what became of it", id)
+        return OutcomeUnknown(f"{told}; {remedy} returns its outcome", id)

@@ -11,7 +11,7 @@ from .exceptions import Refused
 
 
 class Kind(Enum):
-    """From "the last word" to "no idea"."""
+    """From a final outcome to an unknown one."""
 
     DECIDED = "decided"
     """The replicated state has decided this transaction id: it holds for every try of it."""
@@ -94,7 +94,7 @@ _BEFORE_THE_HANDLER = {
     "FAILED_PRECONDITION": "OTHER",
 }
 
-# What gRPC says of a call for which it never had a connection. Any other text is taken for doubt.
+# What gRPC says of a call for which it never had a connection. With any other text the outcome is unknown.
 _UNCONNECTED = ("failed to connect to all addresses", "errors resolving", "DNS resolution failed")
 
 _REMEDIES = {
@@ -111,7 +111,7 @@ _CAUSES = {
     "Connection refused": "connection refused; does a node listen there?",
     "Domain name not found": "the host name does not resolve",
     "resol": "the host name does not resolve",
-    "CERTIFICATE_VERIFY_FAILED": "the node's certificate is not of an authority that is believed; name that with tls='ca.pem'",
+    "CERTIFICATE_VERIFY_FAILED": "the node's certificate is not signed by a trusted authority; name its CA with tls='ca.pem'",
     "Hostname Verification Check failed": "the node's certificate is for another host name",
     "Unwrap failed": "the node asks for a certificate of this client; name it and its key with tls=Tls(…)",
     "WRONG_VERSION_NUMBER": "the node speaks no TLS; connect without tls=",

@@ -12,7 +12,7 @@ class StatehouseError(Exception):
 
 
 class Refused(StatehouseError):
-    """The server understood the call and said no. Nothing was applied; the same call again is refused again.
+    """The server refused the call. Nothing was applied; the same call again is refused again.
 
     `code` says why, and most codes have a class of their own; `details` is what the server added.
     """
@@ -66,7 +66,7 @@ class NotFound(Refused):
 
 
 class Compacted(Refused):
-    """Retention has let that moment go. The detail `oldest_commit_ts` names the oldest one that is left."""
+    """Retention has erased that history. The detail `oldest_commit_ts` names the oldest one that is left."""
 
 
 class FuturePoint(Refused):
@@ -94,7 +94,7 @@ class Unavailable(StatehouseError):
 
 
 class OutcomeUnknown(StatehouseError):
-    """A write was sent, and within the call's time nobody said what became of it.
+    """A write was sent, and no node reported its outcome within the call's time.
 
     It may have been applied. The same call with this `id` is safe: it is applied once. Of a commit or a revert `resolve(id)`
     tells too. It cannot of tools, leases, sessions, documents, approvals and budgets, which commit under ids of their own.
@@ -132,7 +132,7 @@ class AmbiguousEffect(ToolError):
     def __init__(self, message: str = "", key: str = "", output: Any = None) -> None:
         super().__init__(message, key)
         self.output: Any = output
-        """What it came to, where this caller did it and no node could be told."""
+        """The result, when this caller ran the effect and could not record it."""
 
 
 class EffectUnderWay(ToolError):

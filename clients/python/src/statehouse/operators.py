@@ -20,7 +20,7 @@ class Token:
 
 @dataclass(frozen=True)
 class Quota:
-    """How much of what all share a namespace may take, and how much it takes; a limit of 0 is none."""
+    """The quota of a namespace and its usage; a limit of 0 is none."""
 
     bytes_max: int
     agents_max: int
@@ -53,7 +53,7 @@ class Snapshot:
 
 @dataclass(frozen=True)
 class Verification:
-    """What the proof of a node's store came to."""
+    """The result of verifying a node's store."""
 
     is_intact: bool
     verified: int

@@ -1,4 +1,4 @@
-"""How a client finds the cluster, who it is, and how patient it is."""
+"""How a client finds the cluster, how it authenticates, and how long it waits."""
 
 import os
 import re
@@ -44,7 +44,7 @@ File = str | os.PathLike[str]
 class Tls:
     """The PEM files of encrypted connections.
 
-    Without `ca` the authorities that gRPC brings are believed. A certificate and its key are shown to nodes that ask.
+    Without `ca` the authorities that gRPC brings are trusted. A certificate and its key are shown to nodes that ask.
     """
 
     ca: File | None = None

@@ -50,7 +50,7 @@ class Commit:
     versions: tuple[int, ...] = ()
     """The version that each operation made, in their order; 0 = it made none of its own."""
     replayed: bool = False
-    """Whether this id had been committed before; then this is the answer of then."""
+    """Whether this id had been committed before; if so, this is the original answer."""
     deleted: tuple[Deleted, ...] = ()
     """What the deletes by prefix have deleted."""
 
@@ -76,9 +76,9 @@ class Change:
     version: int
     deleted: bool = False
     expired: bool = False
-    """A delete that nobody asked for: the time of the value had come."""
+    """A delete caused by the expiry of the value's time to live."""
     erased: bool = False
-    """It was superseded, and retention has let its value go."""
+    """It was superseded, and retention has erased its value."""
     expires: datetime | None = None
     """When the key loses the value unless it is written again."""
 
@@ -250,7 +250,7 @@ class TimelineChange:
 
 @dataclass(frozen=True)
 class Fate:
-    """What became of a transaction id."""
+    """The outcome of a transaction id."""
 
     id: str
     status: Literal["unknown", "staged", "committed", "aborted", "refused"]

@@ -123,7 +123,7 @@ class AsyncCalls:
     async def _settled(self, method: Method, id: str, refusal: Refused, timeout: float) -> Any | None:
         """The answer of a write that was refused on its last try, when an earlier one had been applied.
 
-        None when nobody can tell; raises the refusal when none was applied.
+        None when the outcome is unknown; raises the refusal when none was applied.
         """
         tries = self.tries(_wire.RESOLVE_TRANSACTION.name, id, timeout)
         try:
@@ -145,7 +145,7 @@ class AsyncCalls:
         while True:
             address, limit = await self.next_node(tries)
             if not (tries.is_in_doubt or is_wanted()):
-                raise tries.given_up("the caller has left")
+                raise tries.given_up("the caller cancelled")
             try:
                 answer = await self.connections.call(address, method, request, limit)
             except RpcError as failure:
@@ -165,9 +165,9 @@ class AsyncCalls:
         except StatehouseError as failure:
             if not tries.is_in_doubt:
                 raise
-            # There is time to settle what became of the earlier try.
+            # There is time to resolve the earlier try.
             tries.renew(time.monotonic())
-            raise tries.given_up("what it lacks could not be sent") from failure
+            raise tries.given_up("the missing parts could not be sent") from failure
 
     async def answered(self, address: str) -> None:
         """A node has answered; it may know of others."""
@@ -203,7 +203,7 @@ class AsyncCalls:
         """The answer of a call of the agent layer that was refused on its last try, when an earlier one had been applied.
 
         Its id is ended first: then no earlier try can be applied any more, and a repetition hears what one has done, or that
-        the id was aborted. None when nobody can tell; raises the refusal when none was applied.
+        the id was aborted. None when the outcome is unknown; raises the refusal when none was applied.
         """
         id = tried = request["txn_id"]
         conflicts = 0
@@ -234,7 +234,7 @@ class AsyncCalls:
         return {"namespace": self.options.namespace, "method": method, "params": _json.encode(given, method)}
 
     async def next_node(self, tries: Tries) -> tuple[str, float]:
-        """Whom to ask next, and how long to wait for the answer; raises when the call is over."""
+        """The node to ask next, and how long to wait for the answer; raises when the call is over."""
         while True:
             if self.connections.is_closed:
                 raise tries.given_up("the client is closed")

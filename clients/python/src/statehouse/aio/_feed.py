@@ -89,6 +89,6 @@ class AsyncFeed:
             stream.cancel()
 
     def close(self) -> None:
-        """Ends the stream, also for who is reading."""
+        """Ends the stream, also for a caller that is reading it."""
         self._is_closed = True
         self._leave()

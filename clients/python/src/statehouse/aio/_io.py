@@ -140,10 +140,10 @@ T = TypeVar("T")
 R = TypeVar("R")
 
 _going_on: set["asyncio.Task[None]"] = set()
-"""Nobody else holds them, and a loop lets go of what nobody holds."""
+"""Strong references to background tasks: an event loop keeps only weak ones."""
 
 _unwanted: WeakSet["asyncio.Future[Any]"] = WeakSet()
-"""Deeds whose callers have left, and which are undone when they are done."""
+"""Operations whose callers were cancelled; each is undone when it completes."""
 
 
 def is_wanted() -> bool:
@@ -152,7 +152,7 @@ def is_wanted() -> bool:
 
 
 async def unless_left(deed: Awaitable[T], undo: Callable[[T], Awaitable[object]] | None = None) -> T:
-    """Answers what a deed does. It goes on when the caller is cancelled meanwhile, and is undone then."""
+    """Returns the result of an operation. It goes on when the caller is cancelled meanwhile, and is undone then."""
     doing = asyncio.ensure_future(deed)
     try:
         return await asyncio.shield(doing)
@@ -171,7 +171,7 @@ async def _go_on(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[objec
         if undo is not None:
             await undo(done)
     except StatehouseError:
-        # Nobody is left who could be told; what cannot be undone ends by its time.
+        # No caller is left to report to; a grant that cannot be undone expires.
         pass
 
 
@@ -182,7 +182,7 @@ async def answer_of(effect: Callable[[], Any]) -> Any:
 
 
 class Reading(Generic[T]):
-    """Repeats a deed for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
+    """Repeats an operation for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
 
     def __init__(self, deed: Callable[[], Coroutine[Any, Any, T]]) -> None:
         self._deed = deed
@@ -192,7 +192,7 @@ class Reading(Generic[T]):
         """The next result; raises Silence when there is none in time."""
         if self._doing is None:
             self._doing = asyncio.ensure_future(self._deed())
-            # Where nobody comes back for it, a failure is nobody's business.
+            # Retrieves the exception, so that asyncio does not log it when no caller returns.
             self._doing.add_done_callback(lambda doing: doing.cancelled() or doing.exception())
         doing = self._doing
         await asyncio.wait((doing,), timeout=timeout)
@@ -209,7 +209,7 @@ _AT_ONCE = 4
 
 
 async def each(deed: Callable[[T], Awaitable[R]], items: Iterable[T]) -> list[R]:
-    """What a deed answers for each item, in their order; a few are under way at once, and the first failure ends it."""
+    """The result of `deed` for each item, in their order; a few are under way at once, and the first failure ends it."""
     free = asyncio.Semaphore(_AT_ONCE)
 
     async def do(item: T) -> R:
@@ -231,7 +231,7 @@ async def pause(seconds: float) -> None:
 
 @asynccontextmanager
 async def repeating(seconds: float, deed: Callable[[], Awaitable[bool]]) -> "AsyncIterator[None]":
-    """Does something again and again beside the body, until that ends or the deed answers False."""
+    """Does something again and again beside the body, until that ends or `deed` returns False."""
 
     async def repeat() -> None:
         while True:

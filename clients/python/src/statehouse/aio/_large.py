@@ -90,7 +90,7 @@ async def value(calls: AsyncCalls, namespace: str, message: Any) -> Any:
 
 
 async def values(calls: AsyncCalls, event: Any) -> list[Any]:
-    """What each operation of an event wrote. One whose value retention has let go is marked as erased."""
+    """What each operation of an event wrote. One whose value retention has removed is marked as erased."""
     found: list[Any] = []
     for one in event.operations:
         try:

@@ -27,7 +27,7 @@ async def get(
         try:
             return _answers.entry(key, answer, await _large.value(calls, namespace, answer))
         except Compacted:
-            # Replaced while its parts were fetched, and let go by retention: the present is another one by now.
+            # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
             if at is not None or answer.version == gone:
                 raise
             gone = answer.version

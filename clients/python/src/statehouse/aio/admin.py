@@ -26,7 +26,7 @@ _SILENCE_SECONDS_MAX = 600.0
 
 
 class AsyncAdmin:
-    """Members, access tokens, quotas, retention, proofs and backups.
+    """Members, access tokens, quotas, retention, verification and backups.
 
     What is asked of one `node` is named by the address of its API, as HOST:PORT, and asked of no other.
     """
@@ -66,7 +66,7 @@ class AsyncAdmin:
     async def create_token(self, name: str, *grants: str, life: float | None = None) -> str:
         """Makes an access token with grants such as "writer:shop" or "admin:*"; it ends after `life` seconds.
 
-        The secret is made here, and the server hears its hash only: this is the one time that it is seen.
+        The secret is made here, and only its hash is sent: this is the one time that it is seen.
         """
         secret = secrets.token_urlsafe(32)
         id = new_id()
@@ -83,7 +83,7 @@ class AsyncAdmin:
         return f"sh1.{name}.{secret}"
 
     async def revoke_token(self, name: str) -> None:
-        """Makes a token worthless."""
+        """Revokes a token."""
         id = new_id()
         await self._calls.ask(_wire.REVOKE_TOKEN, {"name": name, "txn_id": id}, id)
 
@@ -115,7 +115,7 @@ class AsyncAdmin:
     async def set_retention(
         self, namespace: str, *, max_age: timedelta = timedelta(0), max_commits: int = 0, keep_versions: int = 0
     ) -> None:
-        """Has a namespace keep so much of its past from now on; without a rule all. What is let go does not come back."""
+        """Has a namespace keep so much of its past from now on; without a rule all. Erased history does not come back."""
         id = new_id()
         policy = {
             "max_age_ms": max_age // timedelta(milliseconds=1),
@@ -136,7 +136,7 @@ class AsyncAdmin:
         return Snapshot(taken.node_id, taken.commit_ts)
 
     async def verify(self, node: str, start: int = 0) -> Verification:
-        """Proves the store of a node against its journal, from the commit `start` on, while it goes on serving."""
+        """Verifies the store of a node against its journal, from the commit `start` on, while it goes on serving."""
         async for message in self._stream(node, _wire.VERIFY, {"start_ts": start}):
             if message.HasField("verdict"):
                 return _answers.verification(message)
@@ -156,7 +156,7 @@ class AsyncAdmin:
         raise Unavailable(f"Backup: {node} stopped before all had arrived")
 
     async def _stream(self, node: str, method: Method, request: Fields) -> AsyncIterator[Any]:
-        """What one node sends; nobody could go on for it."""
+        """The stream of one node, without failover: no other node could continue it."""
         address = _addresses.parse(node)[0]
         stream = self._calls.connections.stream(address, method, method.asked(request))
         try:

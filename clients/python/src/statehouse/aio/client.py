@@ -171,7 +171,7 @@ class AsyncClient(AsyncHistory):
         return await transact(self._calls, work)
 
     async def fate(self, id: str) -> Fate:
-        """What became of a transaction id. Changes nothing: "unknown" may still become "committed"."""
+        """The outcome of a transaction id. Changes nothing: "unknown" may still become "committed"."""
         return _answers.fate(id, await self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     async def resolve(self, id: str) -> Fate:
@@ -253,7 +253,7 @@ class AsyncClient(AsyncHistory):
 
     @property
     def admin(self) -> AsyncAdmin:
-        """The calls of an operator: members, tokens, quotas, retention, proofs and backups."""
+        """The calls of an operator: members, tokens, quotas, retention, verification and backups."""
         return AsyncAdmin(self._calls)
 
     async def query(self, method: str, params: Fields = {}) -> Any:

@@ -18,7 +18,7 @@ SIGNS = 3
 class AsyncLeases:
     """Takes leases in a holder's name.
 
-    Being held is no proof, for time passes between a look at the clock and a write. So name the lease with the write,
+    A lease can expire between the holder's check of the clock and its write. So name the lease with the write,
     `commit(…, fence=lease)`: it is refused with `Fenced` when another has taken it or its time is over.
     """
 
@@ -101,7 +101,7 @@ def sign(renew: Callable[[], Awaitable[object]]) -> Callable[[], Awaitable[bool]
         except Refused:
             return False
         except StatehouseError:
-            # A sign that is lost on its way says nothing: the next may come through.
+            # One failed renewal does not end it: the next may succeed.
             return True
         return True
 

@@ -129,7 +129,7 @@ class AsyncTimelines:
             try:
                 answer = await self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": chosen})
             except StatehouseError as failure:
-                raise OutcomeUnknown(f"timeline {name} is gone, and no node said by whom", chosen) from failure
+                raise OutcomeUnknown(f"timeline {name} is gone, possibly deleted by this call", chosen) from failure
             if _answers.fate(chosen, answer).status != "committed":
                 raise
 

@@ -158,12 +158,12 @@ R = TypeVar("R")
 
 
 def is_wanted() -> bool:
-    """Whether a call that was not sent yet still has to be. A thread that waits cannot leave."""
+    """Whether a call that was not sent yet still has to be. A waiting thread cannot be cancelled."""
     return True
 
 
 def unless_left(done: T, undo: Callable[[T], object] | None = None) -> T:
-    """Answers what a deed has done. A thread that waits cannot leave."""
+    """Returns the result of an operation. A waiting thread cannot be cancelled."""
     return done
 
 
@@ -177,7 +177,7 @@ def answer_of(effect: Callable[[], Any]) -> Any:
 
 
 class Reading(Generic[T]):
-    """Repeats a deed for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
+    """Repeats an operation for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
 
     def __init__(self, deed: Callable[[], T]) -> None:
         self._deed = deed
@@ -220,7 +220,7 @@ _AT_ONCE = 4
 
 
 def each(deed: Callable[[T], R], items: Iterable[T]) -> list[R]:
-    """What a deed answers for each item, in their order; a few are under way at once, and the first failure ends it."""
+    """The result of `deed` for each item, in their order; a few are under way at once, and the first failure ends it."""
     with ThreadPoolExecutor(_AT_ONCE, "statehouse-parts") as threads:
         return list(threads.map(deed, items))
 
@@ -232,7 +232,7 @@ def pause(seconds: float) -> None:
 
 @contextmanager
 def repeating(seconds: float, deed: Callable[[], bool]) -> Iterator[None]:
-    """Does something again and again beside the body, until that ends or the deed answers False."""
+    """Does something again and again beside the body, until that ends or `deed` returns False."""
     is_over = threading.Event()
 
     def repeat() -> None:

@@ -91,7 +91,7 @@ def value(calls: Calls, namespace: str, message: Any) -> Any:
 
 
 def values(calls: Calls, event: Any) -> list[Any]:
-    """What each operation of an event wrote. One whose value retention has let go is marked as erased."""
+    """What each operation of an event wrote. One whose value retention has removed is marked as erased."""
     found: list[Any] = []
     for one in event.operations:
         try:

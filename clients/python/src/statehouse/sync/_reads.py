@@ -26,7 +26,7 @@ def get(calls: Calls, namespace: str, agent: str, key: str, at: Moment = None, f
         try:
             return _answers.entry(key, answer, _large.value(calls, namespace, answer))
         except Compacted:
-            # Replaced while its parts were fetched, and let go by retention: the present is another one by now.
+            # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
             if at is not None or answer.version == gone:
                 raise
             gone = answer.version

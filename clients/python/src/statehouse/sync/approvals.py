@@ -36,7 +36,7 @@ class Approvals:
         ttl: float = 86400.0,
         id: str | None = None,
     ) -> Approval:
-        """Requests an approval of this name, or tells what has become of the request that was made for it.
+        """Requests an approval of this name, or returns the status of the request that was made for it.
 
         So an agent that was restarted asks again and goes on. After `ttl` seconds it can neither be decided nor used.
         """
@@ -44,7 +44,7 @@ class Approvals:
         return self._execute("approval.request", _action(approval, action, arguments) | asked, id)
 
     def get(self, approval: str, *, wait: float = 0.0) -> Approval:
-        """What has become of it; while it is pending, after `wait` seconds at the latest."""
+        """Its status; while it is pending, this returns after `wait` seconds at the latest."""
         end = time.monotonic() + wait
         while True:
             left = max(0.0, end - time.monotonic())

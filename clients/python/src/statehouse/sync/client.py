@@ -172,7 +172,7 @@ class Client(History):
         return transact(self._calls, work)
 
     def fate(self, id: str) -> Fate:
-        """What became of a transaction id. Changes nothing: "unknown" may still become "committed"."""
+        """The outcome of a transaction id. Changes nothing: "unknown" may still become "committed"."""
         return _answers.fate(id, self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     def resolve(self, id: str) -> Fate:
@@ -254,7 +254,7 @@ class Client(History):
 
     @property
     def admin(self) -> Admin:
-        """The calls of an operator: members, tokens, quotas, retention, proofs and backups."""
+        """The calls of an operator: members, tokens, quotas, retention, verification and backups."""
         return Admin(self._calls)
 
     def query(self, method: str, params: Fields = {}) -> Any:

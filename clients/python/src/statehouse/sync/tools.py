@@ -44,7 +44,7 @@ _REFERENCE = "@result"
 class Tools:
     """Of all callers under one key one does the effect, and the others get its result.
 
-    This is as honest as can be, no more: where the one that did it died before it could say so, nobody knows whether the
+    If the caller that ran the effect died before it recorded the outcome, it is unknown whether the
     effect happened. Then `AmbiguousEffect` is raised instead of doing it again, until a caller reconciles it.
     """
 
@@ -71,7 +71,7 @@ class Tools:
         """Does an effect once for a tool and its input, or gives the result of when it was done; either way as JSON keeps it.
 
         `key` names the effect instead of tool and input. `wait` is how long to wait for another who is doing it, `claim` how
-        long after its last sign of life a caller is held to be dead. An effect that raised may be tried `attempts` times in
+        long after its last renewal a caller counts as dead. An effect that raised may be tried `attempts` times in
         all, `retry_after` seconds after the first failure and twice as long after each further one. A `repeatable` one is
         done again when the caller that did it died. An effect that needs an `approval` uses up the one of that id.
 
@@ -101,7 +101,7 @@ class Tools:
             return unless_left(self._tell(granted, output, claim))
 
     def _leave(self, told: Fields) -> None:
-        """Says of an effect that was granted to a caller who has left that it did not happen."""
+        """Records an effect as failed when its claim was granted after the caller had cancelled."""
         if told.get("token") is not None:
             why = {"outcome": "failed", "error": "the caller left before the effect began"}
             self._calls.execute("tools.finish", {"key": told["key"], "token": told["token"]} | why)
@@ -125,15 +125,13 @@ class Tools:
             text = _json.encode(output, "the result").decode()
         except UnserializableValue as error:
             text, unkept = "null", str(error)
-        # For as long as nobody else may take the effect over there is nothing better to do.
+        # Retry for as long as the claim lasts: until then no other caller may take the effect over.
         calls = self._calls.view(timeout=max(self._calls.options.timeout, lasts))
         try:
             kept = self._kept(text)
             calls.execute("tools.finish", claim | {"outcome": "succeeded", "output": kept})
         except StatehouseError as error:
-            told = (
-                f"the effect happened, and no node took note of it: {error}; reconcile('{claim['key']}', error.output)"
-            )
+            told = f"the effect happened, but recording it failed: {error}; reconcile('{claim['key']}', error.output)"
             raise AmbiguousEffect(told, claim["key"], output) from error
         if unkept:
             raise UnserializableValue(f"the effect happened, and its result is kept as None: {unkept}", output)
@@ -165,7 +163,7 @@ class Tools:
             case "failed":
                 raise EffectFailed(str(told["error"]), key)
             case "ambiguous":
-                raise AmbiguousEffect(f"nobody knows whether {name} happened; find out and reconcile('{key}', …)", key)
+                raise AmbiguousEffect(f"the outcome of {name} is unknown; find out and reconcile('{key}', …)", key)
             case _:
                 raise EffectUnderWay(f"{told['holder']} is still doing {name}", key)
 
