@@ -149,7 +149,7 @@ class ClientFailoverTest {
     @Test
     void aSilentNodeIsLeftAndTheSameIdSentToAnother() {
         try (var cluster = new FakeCluster(2);
-                var client = cluster.connect(o -> o.tryTimeout(Duration.ofMillis(300)))) {
+                var client = cluster.connectAndWait(o -> o.tryTimeout(Duration.ofMillis(300)))) {
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
 
             CommitResult result = client.put("ada", "task", VALUE);
@@ -163,7 +163,7 @@ class ClientFailoverTest {
     @Test
     void aCommitThatWasSentAndNeverAnsweredHasAnUnknownOutcomeThatResolveEnds() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect(
+                var client = cluster.connectAndWait(
                         o -> o.callTimeout(Duration.ofMillis(900)).tryTimeout(Duration.ofMillis(300)))) {
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
 
@@ -292,7 +292,7 @@ class ClientFailoverTest {
     @Test
     void anOverloadedServerIsLeftAloneForAsLongAsItAsks() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect(o -> o.callTimeout(Duration.ofMillis(700)))) {
+                var client = cluster.connectAndWait(o -> o.callTimeout(Duration.ofMillis(700)))) {
             cluster.node(0).deed = FakeNode.Deed.FAIL;
             cluster.node(0).failure =
                     FakeNode.error(ErrorCode.OVERLOADED, "too much to do", Map.of("retry_after_ms", "300"));

@@ -96,7 +96,7 @@ class ClientGuideTest {
     @Test
     void doubtAndItsEnd() {
         try (var cluster = new FakeCluster(1);
-                var statehouse = cluster.connect(
+                var statehouse = cluster.connectAndWait(
                         o -> o.callTimeout(Duration.ofMillis(400)).tryTimeout(Duration.ofMillis(150)))) {
             cluster.node(0).silentFor("Commit");
             // shown in the manual

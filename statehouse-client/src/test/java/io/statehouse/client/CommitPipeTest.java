@@ -145,7 +145,7 @@ class CommitPipeTest {
     @Test
     void whatIsNotAnsweredInTimeIsInDoubt() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect(
+                var client = cluster.connectAndWait(
                         o -> o.callTimeout(Duration.ofMillis(600)).tryTimeout(Duration.ofMillis(200)))) {
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
 

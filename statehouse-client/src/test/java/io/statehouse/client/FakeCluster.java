@@ -8,6 +8,8 @@ import java.util.stream.IntStream;
 
 /** Several fake nodes over one state. */
 final class FakeCluster implements AutoCloseable {
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(30);
+
     private final FakeState state = new FakeState();
     private final List<FakeNode> nodes;
 
@@ -42,6 +44,15 @@ final class FakeCluster implements AutoCloseable {
     /** A client with short patience, changed as the test wants it. */
     StatehouseClient connect(UnaryOperator<ClientOptions> changed) {
         return StatehouseClient.connect(changed.apply(patient(addresses())));
+    }
+
+    /** A client that has reached every node, for timeouts that leave a busy machine no time to open a connection. */
+    StatehouseClient connectAndWait(UnaryOperator<ClientOptions> changed) {
+        StatehouseClient client = connect(options -> changed.apply(options).connectTimeout(CONNECT_MAX));
+        for (FakeNode node : nodes) {
+            var unused = client.withTimeout(CONNECT_MAX).admin().clusterStatusOf(node.address());
+        }
+        return client;
     }
 
     static ClientOptions patient(String addresses) {

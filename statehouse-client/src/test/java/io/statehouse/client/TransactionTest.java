@@ -115,7 +115,7 @@ class TransactionTest {
     @Test
     void aCommitThatEndedInDoubtMayBeRepeatedAndIsAppliedOnce() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect(
+                var client = cluster.connectAndWait(
                         o -> o.callTimeout(Duration.ofMillis(400)).tryTimeout(Duration.ofMillis(150)));
                 Transaction transaction = client.begin().put("ada", "task", Json.of(1))) {
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
@@ -178,7 +178,7 @@ class TransactionTest {
     @Test
     void aBodyWhoseCommitIsInDoubtIsNotRunAgain() {
         try (var cluster = new FakeCluster(1);
-                var client = cluster.connect(
+                var client = cluster.connectAndWait(
                         o -> o.callTimeout(Duration.ofMillis(400)).tryTimeout(Duration.ofMillis(150)))) {
             var runs = new AtomicInteger();
             cluster.node(0).deed = FakeNode.Deed.DO_AND_BE_SILENT;
