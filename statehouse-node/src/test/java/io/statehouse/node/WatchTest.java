@@ -43,7 +43,11 @@ class WatchTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.start(Map.of(Setting.WATCH_STALL_MAX_MS, Integer.toString(STALL_MAX_MILLIS)));
+        start(Map.of());
+    }
+
+    private void start(Map<Setting, String> settings) {
+        node = TestNode.start(settings);
         channel = NettyChannelBuilder.forTarget(node.address())
                 .usePlaintext()
                 .flowControlWindow(WINDOW_BYTES)
@@ -145,6 +149,8 @@ class WatchTest {
 
     @Test
     void aReaderThatTakesNothingIsClosedAndToldWhereToResume() {
+        stop();
+        start(Map.of(Setting.WATCH_STALL_MAX_MS, Integer.toString(STALL_MAX_MILLIS)));
         Reader reader = watch(fromStart().build(), 1);
         String large = "\"" + "x".repeat(500_000) + "\"";
         for (int i = 0; i < 12; i++) {
