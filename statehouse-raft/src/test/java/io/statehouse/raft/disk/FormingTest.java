@@ -143,6 +143,8 @@ class FormingTest {
     void aFounderWaitsForTheLastOneAndNothingIsFormedBefore() throws Exception {
         Future<NodeIdentity> first = start(members.get(0));
         Future<NodeIdentity> second = start(members.get(1));
+        await().atMost(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                .until(() -> Files.exists(dataOf(members.get(0)).resolve("identity")));
 
         assertThatThrownBy(() -> first.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
         assertThat(Files.readString(dataOf(members.get(0)).resolve("identity"))).contains("state FORMING");
