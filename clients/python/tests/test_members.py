@@ -51,12 +51,12 @@ def test_a_call_that_waits_at_a_host_which_vanishes_goes_on_at_another(
 def test_an_address_that_leads_to_another_cluster_is_not_used(
     address: str, namespace: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with Relay(address) as relay, Client(relay.address, namespace=namespace, timeout=1) as db:
+    with Relay(address) as relay, Client(relay.address, namespace=namespace) as db:
         db.put("ada", "plan", 1)
         monkeypatch.setattr(db._calls._members, "_cluster", "another")
         relay.close()
         with pytest.raises(Unavailable):
-            db.get("ada", "plan")
+            db.with_options(timeout=1).get("ada", "plan")
 
 
 def test_the_search_for_another_address_takes_of_the_time_of_the_call(
