@@ -9,6 +9,12 @@ from relay import Relay
 from statehouse import Client, Unavailable
 
 
+@pytest.fixture(autouse=True)
+def patient_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    """These tests take the only address away right after the first call, so a busy node must not miss the first search."""
+    monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 60)
+
+
 def test_another_address_is_used_when_the_only_one_is_gone(address: str, namespace: str) -> None:
     with Relay(address) as relay, Client(relay.address, namespace=namespace) as db:
         with db.watch("ada", after=db.put("ada", "plan", 1).commit_ts) as watch:
@@ -16,6 +22,20 @@ def test_another_address_is_used_when_the_only_one_is_gone(address: str, namespa
             done = db.put("ada", "plan", 2)
             assert next(watch).commit_ts == done.commit_ts
             assert [event.operations[0].value for event in db.replay("ada")] == [1, 2]
+
+
+def test_members_are_asked_for_again_when_the_first_answer_is_late(
+    address: str, namespace: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("statehouse.sync._members._RETRY_FIRST_SECONDS", 0)
+    monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 0)
+    with Relay(address) as relay, Client(relay.address, namespace=namespace) as db:
+        db.put("ada", "plan", 1)
+        assert not db._calls._members._spare
+        monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 60)
+        db.put("ada", "plan", 2)
+        relay.close()
+        assert db.put("ada", "plan", 3).commit_ts
 
 
 def test_a_watch_alone_learns_of_another_address(address: str, namespace: str) -> None:
@@ -73,7 +93,6 @@ def test_the_search_for_another_address_takes_of_the_time_of_the_call(
             return call(address, method, request, timeout)
 
         monkeypatch.setattr(db._calls.connections, "call", noted)
-        monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 60)
         with pytest.raises(Unavailable):
             db.with_options(timeout=2).get("ada", "plan")
         assert len(times) > 1

@@ -10,7 +10,10 @@ from ..options import Options
 from ._io import Connections, RpcError
 
 _LEARN_SECONDS = 60.0
+_RETRY_FIRST_SECONDS = 1.0
 _ANSWER_SECONDS = 0.5
+# A token that may not ask is not among them: each denial is written to the audit.
+_TRANSIENT = frozenset({"DEADLINE_EXCEEDED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"})
 
 
 class Members:
@@ -25,18 +28,25 @@ class Members:
         self._connections = connections
         self._nodes = nodes
         self._due = 0.0
+        self._retry = _RETRY_FIRST_SECONDS
         self._cluster = ""
         self._spare: list[tuple[str, str]] = []
 
     def learn(self, address: str) -> None:
-        """Asks a node that has just answered for the others, once a minute."""
+        """Asks a node that has just answered for the others: once a minute, or after doubling pauses if it was slow."""
         if time.monotonic() < self._due:
             return
         self._due = time.monotonic() + _LEARN_SECONDS
-        status = self._status(address)
-        if status is not None:
-            self._cluster = status.cluster_id
-            self._spare = [(one.node_id, found) for one in status.members if (found := self._address(one.api_address))]
+        try:
+            status = self._status(address)
+        except RpcError as error:
+            if error.code().name in _TRANSIENT:
+                self._due = time.monotonic() + self._retry
+                self._retry = min(2 * self._retry, _LEARN_SECONDS)
+            return
+        self._retry = _RETRY_FIRST_SECONDS
+        self._cluster = status.cluster_id
+        self._spare = [(one.node_id, found) for one in status.members if (found := self._address(one.api_address))]
 
     def _address(self, told: str) -> str:
         try:
@@ -50,16 +60,16 @@ class Members:
         """Asks one of the others whether it can be reached from here, for so long at most; calls go there too then."""
         if self._spare:
             name, address = self._spare.pop(0)
-            status = self._status(address, seconds)
-            if status is not None and (status.cluster_id, status.node_id) == (self._cluster, name):
+            try:
+                status = self._status(address, seconds)
+                is_member = (status.cluster_id, status.node_id) == (self._cluster, name)
+            except RpcError:
+                is_member = False
+            if is_member:
                 self._nodes.add(address)
             else:
                 self._spare.append((name, address))
 
-    def _status(self, address: str, seconds: float = _ANSWER_SECONDS) -> Any | None:
-        try:
-            request = _wire.CLUSTER_STATUS.request()
-            limit = min(seconds, _ANSWER_SECONDS)
-            return self._connections.call(address, _wire.CLUSTER_STATUS, request, limit)
-        except RpcError:
-            return None
+    def _status(self, address: str, seconds: float = _ANSWER_SECONDS) -> Any:
+        request = _wire.CLUSTER_STATUS.request()
+        return self._connections.call(address, _wire.CLUSTER_STATUS, request, min(seconds, _ANSWER_SECONDS))

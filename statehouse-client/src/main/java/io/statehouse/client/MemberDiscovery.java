@@ -1,6 +1,7 @@
 package io.statehouse.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.statehouse.proto.v1.ClusterMember;
@@ -12,6 +13,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,17 @@ final class MemberDiscovery {
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
+    /** After a search in which a node was slow or away. It doubles up to {@link #EVERY}, since some addresses never answer. */
+    private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
+
+    /** A token that may not ask is not among them: each denial is written to the audit. */
+    private static final Set<Status.Code> TRANSIENT =
+            Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE, Status.Code.RESOURCE_EXHAUSTED);
+
     private final Failover failover;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
+    private volatile long retryNanos = RETRY_FIRST.toNanos();
+    private volatile boolean isIncomplete;
 
     MemberDiscovery(Failover failover) {
         this.failover = failover;
@@ -40,9 +51,21 @@ final class MemberDiscovery {
         long now = System.nanoTime();
         long due = dueNanos.get();
         if (now - due >= 0 && dueNanos.compareAndSet(due, now + EVERY.toNanos())) {
-            var search = new Thread(() -> search(endpoint), "statehouse-client-members");
+            var search = new Thread(() -> searchAndReschedule(endpoint), "statehouse-client-members");
             search.setDaemon(true);
             search.start();
+        }
+    }
+
+    private void searchAndReschedule(NodeAddress known) {
+        isIncomplete = false;
+        search(known);
+        long pause = retryNanos;
+        if (isIncomplete) {
+            retryNanos = Math.min(2 * pause, EVERY.toNanos());
+            dueNanos.set(System.nanoTime() + pause);
+        } else {
+            retryNanos = RETRY_FIRST.toNanos();
         }
     }
 
@@ -93,6 +116,9 @@ final class MemberDiscovery {
                     GetClusterStatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException | IllegalStateException e) {
             // A node that is away, a token that may not ask, or a client that was closed: nothing is learned this time.
+            if (TRANSIENT.contains(Status.fromThrowable(e).getCode())) {
+                isIncomplete = true;
+            }
             return null;
         }
     }

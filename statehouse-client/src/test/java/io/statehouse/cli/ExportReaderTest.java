@@ -77,8 +77,7 @@ class ExportReaderTest {
         harms.put(
                 "line 2 has no whole number in 'commit_ts'",
                 lines -> replace(lines, 1, "commit_ts\":4", "commit_ts\":4.5"));
-        harms.put(
-                "line 2 has an invalid time", lines -> replace(lines, 1, "2026-11-21T10:15:30.250Z", "yesterday"));
+        harms.put("line 2 has an invalid time", lines -> replace(lines, 1, "2026-11-21T10:15:30.250Z", "yesterday"));
         harms.put("line 3 has commit_ts 4 behind 4", lines -> lines.add(2, lines.get(1)));
         harms.put("says that there are 2 commits, and there are 1", lines -> lines.remove(2));
         harms.put("another SHA-256", lines -> replace(lines, 1, "1.50", "1.51"));

@@ -1,5 +1,6 @@
 package io.statehouse.client;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.proto.v1.ClusterMember;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
@@ -9,12 +10,15 @@ import io.statehouse.proto.v1.MemberRole;
 import io.statehouse.proto.v1.TransferLeadershipRequest;
 import io.statehouse.proto.v1.TransferLeadershipResponse;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The operator's calls of a fake node. */
 final class FakeClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
     private final FakeNode node;
     volatile List<String> members = List.of();
+    final Queue<Status> statusFailures = new ConcurrentLinkedQueue<>();
     final List<String> transfers = new CopyOnWriteArrayList<>();
 
     FakeClusterService(FakeNode node) {
@@ -23,6 +27,11 @@ final class FakeClusterService extends ClusterServiceGrpc.ClusterServiceImplBase
 
     @Override
     public void getClusterStatus(GetClusterStatusRequest request, StreamObserver<GetClusterStatusResponse> caller) {
+        Status failure = statusFailures.poll();
+        if (failure != null) {
+            caller.onError(failure.asRuntimeException());
+            return;
+        }
         var response = GetClusterStatusResponse.newBuilder();
         members.forEach(address -> response.addMembers(
                 ClusterMember.newBuilder().setNodeId(address).setApiAddress(address)));

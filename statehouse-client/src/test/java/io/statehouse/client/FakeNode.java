@@ -119,6 +119,10 @@ final class FakeNode implements AutoCloseable {
         cluster.members = addresses;
     }
 
+    void failsNextStatus(Status failure) {
+        cluster.statusFailures.add(failure);
+    }
+
     /** A connection of another process may hold the port for a while. */
     void restart() {
         await("port " + port + " is free")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,24 @@ class MemberDiscoveryTest {
 
                 assertThat(watch.next().commitTs()).isEqualTo(2);
             }
+        }
+    }
+
+    @Test
+    void aSearchThatANodeDidNotAnswerIsRepeatedBeforeTheMinuteIsOver() {
+        try (var cluster = new FakeCluster(2);
+                var client = StatehouseClient.connect(
+                        FakeCluster.patient(cluster.node(0).address()).memberDiscovery(true))) {
+            cluster.node(0).clusterMembers(List.of(cluster.node(1).address()));
+            cluster.node(0).failsNextStatus(Status.DEADLINE_EXCEEDED);
+            cluster.node(1).failsNextStatus(Status.UNAVAILABLE);
+
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                client.put("ada", "plan", Json.of(1));
+                assertThat(cluster.node(1).calls)
+                        .filteredOn("GetClusterStatus"::equals)
+                        .hasSize(2);
+            });
         }
     }
 
