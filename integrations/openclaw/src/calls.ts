@@ -20,7 +20,7 @@ const PARAMS_MAX = 1000;
 /**
  * A note is made before a tool is called, and deleted when its result is in the transcript.
  *
- * So what another process has left behind was under way when that one ended, and nobody knows whether it took effect.
+ * So what another process has left behind was under way when that one ended, and it is unknown whether it took effect.
  */
 export class ToolCalls {
   private readonly underWay = new Map<string, readonly [session: string, key: string]>();
@@ -41,7 +41,7 @@ export class ToolCalls {
     if (before.length > 0) {
       await this.db.commit(before.map(({ key }) => remove(session, key)));
       const blockReason =
-        "This very call was under way when the gateway was restarted, and nobody knows whether it took effect. " +
+        "This very call was under way when the gateway was restarted, and it is unknown whether it took effect. " +
         "Find out first. If it did not, call it again: then it is made.";
       return { block: true, blockReason };
     }

@@ -36,7 +36,7 @@ test("a tool call that a killed gateway was in is told, and not repeated unasked
   assert.match(systemPromptAddition ?? "", /^remembered\n\nThe gateway was restarted .*\n- pay \{"bill":7,"note":"rent"\}$/s);
 
   const again = { toolName: "pay", params: { note: "rent", bill: 7 }, toolCallId: "2" };
-  assert.match((await gateway.call(again, session))?.blockReason ?? "", /nobody knows whether it took effect/);
+  assert.match((await gateway.call(again, session))?.blockReason ?? "", /it is unknown whether it took effect/);
   // The model has been told, and wants it.
   assert.equal(await gateway.call(again, session), undefined);
   assert.equal(await gateway.call({ toolName: "pay", params: { bill: 8 } }, session), undefined);
@@ -61,7 +61,7 @@ test("of two identical calls at once each is noted until it ends", async () => {
   assert.match(await next.interrupted("s"), /:\n- look \{\}\n- look \{\}$/);
   await calls.end("1");
   assert.match(await next.interrupted("s"), /:\n- look \{\}$/);
-  assert.match((await next.begin("s", look))?.blockReason ?? "", /nobody knows/);
+  assert.match((await next.begin("s", look))?.blockReason ?? "", /it is unknown/);
   assert.equal(await next.begin("s", look), undefined);
 });
 

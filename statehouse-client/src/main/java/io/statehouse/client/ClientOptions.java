@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * with the methods named like the parts.
  *
  * @param endpoints where nodes are reached, each {@code host:port}; one is enough, all are better. With {@code https://} before
- *     one of them TLS is used, and without other {@code access} the authorities are believed that Java brings
+ *     one of them TLS is used, and without other {@code access} the authorities of Java's trust store are trusted
  * @param namespace the namespace of every call that names none
  * @param actor who commits, where a commit does not say; "" = not said
  * @param callTimeout the time a call has, all its tries together; longer for a stream, which starts it anew with every event

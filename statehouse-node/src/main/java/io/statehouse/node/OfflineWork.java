@@ -90,8 +90,8 @@ final class OfflineWork {
             say("The state in " + wish.dataDirectory() + " does not match its events: " + outcome.difference());
             return ExitCode.STATE_UNTRUSTED;
         }
-        say("The state in " + wish.dataDirectory() + " matches its events, up to commit_ts " + outcome.at()
-                + ", chain " + outcome.chainHash() + ", state " + outcome.digest());
+        say("The state in " + wish.dataDirectory() + " matches its events, up to commit_ts " + outcome.at() + ", chain "
+                + outcome.chainHash() + ", state " + outcome.digest());
         return ExitCode.OK;
     }
 }

@@ -106,7 +106,7 @@ class MemberTlsMistakesTest {
 
     @Test
     void certificatesOfDifferentAuthorities() throws IOException {
-        says(tls(ours, "n1"), tls(theirs, "n2"), "authority that is not believed here", "raft.tls.ca");
+        says(tls(ours, "n1"), tls(theirs, "n2"), "authority that is not trusted here", "raft.tls.ca");
     }
 
     @Test

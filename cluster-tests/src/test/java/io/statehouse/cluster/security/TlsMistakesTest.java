@@ -98,12 +98,12 @@ class TlsMistakesTest {
             heard(
                     node.address(),
                     Access.of(Tls.of(theirs.authority())),
-                    "authority that is not believed here",
+                    "authority that is not trusted here",
                     "--tls-ca");
             heard(
                     node.address(),
                     Access.of(new Tls(null, null, null)),
-                    "authority that is not believed here",
+                    "authority that is not trusted here",
                     "--tls-ca");
         }
     }

@@ -25,7 +25,7 @@ public record TlsFault(Kind kind, String detail) {
     public enum Kind {
         /** The other side does not speak TLS. */
         NO_TLS,
-        /** Its certificate is of an authority that is not believed here. */
+        /** Its certificate is of an authority that is not trusted here. */
         UNKNOWN_AUTHORITY,
         /** Its certificate is for other hosts. */
         OTHER_HOST,
@@ -43,7 +43,7 @@ public record TlsFault(Kind kind, String detail) {
      * How things are called on this side.
      *
      * @param other who is spoken to: "the node"
-     * @param authority the setting that names the authority that is believed
+     * @param authority the setting that names the authority that is trusted
      * @param certificate the settings that name the own certificate and its key
      */
     public record Names(String other, String authority, String certificate) {}
@@ -126,7 +126,7 @@ public record TlsFault(Kind kind, String detail) {
                 names.other() + " does not use TLS on this port; take the TLS settings away here, or give it a"
                         + " certificate";
             case UNKNOWN_AUTHORITY ->
-                certificate + " is of an authority that is not believed here; name the authority's"
+                certificate + " is of an authority that is not trusted here; name the authority's"
                         + " certificate with " + names.authority();
             case OTHER_HOST ->
                 certificate + " is for other names (" + detail + "); call it by one of them, or give it a"
@@ -140,7 +140,7 @@ public record TlsFault(Kind kind, String detail) {
                         + " and its key with " + names.certificate();
             case CERTIFICATE_REFUSED ->
                 names.other() + " does not accept the certificate that " + names.certificate()
-                        + " name: it has expired, or is of an authority that is not believed there";
+                        + " name: it has expired, or is of an authority that is not trusted there";
         };
     }
 }

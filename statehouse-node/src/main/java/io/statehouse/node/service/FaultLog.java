@@ -43,10 +43,7 @@ public final class FaultLog {
 
         private void tellHeldBack(String kind) {
             if (repeated > REPEATED_MAX) {
-                log.error(
-                        "repeats of a fault were not logged fault=\"{}\" more={}",
-                        kind,
-                        repeated - REPEATED_MAX);
+                log.error("repeats of a fault were not logged fault=\"{}\" more={}", kind, repeated - REPEATED_MAX);
             }
         }
     }
