@@ -7,7 +7,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The arrows between modules and packages, and what the core may not touch. */
 final class Laws {
@@ -24,6 +26,21 @@ final class Laws {
         "io.statehouse.raft.peer..",
         "io.statehouse.raft.snapshot..",
     };
+    /** From top to bottom, as in docs/architecture.md. */
+    private static final List<String> RAFT_LAYERS = List.of(
+            "server",
+            "membership",
+            "read",
+            "clock",
+            "peer",
+            "backup",
+            "snapshot",
+            "apply",
+            "propose",
+            "disk",
+            "settings",
+            "tls");
+
     private static final String NODE = "io.statehouse.node..";
     private static final String CLIENT = "io.statehouse.client..";
     private static final String CLI = "io.statehouse.cli..";
@@ -103,6 +120,11 @@ final class Laws {
                             .dependOnClassesThat()
                             .resideInAnyPackage(RAFT_PARTS),
                     "package io.statehouse.node; class A { io.statehouse.raft.peer.B b; } "
+                            + "// package io.statehouse.raft.peer; public class B {}"),
+            new Law(
+                    "no package of Raft uses one above it",
+                    layers("io.statehouse.raft", RAFT_LAYERS),
+                    "package io.statehouse.raft.disk; class A { io.statehouse.raft.peer.B b; } "
                             + "// package io.statehouse.raft.peer; public class B {}"),
             new Law(
                     "packages have no circle, not even between one and those inside it",
@@ -204,6 +226,15 @@ final class Laws {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(what);
+    }
+
+    private static ArchRule layers(String parent, List<String> topToBottom) {
+        List<String> packages =
+                topToBottom.stream().map(name -> parent + "." + name + "..").toList();
+        return CompositeArchRule.of(IntStream.range(1, packages.size())
+                .mapToObj(at -> no(packages.get(at), packages.subList(0, at).toArray(String[]::new))
+                        .allowEmptyShould(true))
+                .toList());
     }
 
     private static ArchRule soleImporter(String what, String... who) {
