@@ -67,6 +67,10 @@ final class LeaderTracker {
         discovered = List.copyOf(members);
     }
 
+    boolean isDiscovered(NodeAddress endpoint) {
+        return discovered.contains(endpoint);
+    }
+
     boolean isConfigured(NodeAddress endpoint) {
         return configured.contains(endpoint);
     }

@@ -40,7 +40,6 @@ final class MemberDiscovery {
     private final Failover failover;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
     private volatile long retryNanos = RETRY_FIRST.toNanos();
-    private volatile boolean isIncomplete;
 
     MemberDiscovery(Failover failover) {
         this.failover = failover;
@@ -58,30 +57,40 @@ final class MemberDiscovery {
     }
 
     private void searchAndReschedule(NodeAddress known) {
-        isIncomplete = false;
-        search(known);
         long pause = retryNanos;
-        if (isIncomplete) {
+        if (search(known)) {
+            retryNanos = RETRY_FIRST.toNanos();
+        } else {
             retryNanos = Math.min(2 * pause, EVERY.toNanos());
             dueNanos.set(System.nanoTime() + pause);
-        } else {
-            retryNanos = RETRY_FIRST.toNanos();
         }
     }
 
-    private void search(NodeAddress known) {
-        GetClusterStatusResponse cluster = status(known);
+    /** Whether every node that was asked gave a final answer. */
+    private boolean search(NodeAddress known) {
+        Probe asked = probe(known);
+        GetClusterStatusResponse cluster = asked.status();
         if (cluster == null) {
-            return;
+            return asked.isFinal();
         }
+        boolean isComplete = true;
         List<NodeAddress> found = new ArrayList<>();
         for (ClusterMember member : cluster.getMembersList()) {
             NodeAddress endpoint = endpoint(member);
-            if (endpoint != null && !failover.leader().isConfigured(endpoint) && isMember(endpoint, member, cluster)) {
+            if (endpoint == null || failover.leader().isConfigured(endpoint)) {
+                continue;
+            }
+            Probe own = probe(endpoint);
+            isComplete &= own.isFinal();
+            // A member that is slow or away for a moment is still needed when the configured nodes fail.
+            if (own.isFinal() ? own.shows(member, cluster) : failover.leader().isDiscovered(endpoint)) {
                 found.add(endpoint);
+            } else if (!failover.leader().hasReached(endpoint)) {
+                failover.connections().drop(endpoint);
             }
         }
         failover.leader().discovered(found);
+        return isComplete;
     }
 
     private static @Nullable NodeAddress endpoint(ClusterMember member) {
@@ -95,31 +104,27 @@ final class MemberDiscovery {
         }
     }
 
-    private boolean isMember(NodeAddress endpoint, ClusterMember member, GetClusterStatusResponse cluster) {
-        GetClusterStatusResponse own = status(endpoint);
-        boolean isMember = own != null
-                && own.getClusterId().equals(cluster.getClusterId())
-                && own.getNodeId().equals(member.getNodeId());
-        if (!isMember && !failover.leader().hasReached(endpoint)) {
-            failover.connections().drop(endpoint);
-        }
-        return isMember;
-    }
-
     /** No call of the caller's, so that its observer does not hear of it. */
-    private @Nullable GetClusterStatusResponse status(NodeAddress endpoint) {
+    private Probe probe(NodeAddress endpoint) {
         try {
-            return ClientCalls.blockingUnaryCall(
+            GetClusterStatusResponse status = ClientCalls.blockingUnaryCall(
                     failover.connections().to(endpoint),
                     ClusterServiceGrpc.getGetClusterStatusMethod(),
                     CallOptions.DEFAULT.withDeadlineAfter(ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS),
                     GetClusterStatusRequest.getDefaultInstance());
+            return new Probe(status, true);
         } catch (StatusRuntimeException | IllegalStateException e) {
             // A node that is away, a token that may not ask, or a client that was closed: nothing is learned this time.
-            if (TRANSIENT.contains(Status.fromThrowable(e).getCode())) {
-                isIncomplete = true;
-            }
-            return null;
+            return new Probe(null, !TRANSIENT.contains(Status.fromThrowable(e).getCode()));
+        }
+    }
+
+    /** The status of a node, or null; without one, {@code isFinal} tells a refusal from a failure that may pass. */
+    private record Probe(@Nullable GetClusterStatusResponse status, boolean isFinal) {
+        boolean shows(ClusterMember member, GetClusterStatusResponse cluster) {
+            return status != null
+                    && status.getClusterId().equals(cluster.getClusterId())
+                    && status.getNodeId().equals(member.getNodeId());
         }
     }
 }

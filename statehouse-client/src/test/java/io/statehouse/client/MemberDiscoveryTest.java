@@ -74,6 +74,36 @@ class MemberDiscoveryTest {
     }
 
     @Test
+    void aMemberThatMissesALaterSearchIsKept() {
+        try (var cluster = new FakeCluster(3);
+                var client = StatehouseClient.connect(
+                        FakeCluster.patient(cluster.node(0).address()).memberDiscovery(true))) {
+            cluster.node(0)
+                    .clusterMembers(
+                            List.of(cluster.node(1).address(), cluster.node(2).address()));
+            for (int search = 0; search < 10; search++) {
+                cluster.node(2).failsNextStatus(Status.UNAVAILABLE);
+            }
+            client.put("ada", "plan", Json.of(1));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> cluster.node(2).calls.contains("GetClusterStatus"));
+
+            // The third search begins when the second has ended.
+            cluster.node(1).failsNextStatus(Status.DEADLINE_EXCEEDED);
+            cluster.node(1).failsNextStatus(Status.DEADLINE_EXCEEDED);
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                client.put("ada", "plan", Json.of(1));
+                assertThat(cluster.node(1).calls)
+                        .filteredOn("GetClusterStatus"::equals)
+                        .hasSize(3);
+            });
+            cluster.node(0).die();
+
+            assertThat(client.get("ada", "plan").require()).isEqualTo(Json.of(1));
+        }
+    }
+
+    @Test
     void aClientThatIsToldNotToAsksNobody() {
         try (var cluster = new FakeCluster(2);
                 var client = StatehouseClient.connect(
