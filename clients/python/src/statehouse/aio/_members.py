@@ -32,7 +32,7 @@ class AsyncMembers:
         self._spare: list[tuple[str, str]] = []
 
     async def learn(self, address: str) -> None:
-        """Asks a node that has just answered for the others: once a minute, or after doubling pauses if it was slow."""
+        """Asks a node that has just answered for the others: once a minute, or after doubling pauses if that failed."""
         if time.monotonic() < self._due:
             return
         self._due = time.monotonic() + _LEARN_SECONDS

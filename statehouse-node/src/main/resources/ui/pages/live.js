@@ -73,7 +73,7 @@ async function follow({ request, hasKept, until, next }, signal, add, onState) {
             const isLast = REFUSED.test(problem.kind);
             const further = until ? undefined : (resume ?? oldest);
             const pause = Number(further ?? 0) > Number(next ?? 0) ? 0 : Number(wait) || pauseBefore(tries++);
-            onState({ problem, retryAt: isLast ? 0 : Date.now() + pause, ...(oldest && !until && { skipped: `commits before ${oldest} are let go; it goes on there` }) });
+            onState({ problem, retryAt: isLast ? 0 : Date.now() + pause, ...(oldest && !until && { skipped: `commits before ${oldest} were erased by retention; continuing from there` }) });
             next = further ?? next;
             if (isLast) {
                 return;

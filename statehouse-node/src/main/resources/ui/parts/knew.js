@@ -45,7 +45,7 @@ function fate(source, event) {
     if (Number(source.ref.version) === 0) {
         return "had never been written";
     }
-    return source.made ? `${lasting(Number(event.wallTimeMs) - Number(source.made.wallTimeMs))} old` : "let go by retention";
+    return source.made ? `${lasting(Number(event.wallTimeMs) - Number(source.made.wallTimeMs))} old` : "erased by retention";
 }
 
 /** @param {{ source: Source, event: any }} props */

@@ -217,7 +217,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
     return html`<svg class="rail" ref=${svg} width=${width} height="72" role="slider" tabindex="0" aria-label="Moment" aria-valuemin=${data.floorTs} aria-valuemax=${data.readTs} aria-valuenow=${at ?? data.readTs} aria-valuetext=${at === undefined ? "now" : `commit ${at}`}
         onPointerDown=${down} onPointerMove=${(/** @type {PointerEvent} */ event) => drag && move(event, drag.name)} onPointerUp=${up} onPointerCancel=${() => (setDrag(null), onDrag(null))} onWheel=${zoom}>
         <defs><pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0 0v6" /></pattern></defs>
-        ${floor > start && html`<rect class="gone" x="0" y=${TOP} width=${Math.min(width, x(floor))} height=${BASE - TOP} /><text x="0" y="69">let go before ${Number(data.floorTs).toLocaleString("en")}</text>`}
+        ${floor > start && html`<rect class="gone" x="0" y=${TOP} width=${Math.min(width, x(floor))} height=${BASE - TOP} /><text x="0" y="69">erased before ${Number(data.floorTs).toLocaleString("en")}</text>`}
         ${placeOf.from !== undefined && html`<${Between} left=${x(placeOf.from)} right=${placeOf.at === undefined ? width : x(placeOf.at)} />`}
         ${data.spans.map((/** @type {any} */ span) => {
             const height = Math.max(1.5, (Number(span.commits) / most) * (BASE - TOP - 2));

@@ -10,7 +10,7 @@ public enum MemberRole {
     CANDIDATE,
     /** Follows without a vote. */
     LISTENER,
-    /** Is being copied to, and becomes a voter when it has caught up. */
+    /** Is catching up, and becomes a voter afterwards. */
     JOINING,
     /** Not known to the node that answered. */
     UNKNOWN

@@ -127,9 +127,8 @@ public final class Pem {
         String text = new String(read(file), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(text);
         if (LOCKED.matcher(text).find()) {
-            throw new PemException(
-                    file + " is locked with a password, which nobody can type in here; write one without: "
-                            + "openssl pkey -in " + file + " -out NEW");
+            throw new PemException(file + " is locked with a password, which is not supported; write one without: "
+                    + "openssl pkey -in " + file + " -out NEW");
         }
         if (!key.find()) {
             boolean isOther = OTHER_KEY.matcher(text).find();

@@ -134,7 +134,7 @@ public final class ClusterService {
     /** For a commit, unavailable means that nothing was applied. A membership change may still complete, so it is unfinished. */
     private static Throwable told(Throwable failure) {
         return switch (Refusals.unwrap(failure)) {
-            case TimeoutException late -> Refusals.unfinished("the new member is still catching up");
+            case TimeoutException late -> Refusals.unfinished("the membership change did not finish in time");
             case LogException.Unavailable unavailable -> Refusals.unfinished(String.valueOf(unavailable.getMessage()));
             case Throwable other -> other;
         };
