@@ -1,8 +1,10 @@
 """A client that was told one address learns of the others, and turns to them when it is gone."""
 
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 from typing import Any
 
+import grpc
 import pytest
 from relay import Relay
 
@@ -24,18 +26,35 @@ def test_another_address_is_used_when_the_only_one_is_gone(address: str, namespa
             assert [event.operations[0].value for event in db.replay("ada")] == [1, 2]
 
 
-def test_members_are_asked_for_again_when_the_first_answer_is_late(
-    address: str, namespace: str, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize(
+    ("code", "asked_at"),
+    [
+        (grpc.StatusCode.DEADLINE_EXCEEDED, [0, 1, 3, 7, 15, 31, 63, 123, 183]),
+        (grpc.StatusCode.PERMISSION_DENIED, [0, 60, 120, 180]),
+    ],
+)
+def test_members_are_asked_for_again_sooner_only_after_a_failure_that_may_pass(
+    address: str, namespace: str, monkeypatch: pytest.MonkeyPatch, code: grpc.StatusCode, asked_at: list[int]
 ) -> None:
-    monkeypatch.setattr("statehouse.sync._members._RETRY_FIRST_SECONDS", 0)
-    monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 0)
+    second, asked = 0, []
+
+    def failing(_: str) -> None:
+        asked.append(second)
+        raise grpc.aio.AioRpcError(code, grpc.aio.Metadata(), grpc.aio.Metadata())
+
+    monkeypatch.setattr("statehouse.sync._members.time", SimpleNamespace(monotonic=lambda: second))
     with Relay(address) as relay, Client(relay.address, namespace=namespace) as db:
-        db.put("ada", "plan", 1)
-        assert not db._calls._members._spare
-        monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 60)
-        db.put("ada", "plan", 2)
+        with monkeypatch.context() as patched:
+            patched.setattr(db._calls._members, "_status", failing)
+            while second < 200:
+                db._calls.answered(relay.address)
+                second += 1
+        assert asked == asked_at
+
+        second += 60
+        first = db.put("ada", "plan", 1)
         relay.close()
-        assert db.put("ada", "plan", 3).commit_ts
+        assert db.put("ada", "plan", 2).commit_ts > first.commit_ts
 
 
 def test_a_watch_alone_learns_of_another_address(address: str, namespace: str) -> None:
