@@ -12,7 +12,7 @@ from ._io import Connections, RpcError
 _LEARN_SECONDS = 60.0
 _RETRY_FIRST_SECONDS = 1.0
 _ANSWER_SECONDS = 0.5
-# A token that may not ask is not among them: each denial is written to the audit.
+# Failures that are retried early. A denial is not, because each one is written to the audit.
 _TRANSIENT = frozenset({"DEADLINE_EXCEEDED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"})
 
 

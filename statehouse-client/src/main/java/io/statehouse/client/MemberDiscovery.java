@@ -33,7 +33,7 @@ final class MemberDiscovery {
     /** After a search in which a node was slow or away. It doubles up to {@link #EVERY}, since some addresses never answer. */
     private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
-    /** A token that may not ask is not among them: each denial is written to the audit. */
+    /** Failures that are retried early. A denial is not, because each one is written to the audit. */
     private static final Set<Status.Code> TRANSIENT =
             Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE, Status.Code.RESOURCE_EXHAUSTED);
 
