@@ -18,6 +18,7 @@ final class RatisClasses {
 
     static final List<String> REPLACED = List.of(
             "org.apache.ratis.server.impl.FollowerState",
+            "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel",
             "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog",
             "org.apache.ratis.server.storage.RaftStorageMetadataFileImpl",
             "org.apache.ratis.util.AtomicFileOutputStream",
