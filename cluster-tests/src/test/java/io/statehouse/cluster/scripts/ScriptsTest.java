@@ -245,6 +245,22 @@ class ScriptsTest {
         }
     }
 
+    /** The JVM is told to ignore flags that it does not know, so it would not report a misspelled or locked one. */
+    @Test
+    void theCompilerOfANodeIsSetAsItsScriptSays() throws Exception {
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        pretendJava("exec '" + java + "' -XX:+PrintFlagsFinal \"$@\"");
+
+        String flags = run(Map.of(), "statehoused").out();
+
+        assertThat(flags).containsPattern("InlineSmallCode += 500 ");
+        if (Runtime.version().feature() == 25) {
+            assertThat(flags)
+                    .containsPattern("Tier0ProfileDelayFactor += 20[.,]")
+                    .containsPattern("Tier2ProfileDelayFactor += 20[.,]");
+        }
+    }
+
     /** Such as those of a cluster elsewhere that this shell calls. */
     @Test
     void nodesOfThisMachineGetNoCertificatesOfClients() throws Exception {
