@@ -108,7 +108,10 @@ final class BufferedWriteChannel implements Closeable, ReplacesRatis {
         }
     }
 
-    /** Only for settings that {@code SettingsCheck} refuses: Ratis acknowledges whether this future succeeds or fails. */
+    /**
+     * Only for settings that {@code SettingsCheck} refuses. Forces in this thread. As in Ratis's class, a failed write is thrown
+     * and a failed force fails the future, which Ratis ignores.
+     */
     CompletableFuture<Void> asyncFlush(ExecutorService unused) throws IOException {
         writeBuffered();
         try {
