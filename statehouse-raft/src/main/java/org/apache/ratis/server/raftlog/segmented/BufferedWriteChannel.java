@@ -45,7 +45,7 @@ final class BufferedWriteChannel implements Closeable, ReplacesRatis {
     private final FileChannel file;
     private final ByteBuffer buffer;
 
-    /** Preallocated bytes behind the position of the file. */
+    /** Preallocated bytes after the position of the file. */
     private long room;
 
     private boolean isForced = true;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,19 @@ class BufferedWriteChannelTest {
         }
     }
 
-    /** Every question to a closed file fails. */
+    /** A closed file cannot be forced, which shows whether a flush tries to. */
+    @Test
+    void aFlushForcesWhatWasWrittenSinceTheLastOne() throws IOException {
+        var channel = open(false);
+        write(channel, "a");
+        channel.flush();
+        channel.writeToChannel(ByteBuffer.allocate(1));
+        channel.close();
+
+        assertThatThrownBy(channel::flush).isInstanceOf(ClosedChannelException.class);
+    }
+
+    /** Every system call on a closed file fails. */
     @Test
     void anEntryThatFitsAsksTheSystemNothingBeforeItIsFlushed() throws IOException {
         var channel = open(false);
