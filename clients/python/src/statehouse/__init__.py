@@ -92,7 +92,7 @@ from .values import (
     TimelineChange,
 )
 
-__version__ = "0.1.0"
+__version__ = "0.2.0"
 
 __all__ = [
     "Activity",

@@ -63,6 +63,7 @@ class MavenArchiveCase {
 
     private static Path sources(Path repository, String module) {
         String name = "statehouse-" + module;
-        return repository.resolve("io/statehouse/" + name + "/0.1.0/" + name + "-0.1.0-sources.jar");
+        String version = OutsideProject.VERSION;
+        return repository.resolve("io/statehouse/%s/%s/%s-%s-sources.jar".formatted(name, version, name, version));
     }
 }
