@@ -44,12 +44,11 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest code generator that is published for every platform; its output runs on the newer runtime. -->
     <grpc-codegen.version>1.83.1</grpc-codegen.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <jetty.version>12.1.13</jetty.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- Newer ones lack the sender that is Java's own. -->
-    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.5</logback.version>
