@@ -52,8 +52,11 @@ public final class FeatureLevel {
     /** Timelines beside main. */
     public static final int TIMELINES = 9;
 
-    /** The highest that this release knows. */
-    public static final int LATEST = TIMELINES;
+    /** Steps of apply that are bounded by bytes as well as by count. */
+    public static final int BOUNDED_STEPS = 10;
+
+    /** The highest level that this release supports. */
+    public static final int LATEST = 10;
 
     private FeatureLevel() {}
 }
