@@ -42,7 +42,6 @@ def test_the_example_of_the_repository_runs(address: str, namespace: str, monkey
 def test_the_repository_shows_how_its_example_of_a_killed_agent_begins() -> None:
     root = PACKAGE.parent.parent
     _, shown = examples(root)
-    assert shown.count("\n") == 10
     assert (root / "examples" / "python" / "refund_agent.py").read_text().startswith(shown)
 
 

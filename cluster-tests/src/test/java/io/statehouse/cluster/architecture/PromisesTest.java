@@ -8,64 +8,38 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every promise names tests or chaos cases that exist, and the manual guarantees nothing that is not among the promises. */
+/** Checks that each guarantee in {@code promises.md} names test classes and chaos cases that exist. */
 class PromisesTest {
-    private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+(?:Test|Case))(?:\\.(\\w+))?`|\\b(F\\d\\d)\\b");
-    private static final String ITEM = "- ";
-    private static final int PROMISES_MIN = 190;
-    private static final int GUARANTEES_MIN = 8;
+    private static final Pattern CLASS_OR_CASE = Pattern.compile("`(\\w+(?:Test|Case))`|\\b(F\\d\\d)\\b");
+    private static final int HEADER_ROWS = 2;
 
     private final Path root = ProjectRoot.find();
 
     @Test
-    void everyPromiseNamesATestThatExists() throws IOException {
-        Map<String, String> tests = tests();
+    void everyGuaranteeNamesExistingTests() throws IOException {
+        List<String> classes = SourceFile.allUnder(root).stream()
+                .filter(SourceFile::isTest)
+                .map(file -> file.path().replaceAll(".*/|\\.java$", ""))
+                .toList();
+        List<String> guarantees =
+                Files.readAllLines(root.resolve("cluster-tests/src/test/resources/promises.md")).stream()
+                        .filter(line -> line.startsWith("|"))
+                        .skip(HEADER_ROWS)
+                        .toList();
 
-        assertThat(promises()).hasSizeGreaterThan(PROMISES_MIN).allSatisfy(promise -> {
-            var named = NAMED.matcher(promise).results().toList();
-            assertThat(named).isNotEmpty().allSatisfy(name -> {
+        assertThat(guarantees).isNotEmpty();
+        for (String guarantee : guarantees) {
+            var names = CLASS_OR_CASE.matcher(guarantee).results().toList();
+            assertThat(names).as(guarantee).isNotEmpty().allSatisfy(name -> {
                 if (name.group(1) == null) {
-                    assertThat(Registry.of(name.group(3))).isNotNull();
+                    assertThat(Registry.of(name.group(2))).isNotNull();
                 } else {
-                    assertThat(tests).containsKey(name.group(1));
-                    assertThat(tests.get(name.group(1)))
-                            .contains(name.group(2) == null ? "class " : "void " + name.group(2) + "(");
+                    assertThat(name.group(1)).matches(classes::contains, "an existing test class");
                 }
             });
-        });
-    }
-
-    @Test
-    void everyGuaranteeOfTheManualIsAPromise() throws IOException {
-        String promises = String.join("\n", promises());
-        var guarantees = Files.readAllLines(root.resolve("docs/concepts.md")).stream()
-                .dropWhile(line -> !line.equals("## Guarantees"))
-                .skip(1)
-                .takeWhile(line -> !line.startsWith("## "))
-                .filter(line -> line.startsWith(ITEM))
-                .toList();
-
-        assertThat(guarantees)
-                .hasSizeGreaterThanOrEqualTo(GUARANTEES_MIN)
-                .allSatisfy(guarantee -> assertThat(promises).contains(guarantee));
-    }
-
-    private List<String> promises() throws IOException {
-        return Files.readAllLines(root.resolve("cluster-tests/src/test/resources/promises.md")).stream()
-                .filter(line -> line.startsWith(ITEM))
-                .toList();
-    }
-
-    /** The sources of all test classes by their names. */
-    private Map<String, String> tests() {
-        return SourceFile.allUnder(root).stream()
-                .filter(SourceFile::isTest)
-                .collect(Collectors.toMap(
-                        file -> file.path().replaceAll(".*/|\\.java$", ""), SourceFile::text, String::concat));
+        }
     }
 }

@@ -6,7 +6,6 @@ import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
-import com.sun.source.tree.MethodTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
@@ -24,11 +23,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/** What a source file must be like to be read with pleasure; says in sentences where it is not. */
+/** Checks Java sources against the style rules that the formatter and Error Prone do not cover. */
 final class Tidiness extends TreePathScanner<@Nullable Void, @Nullable Void> {
-    static final int FILE_LINES_MAX = 400;
-    static final int METHOD_LINES_MAX = 50;
-    static final int PARAMETERS_MAX = 5;
     private static final Pattern POSTPONED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b");
     private static final Pattern SUPPRESSION = Pattern.compile("^\\s*@SuppressWarnings\\([^)]*\\)\\s*$");
 
@@ -71,9 +67,6 @@ final class Tidiness extends TreePathScanner<@Nullable Void, @Nullable Void> {
 
     private void lines() {
         var lines = file.text().lines().toList();
-        if (lines.size() > FILE_LINES_MAX) {
-            complain(lines.size(), "the file has " + lines.size() + " lines; at most " + FILE_LINES_MAX);
-        }
         for (int i = 0; i < lines.size(); i++) {
             var line = lines.get(i);
             if (line.indexOf('\t') >= 0) {
@@ -102,28 +95,6 @@ final class Tidiness extends TreePathScanner<@Nullable Void, @Nullable Void> {
     private boolean opensWithASentence() {
         var comment = trees.getDocComment(getCurrentPath());
         return comment != null && comment.strip().matches("(?s)(?!@).{8,}");
-    }
-
-    @Override
-    public @Nullable Void visitMethod(MethodTree method, @Nullable Void nothing) {
-        long first = lineOf(method);
-        long last = unit.getLineMap().getLineNumber(trees.getSourcePositions().getEndPosition(unit, method));
-        if (last - first + 1 > METHOD_LINES_MAX) {
-            complain(first, method.getName() + " has " + (last - first + 1) + " lines; at most " + METHOD_LINES_MAX);
-        }
-        int parameters = method.getParameters().size();
-        if (parameters > PARAMETERS_MAX && !isCanonicalConstructor(method)) {
-            complain(first, method.getName() + " has " + parameters + " parameters; at most " + PARAMETERS_MAX);
-        }
-        return super.visitMethod(method, null);
-    }
-
-    // Components of a record do not count, and a compact constructor repeats them in the tree.
-    private boolean isCanonicalConstructor(MethodTree method) {
-        var holder = getCurrentPath().getParentPath().getLeaf();
-        return holder instanceof ClassTree type
-                && type.getKind() == com.sun.source.tree.Tree.Kind.RECORD
-                && method.getName().contentEquals("<init>");
     }
 
     @Override

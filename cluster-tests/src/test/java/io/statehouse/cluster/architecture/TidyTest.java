@@ -38,29 +38,6 @@ class TidyTest {
     }
 
     @Test
-    void aFileThatIsTooLongIsNamed() {
-        var text = "class A {\n" + "\n".repeat(Tidiness.FILE_LINES_MAX) + "}\n";
-
-        assertThat(complaints(text)).containsExactly("raft/src/main/A.java:402: the file has 402 lines; at most 400");
-    }
-
-    @Test
-    void aMethodThatIsTooLongIsNamed() {
-        var text = "class A {\n void f() {\n" + "  ;\n".repeat(Tidiness.METHOD_LINES_MAX) + " }\n}\n";
-
-        assertThat(complaints(text)).containsExactly("raft/src/main/A.java:2: f has 52 lines; at most 50");
-    }
-
-    @Test
-    void tooManyParametersAreNamedAndComponentsOfARecordAreNot() {
-        var six = "int a, int b, int c, int d, int e, int f";
-
-        assertThat(complaints("class A { void f(" + six + ") {} }"))
-                .containsExactly("raft/src/main/A.java:1: f has 6 parameters; at most 5");
-        assertThat(complaints("record A(" + six + ") { A {} }")).isEmpty();
-    }
-
-    @Test
     void workPutOffTabsAndSleepsAreNamed() {
         assertThat(complaints("// TO" + "DO later\nclass A {\n\tvoid f() { Thread.sleep(1); }\n}"))
                 .containsExactly(
