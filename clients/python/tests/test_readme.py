@@ -39,6 +39,20 @@ def test_the_example_of_the_repository_runs(address: str, namespace: str, monkey
     names["db"].close()
 
 
+def test_the_examples_of_the_agent_guide_run(address: str, namespace: str) -> None:
+    guide = (PACKAGE.parent.parent / "docs" / "agents.md").read_text()
+    order = {"item": "S-40", "pieces": 200}
+    with Client(address, namespace=namespace) as db:
+        approvals = db.approvals("buyer")
+        approvals.approve(approvals.request("order-7", "buy", order, reason="stock is low"), "ada")
+        names: dict[str, Any] = {"db": db}
+        for _ in range(2):  # The second run is a restarted agent.
+            exec(compile("".join(EXAMPLE.findall(guide)), "agents.md", "exec"), names)
+        assert (names["state"].version, names["receipt"]) == (2, "sent")
+        assert db.get("ada", "report").value == "done"
+        assert (db.get("orders", "7").value, db.get("orders", "7").version) == (order, 1)
+
+
 def test_the_repository_shows_how_its_example_of_a_killed_agent_begins() -> None:
     root = PACKAGE.parent.parent
     _, shown = examples(root)

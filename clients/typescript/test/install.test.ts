@@ -47,6 +47,7 @@ test("the examples of the README run, and a write that a dying node has read is 
     assert.equal(shipped.run(command, ...args, "dying.js"), "OutcomeUnknown\n", runtime);
   }
   assert.equal(shipped.run(process.execPath, "first.js"), "400\n");
+  assert.equal(shipped.run(process.execPath, "guide.js"), "1 sent done true\n");
 
   const required = "require('statehouse-client').newId() && require('statehouse-client/engine').StateEngineClient.name";
   assert.equal(shipped.run(process.execPath, "--input-type=commonjs", "-p", required), "StateEngineClient\n");

@@ -16,10 +16,20 @@ const STRICT =
 export const PRINTED =
   /^book a flight is version 1\ntrue\n.*it had read plan \{\s*"?goal"?: ?['"]book a flight['"],\s*"?budget"?: ?400,?\s*\}\nhello \d+\nada plan false\n0\.018\n0\n$/s;
 
+/** Surrounds the examples of the agent guide: connects, grants the approval that they wait for, and prints their results. */
+const aroundGuide = (examples: string): string => `
+import { Statehouse } from "statehouse-client";
+const db = new Statehouse({ addresses: "localhost:3030" });
+const approver = db.approvals("buyer");
+await approver.approve(await approver.request("order-7", "buy", { item: "S-40", pieces: 200 }, { reason: "stock is low" }), "ada");
+${examples}
+console.log([state.version, receipt, (await db.get("ada", "report")).value, (await db.get("orders", "7")).exists].join(" "));
+`;
+
 export class Shipped {
   private constructor(readonly folder: string) {}
 
-  /** Installs it, and compiles the examples for a node: example.js is the client's, first.js that of the repository. */
+  /** Installs the package and compiles the examples of its README (example.js), the main README (first.js) and the agent guide (guide.js). */
   static at(node: string): Shipped {
     const folder = mkdtempSync(join(tmpdir(), "statehouse-readme-"));
     after(() => rmSync(folder, { recursive: true, force: true }));
@@ -28,14 +38,16 @@ export class Shipped {
     const tarball = readdirSync(folder).find((file) => file.endsWith(".tgz")) as string;
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     shipped.run("npm", "install", "--offline", "--no-audit", "--no-fund", `./${tarball}`);
-    const write = (name: string, readme: string): void => {
+    const write = (name: string, readme: string, around = (code: string): string => code): void => {
       const examples = [...readFileSync(readme, "utf8").matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
       assert(examples.length > 0);
-      writeFileSync(join(folder, name), examples.join("\n").replaceAll(/localhost:3030(,localhost:\d+)*/g, node));
+      writeFileSync(join(folder, name), around(examples.join("\n")).replaceAll(/localhost:3030(,localhost:\d+)*/g, node));
     };
     write("example.ts", join(PACKAGE, "README.md"));
     write("first.ts", join(PACKAGE, "../../README.md"));
-    shipped.run(join(PACKAGE, "node_modules/.bin/tsc"), "example.ts", "first.ts", "--types", "", ...STRICT.split(" "));
+    write("guide.ts", join(PACKAGE, "../../docs/agents.md"), aroundGuide);
+    const sources = ["example.ts", "first.ts", "guide.ts"];
+    shipped.run(join(PACKAGE, "node_modules/.bin/tsc"), ...sources, "--types", "", ...STRICT.split(" "));
     return shipped;
   }
 

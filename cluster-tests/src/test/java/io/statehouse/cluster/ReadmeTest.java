@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ class ReadmeTest {
 
                     public class Research {
                         public static void main(String[] args) {
-                            try (var client = StatehouseClient.connect("%s")) {
+                            try (var db = StatehouseClient.connect("%s")) {
                                 %s
                                 System.out.println(state.version());
                             }
@@ -58,6 +59,41 @@ class ReadmeTest {
                     """.formatted(node.address(), shown.group(1)));
 
             assertThat(printedByTwoRuns(source).lines()).containsSubsequence("1", "2");
+        }
+    }
+
+    @Test
+    void everyExampleOfTheAgentGuideRuns() throws Exception {
+        String examples = PROGRAM.matcher(Files.readString(ProjectRoot.find().resolve("docs/agents.md")))
+                .results()
+                .map(example -> example.group(1))
+                .collect(Collectors.joining());
+        try (var node = TestNode.start()) {
+            Path source = Files.writeString(directory.resolve("Guide.java"), """
+                    import io.statehouse.client.*;
+                    import java.time.Duration;
+                    import java.util.Map;
+
+                    public class Guide {
+                        public static void main(String[] args) {
+                            try (var db = StatehouseClient.connect("%s")) {
+                                var approver = db.agentLayer().approvals("buyer");
+                                var item = Json.of(Map.of("item", "S-40", "pieces", 200));
+                                var request = approver.request("order-7", "buy", item, "stock is low", Duration.ofHours(8));
+                                if (request.status() == Approval.Status.PENDING) {
+                                    approver.approve(request, "ada", "in the plan");
+                                }
+                                %s
+                                System.out.println(receipt + " " + db.get("ada", "report").require() + " "
+                                        + db.get("orders", "7").version());
+                            }
+                        }
+                    }
+                    """.formatted(node.address(), examples));
+
+            // The second run does not use the approval again.
+            assertThat(printedByTwoRuns(source).lines())
+                    .containsSubsequence("\"sent\" \"done\" 1", "\"sent\" \"done\" 1");
         }
     }
 

@@ -29,7 +29,7 @@ class MethodsPageTest {
                                 + method.role().name().toLowerCase(Locale.ROOT)));
 
         Map<String, String> listed = new TreeMap<>();
-        ManualTable.rows("agents.md", "Methods", 0)
+        ManualTable.rows("agent-methods.md", "Methods", 0)
                 .forEach((name, row) -> listed.put(name, row.get(PARAMETERS) + " | " + row.get(ROLE)));
 
         assertThat(listed).isEqualTo(expected);
