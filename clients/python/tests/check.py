@@ -15,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[3]
 CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
+SCRIPTS = ["scripts/set-version"]
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
@@ -87,6 +88,19 @@ class Checks:
         if CLIENT in packages:
             verify = ("pyright", "--verifytypes", "statehouse", "--ignoreexternal")
             self.run("types that a caller sees", *verify, folder=CLIENT)
+            self.scripts()
+        self.run("released API", "python", str(CLIENT / "tools" / "check_api.py"))
+
+    def scripts(self) -> None:
+        """Checks the Python programs outside the packages, and that all packages have the same version."""
+        config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
+        self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS)
+        self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS)
+        mypy = ("mypy", "--strict", "--scripts-are-modules", f"--cache-dir={sys.prefix}/mypy-scripts")
+        self.run("types of the scripts", *mypy, *SCRIPTS)
+        # It asks Git for the files, and a source archive has no repository.
+        if (ROOT / ".git").exists():
+            self.run("versions", "python", "scripts/set-version", "--check")
 
     def tests(self, packages: list[Path], arguments: list[str]) -> None:
         from nodes import shared_nodes  # needs the client, so the environment

@@ -40,6 +40,7 @@ function checkStatically() {
     run("format and lint; npx biome check --write mends it", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
   run("types", "tsc", ["--noEmit"]);
+  run("released API", process.execPath, ["tools/check-api.js"]);
   const made = join(TARGET, "wire.ts");
   mkdirSync(TARGET, { recursive: true });
   run("messages of the contract; node tools/make-wire.js makes them", "sh", [

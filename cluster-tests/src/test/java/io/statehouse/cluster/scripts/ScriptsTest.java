@@ -66,6 +66,7 @@ class ScriptsTest {
                 "mutants",
                 "package",
                 "quickstart",
+                "set-version",
                 "simulate",
                 "test",
                 "warm"
