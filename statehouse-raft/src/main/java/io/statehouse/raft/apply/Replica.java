@@ -21,7 +21,6 @@ import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +28,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The applied state of this member: its position, the calls that wait for it, and how much of it is durable.
@@ -49,8 +47,8 @@ public final class Replica {
     private final AtomicReference<Durable> forced = new AtomicReference<>(Durable.NOTHING);
     private final AtomicReference<Durable> published = new AtomicReference<>(Durable.NOTHING);
 
-    /** When a snapshot was put in place that has not been opened yet, by {@link System#nanoTime}; null = there is none. */
-    private volatile @Nullable Long reloadExpectedSince;
+    /** Whether a snapshot was put in place and has not been opened yet. */
+    private volatile boolean isReloadExpected;
 
     /** Only the thread that starts or reloads uses it. */
     private Path database = Path.of("");
@@ -122,27 +120,21 @@ public final class Replica {
 
     /** A snapshot is in place, and Ratis must have it opened soon: it takes no entries before. */
     public void expectReload() {
-        reloadExpectedSince = System.nanoTime();
+        isReloadExpected = true;
     }
 
     /** There is none after all. */
     public void expectNoReload() {
-        reloadExpectedSince = null;
+        isReloadExpected = false;
     }
 
     /** Whether a snapshot is or will be in place that is not opened yet. The log it goes on from must not be purged. */
     public boolean isReloadExpected() {
-        return reloadExpectedSince != null;
-    }
-
-    /** Whether Ratis has not opened a snapshot for so long that it never will. */
-    public boolean isReloadOverdue(Duration patience) {
-        Long since = reloadExpectedSince;
-        return since != null && System.nanoTime() - since > patience.toNanos();
+        return isReloadExpected;
     }
 
     private LogPosition resume() {
-        reloadExpectedSince = null;
+        isReloadExpected = false;
         var now = query(state -> new Durable(state.applied(), state.view().at()));
         forced.set(now);
         published.set(now);

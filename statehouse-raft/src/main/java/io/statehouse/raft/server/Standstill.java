@@ -21,6 +21,11 @@ final class Standstill {
         return looks >= looksMax;
     }
 
+    /** Returns whether a condition that should pass has held for the allowed number of checks. */
+    boolean isFound(boolean isWaiting) {
+        return isFound(0, isWaiting ? 1 : 0);
+    }
+
     /** There is a reason for it that passes: looks count from now on. */
     void excuse() {
         looks = 0;

@@ -15,22 +15,26 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends a process whose replica has stopped making progress, so that a supervisor restarts it. */
+/**
+ * Ends a process whose replica has stopped making progress, so that a supervisor restarts it.
+ *
+ * <p>Every limit counts checks and not elapsed time, so a pause of the whole process counts as one check.
+ */
 final class Watchdog extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final Duration EVERY = Duration.ofSeconds(1);
 
-    /** At so many looks in turn nothing was applied that is committed. */
+    /** Consecutive checks allowed without apply progress while entries are committed. */
     private static final int APPLY_LOOKS_MAX = 10;
 
-    /** The same of what is in the log and not on the disk. One that is slow and writes much else may need many seconds. */
+    /** Consecutive checks allowed without flush progress. A slow, busy disk may need many seconds. */
     private static final int FLUSH_LOOKS_MAX = 30;
 
     /**
-     * A snapshot in place and not opened for so long. Ratis opens it when the leader asks again; a new leader whose log
+     * Consecutive checks allowed while an installed snapshot is not opened. Ratis opens it when the leader asks again; a new leader whose log
      * reaches back far enough never asks, and Ratis takes no entries either. A restart opens it.
      */
-    private static final Duration RELOAD_MAX = Duration.ofSeconds(30);
+    private static final int RELOAD_LOOKS_MAX = 30;
 
     private final RaftServer.Division division;
     private final Replica replica;
@@ -39,6 +43,7 @@ final class Watchdog extends PeriodicTask {
     private final Halt halt;
     private final Standstill apply = new Standstill(APPLY_LOOKS_MAX);
     private final Standstill flush = new Standstill(FLUSH_LOOKS_MAX);
+    private final Standstill reload = new Standstill(RELOAD_LOOKS_MAX);
 
     Watchdog(RaftServer.Division division, Replica replica, GroupCommit proposals, RemovalDetector removal, Halt halt) {
         super(Members.name(division.getId()) + "-watchdog", EVERY, EVERY);
@@ -68,7 +73,7 @@ final class Watchdog extends PeriodicTask {
             removal.end();
         } else if (!proposals.isAlive()) {
             halt.now(ExitCode.ZOMBIE, "a thread of this replica has ended", null);
-        } else if (replica.isReloadOverdue(RELOAD_MAX)) {
+        } else if (reload.isFound(replica.isReloadExpected())) {
             halt.now(ExitCode.ZOMBIE, "an installed snapshot was not opened", null);
         } else {
             lookAtProgress();

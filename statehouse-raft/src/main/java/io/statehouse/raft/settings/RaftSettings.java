@@ -43,6 +43,10 @@ public final class RaftSettings {
     private static final int FIRST_ELECTION_MIN_FRACTION = 5;
     private static final int FIRST_ELECTION_MAX_FRACTION = 2;
     private static final Duration RPC_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Ratis closes a server after a longer JVM pause. A paused member is only a slow one, which Raft tolerates. */
+    private static final Duration PAUSE_MAX = Duration.ofDays(36_500);
+
     private static final Duration RETRY_CACHE_EXPIRY = Duration.ofSeconds(3);
     // After ten quick tries a follower that is away is tried every half second for ever; more would delay its return.
     private static final String APPENDER_RETRY = "1ms,10, 500ms,1000000000";
@@ -83,6 +87,7 @@ public final class RaftSettings {
         Rpc.setFirstElectionTimeoutMax(properties, time(min.dividedBy(FIRST_ELECTION_MAX_FRACTION)));
         Rpc.setRequestTimeout(properties, time(RPC_TIMEOUT));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, time(max));
+        RaftServerConfigKeys.setCloseThreshold(properties, time(PAUSE_MAX));
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(RETRY_CACHE_EXPIRY));
     }
 

@@ -26,6 +26,16 @@ class StandstillTest {
         assertThat(standstill.isFound(5, 6)).isTrue();
     }
 
+    /** No clock is involved, so a pause of the process between two checks does not count. */
+    @Test
+    void aWaitIsFoundOnlyAfterConsecutiveChecks() {
+        assertThat(standstill.isFound(false)).isFalse();
+        assertThat(standstill.isFound(true)).isFalse();
+        assertThat(standstill.isFound(false)).isFalse();
+        assertThat(standstill.isFound(true)).isFalse();
+        assertThat(standstill.isFound(true)).isTrue();
+    }
+
     @Test
     void whatGoesOnOrHasNothingToDoIsNot() {
         for (int look = 0; look < 5; look++) {

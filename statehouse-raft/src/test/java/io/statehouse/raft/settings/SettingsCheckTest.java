@@ -11,8 +11,10 @@ import io.statehouse.raft.StartRefusedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +62,12 @@ class SettingsCheckTest {
                         StartRefusedException.class,
                         refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.BAD_CONFIGURATION))
                 .hasMessageContaining(setting.getKey());
+    }
+
+    @Test
+    void ratisDoesNotCloseTheServerAfterALongPause() {
+        assertThat(RaftServerConfigKeys.closeThreshold(settings()).toLong(TimeUnit.DAYS))
+                .isGreaterThan(365);
     }
 
     private static RaftProperties settings() {
