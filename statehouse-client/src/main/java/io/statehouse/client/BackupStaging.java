@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupStaging implements AutoCloseable {
     private static final int FORMAT = 1;
-    private static final int FILES_MAX = 100_000;
+    private static final int FILES_MAX = 1_000_000;
     private static final long FREE_BYTES_KEPT = 64L << 20;
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,200}");
     private static final Pattern WORD = Pattern.compile("[A-Za-z0-9._:-]{1,100}");

@@ -38,8 +38,8 @@ import java.util.regex.Pattern;
 public record BackupDirectory(Path path, SortedMap<String, String> sums, String id, String clusterId, CommitTs at) {
     static final int FORMAT = 1;
 
-    private static final int FILES_MAX = 100_000;
-    private static final long TEXT_BYTES_MAX = 16L << 20;
+    private static final int FILES_MAX = 1_000_000;
+    private static final long TEXT_BYTES_MAX = 96L << 20;
     private static final int BUFFER_BYTES = 1 << 20;
     private static final Pattern SUM_LINE = Pattern.compile("([0-9a-f]{64})  ([A-Za-z0-9][A-Za-z0-9._-]{0,200})");
     private static final Pattern ABOUT_LINE = Pattern.compile("([a-z_]{1,40})=([A-Za-z0-9._:-]{1,100})");

@@ -103,9 +103,12 @@ public final class SnapshotDirectory {
         return database;
     }
 
-    /** Opens a database to live in: what fails behind its calls stops the process at once. */
+    /** Opens the live database and starts its background compaction. A background failure stops the process. */
     public StateMachine open(Path database) {
-        return StateMachine.open(RocksStore.open(database, this::stop), limits);
+        RocksStore store = RocksStore.open(database, this::stop);
+        StateMachine state = StateMachine.open(store, limits);
+        CompactionThread.start(store.compactor(), this::stop);
+        return state;
     }
 
     /** The end of a process waits for RocksDB's threads, so it must not be brought about on one of them. */

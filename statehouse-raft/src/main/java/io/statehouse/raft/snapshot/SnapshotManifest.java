@@ -13,7 +13,7 @@ import java.util.List;
 /** The files of a checkpoint, each with its length and SHA-256, which are verified before it is used. */
 record SnapshotManifest(List<FileSum> files) {
     private static final int FORMAT = 1;
-    private static final int FILES_MAX = 100_000;
+    private static final int FILES_MAX = 1_000_000;
     private static final int SHA256_BYTES = 32;
 
     SnapshotManifest {

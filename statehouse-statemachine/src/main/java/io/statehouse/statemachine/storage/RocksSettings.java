@@ -22,7 +22,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.Status;
 import org.rocksdb.TableFileCreationInfo;
 
-/** How RocksDB is set up, owner of the native objects that must outlive the database, and its ear for failures. */
+/** Holds the RocksDB options, the native objects that must outlive the database, and the listener for background failures. */
 final class RocksSettings implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
     private static final int WRITE_BUFFERS_MAX = 4;
@@ -30,6 +30,13 @@ final class RocksSettings implements AutoCloseable {
     private static final long WRITE_BUFFERS_BYTES_MAX = 256L << 20;
     // Merging twice as many at once halves how often a table is rewritten whose keys are written in no order.
     private static final int NEW_FILES_MERGED = 8;
+
+    /**
+     * Input of one compaction of the journal, whose output must fit on a nearly full disk. Erased rows are tiny, so with RocksDB's
+     * default of 1.6 GiB one file of them would span that much of the level below.
+     */
+    static final long JOURNAL_STEP_BYTES = 128L << 20;
+
     private static final long BLOCK_CACHE_BYTES = 128L << 20;
     // For indexes, filters and what was found there before: the binding's default is none.
     private static final double HIGH_PRIORITY_SHARE = 0.5;
@@ -40,7 +47,13 @@ final class RocksSettings implements AutoCloseable {
 
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final double MEMTABLE_FILTER_RATIO = 0.02;
-    private static final int OPEN_FILES_MAX = 4_096;
+
+    /**
+     * Every flush appends to the manifest, which each start reads and each copy includes. RocksDB rewrites it at this size or at
+     * six times its live content, whichever is larger. The default is 1 GiB.
+     */
+    private static final long MANIFEST_BYTES_MAX = 1L << 20;
+
     /**
      * One flushes, and one merges files; when new files gather, three do. With the default of two, a long merge of one table
      * holds up those of all others, and after 36 new files of one of them RocksDB stops all writes.
@@ -81,7 +94,7 @@ final class RocksSettings implements AutoCloseable {
                 .setAllowConcurrentMemtableWrite(false)
                 // A disk that failed once is not tried again: the replica stops and is rebuilt from the others.
                 .setMaxBgErrorResumeCount(0)
-                .setMaxOpenFiles(OPEN_FILES_MAX)
+                .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setDbWriteBufferSize(WRITE_BUFFERS_BYTES_MAX)
                 .setKeepLogFileNum(INFO_LOGS_KEPT)
@@ -91,10 +104,13 @@ final class RocksSettings implements AutoCloseable {
                 .setListeners(List.of(failures));
         tables.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options(false, BLOCK_BYTES)));
         for (Table table : Table.values()) {
-            tables.add(new ColumnFamilyDescriptor(
-                    table.diskName().getBytes(StandardCharsets.UTF_8),
-                    options(isAskedForSingleRows(table), table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
-                            .setCompactionStyle(styleOf(table))));
+            ColumnFamilyOptions options = options(
+                            isAskedForSingleRows(table), table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
+                    .setCompactionStyle(isUniversal(table) ? CompactionStyle.UNIVERSAL : CompactionStyle.LEVEL);
+            if (table == Table.JOURNAL) {
+                options.setMaxCompactionBytes(JOURNAL_STEP_BYTES);
+            }
+            tables.add(new ColumnFamilyDescriptor(table.diskName().getBytes(StandardCharsets.UTF_8), options));
         }
     }
 
@@ -104,6 +120,11 @@ final class RocksSettings implements AutoCloseable {
 
     List<ColumnFamilyDescriptor> tables() {
         return tables;
+    }
+
+    /** Sets the action that runs on a RocksDB thread after each new SST file. */
+    void onFileCreated(Runnable action) {
+        failures.onFileCreated = action;
     }
 
     void requireHealthy() {
@@ -135,8 +156,8 @@ final class RocksSettings implements AutoCloseable {
      * Small rows in no order of time would all be rewritten with every few new ones, until they fill a level. So files of one size
      * are merged with each other, and a row is rewritten as often as the table doubles.
      */
-    private static CompactionStyle styleOf(Table table) {
-        return table == Table.VERSIONS || table == Table.READERS ? CompactionStyle.UNIVERSAL : CompactionStyle.LEVEL;
+    static boolean isUniversal(Table table) {
+        return table == Table.VERSIONS || table == Table.READERS;
     }
 
     private ColumnFamilyOptions options(boolean isFiltered, long blockBytes) {
@@ -166,7 +187,7 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /**
-     * Hears of failed flushes and compactions and remembers the first.
+     * Listens for failed flushes and compactions and remembers the first.
      *
      * <p>RocksDB's Java binding drops the background error it reports most often here, a failed flush without a write-ahead
      * log: it has no name for that reason. The file that could not be made is reported too, so both are listened to.
@@ -174,6 +195,7 @@ final class RocksSettings implements AutoCloseable {
     private static final class FailureListener extends AbstractEventListener {
         private final Consumer<StoreFailedException> onFailure;
         private volatile @Nullable StoreFailedException first;
+        private volatile Runnable onFileCreated = () -> {};
 
         FailureListener(Consumer<StoreFailedException> onFailure) {
             super(EnabledEventCallback.ON_BACKGROUND_ERROR, EnabledEventCallback.ON_TABLE_FILE_CREATED);
@@ -188,10 +210,18 @@ final class RocksSettings implements AutoCloseable {
         @Override
         public void onTableFileCreated(TableFileCreationInfo file) {
             Status status = file.getStatus();
-            // A compaction that the closing of the database interrupts is no failure.
-            if (status.getCode() != Status.Code.Ok && status.getCode() != Status.Code.ShutdownInProgress) {
+            if (isFailure(status)) {
                 heard(file.getReason() + " of a file " + status.getCodeString());
             }
+            onFileCreated.run();
+        }
+
+        private static boolean isFailure(Status status) {
+            return switch (status.getCode()) {
+                // Closing interrupted a compaction, it was canceled, or its output was empty.
+                case Ok, ShutdownInProgress, Incomplete, Aborted -> false;
+                default -> true;
+            };
         }
 
         private void heard(String what) {

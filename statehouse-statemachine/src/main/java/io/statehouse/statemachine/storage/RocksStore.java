@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -43,6 +44,8 @@ public final class RocksStore implements Store {
     /** The writer's. */
     private final BatchBytes rows;
 
+    private final GarbageMeter garbage = new GarbageMeter(new StoredRows());
+    private final Compactor compactor;
     private final RecentHeads heads = new RecentHeads();
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
 
@@ -52,7 +55,11 @@ public final class RocksStore implements Store {
     private volatile boolean isClosed;
 
     private RocksStore(
-            RocksSettings settings, RocksDB database, Map<Table, ColumnFamilyHandle> tables, boolean isReadOnly) {
+            RocksSettings settings,
+            RocksDB database,
+            Map<Table, ColumnFamilyHandle> tables,
+            boolean isReadOnly,
+            LongSupplier freeBytes) {
         this.settings = settings;
         this.database = database;
         this.tables = tables;
@@ -60,6 +67,8 @@ public final class RocksStore implements Store {
         tables.forEach((table, handle) -> columnFamilies.put(table, handle.getID()));
         this.rows = new BatchBytes(columnFamilies);
         this.isReadOnly = isReadOnly;
+        this.compactor = new Compactor(database, tables, freeBytes);
+        settings.onFileCreated(compactor::onFileCreated);
     }
 
     /** Opens the database in a directory, made if it is missing. A failure in RocksDB's threads shows at the next write. */
@@ -73,9 +82,14 @@ public final class RocksStore implements Store {
      * @param onFailure told at once, on a thread of RocksDB, when a flush or compaction in the background failed
      */
     public static RocksStore open(Path directory, Consumer<StoreFailedException> onFailure) {
+        return open(directory, onFailure, directory.toFile()::getUsableSpace);
+    }
+
+    /** @param freeBytes returns the free space of the disk */
+    static RocksStore open(Path directory, Consumer<StoreFailedException> onFailure, LongSupplier freeBytes) {
         try {
             Files.createDirectories(directory);
-            return open(directory, onFailure, false);
+            return open(directory, onFailure, false, freeBytes);
         } catch (RocksDBException | IOException e) {
             throw new StoreFailedException("cannot open the database in " + directory, e);
         }
@@ -84,7 +98,7 @@ public final class RocksStore implements Store {
     /** Opens the database in a directory without changing it: whatever is written fails. */
     public static RocksStore openReadOnly(Path directory) {
         try {
-            return open(directory, failure -> {}, true);
+            return open(directory, failure -> {}, true, () -> 0);
         } catch (RocksDBException e) {
             throw new StoreFailedException("cannot open the database in " + directory, e);
         }
@@ -96,22 +110,24 @@ public final class RocksStore implements Store {
      * @throws StoreFailedException when a checksum of RocksDB's own does not hold
      */
     public static void verify(Path directory) {
-        try (RocksStore store = open(directory, failure -> {}, true)) {
+        try (RocksStore store = open(directory, failure -> {}, true, () -> 0)) {
             store.database.verifyChecksum();
         } catch (RocksDBException e) {
             throw new StoreFailedException("the database in " + directory + " is damaged", e);
         }
     }
 
-    private static RocksStore open(Path directory, Consumer<StoreFailedException> onFailure, boolean isReadOnly)
+    private static RocksStore open(
+            Path directory, Consumer<StoreFailedException> onFailure, boolean isReadOnly, LongSupplier freeBytes)
             throws RocksDBException {
         RocksSettings settings = new RocksSettings(onFailure);
+        settings.database().setMaxOpenFiles(OpenFiles.max(isReadOnly));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB database = isReadOnly
                     ? RocksDB.openReadOnly(settings.database(), directory.toString(), settings.tables(), handles)
                     : RocksDB.open(settings.database(), directory.toString(), settings.tables(), handles);
-            return new RocksStore(settings, database, byTable(handles), isReadOnly);
+            return new RocksStore(settings, database, byTable(handles), isReadOnly, freeBytes);
         } catch (RocksDBException e) {
             settings.close();
             throw e;
@@ -201,36 +217,16 @@ public final class RocksStore implements Store {
 
     @Override
     public StoreFigures figures() {
-        RocksDB open = database();
-        // One cache for all tables: each of them tells the whole of it.
-        ColumnFamilyHandle any = handle(Table.META);
         try {
-            return new StoreFigures(
-                    sum("rocksdb.estimate-num-keys"),
-                    sum("rocksdb.total-sst-files-size"),
-                    sum("rocksdb.estimate-live-data-size"),
-                    sum("rocksdb.cur-size-all-mem-tables"),
-                    open.getLongProperty(any, "rocksdb.block-cache-usage"),
-                    sum("rocksdb.estimate-table-readers-mem"),
-                    sum("rocksdb.num-files-at-level0"),
-                    sum("rocksdb.estimate-pending-compaction-bytes"),
-                    open.getLongProperty("rocksdb.num-running-compactions"),
-                    open.getLongProperty("rocksdb.num-running-flushes"),
-                    open.getLongProperty("rocksdb.is-write-stopped") > 0,
-                    open.getLongProperty("rocksdb.actual-delayed-write-rate"),
-                    open.getLongProperty("rocksdb.num-snapshots"));
+            return new RocksFigures(database(), tables).read();
         } catch (RocksDBException e) {
             throw failed("cannot read the statistics of the database", e);
         }
     }
 
-    /** Of all tables. RocksDB tells some numbers as text only, and all of them as text too. */
-    private long sum(String property) throws RocksDBException {
-        long sum = 0;
-        for (ColumnFamilyHandle table : tables.values()) {
-            sum += Long.parseLong(database.getProperty(table, property));
-        }
-        return sum;
+    /** Returns the compactor of this store, which does nothing unless its owner runs it. */
+    public Compactor compactor() {
+        return compactor;
     }
 
     @Override
@@ -238,12 +234,14 @@ public final class RocksStore implements Store {
         settings.requireHealthy();
         rows.clear();
         unit.replay(rows);
+        Map<Table, Garbage> replaced = garbage.measure(unit);
         try (WriteBatch batch = new WriteBatch(rows.toBytes())) {
             database().write(withoutLog, batch);
         } catch (RocksDBException e) {
             throw failed("cannot write a unit of " + unit.rowCount() + " rows", e);
         }
         unit.replay(heads);
+        compactor.add(replaced);
     }
 
     @Override
@@ -284,7 +282,11 @@ public final class RocksStore implements Store {
 
     /** What a crash does, but for the process. */
     public void closeWithoutFlush() {
+        if (isClosed) {
+            return;
+        }
         isClosed = true;
+        compactor.close();
         synchronized (snapshots) {
             List.copyOf(snapshots).forEach(this::release);
         }
@@ -312,5 +314,26 @@ public final class RocksStore implements Store {
 
     private static StoreFailedException failed(String what, RocksDBException cause) {
         return new StoreFailedException(what + "; this replica must stop", cause);
+    }
+
+    private final class StoredRows implements GarbageMeter.StoredRows {
+        private static final byte[] EMPTY = new byte[0];
+
+        @Override
+        public int valueBytes(Table table, byte[] key) {
+            try {
+                // Returns the full length without copying the value, or -1.
+                return Math.max(0, database().get(handle(table), key, EMPTY));
+            } catch (RocksDBException e) {
+                throw failed("cannot read table " + table, e);
+            }
+        }
+
+        @Override
+        public byte[] lastKey(Table table) {
+            try (Cursor rows = descending(table, KeyRange.all())) {
+                return rows.advance() ? rows.key() : EMPTY;
+            }
+        }
     }
 }

@@ -16,6 +16,9 @@ package io.statehouse.statemachine.storage;
  * @param isWriteStopped whether writes wait because flushes or compactions do not keep up
  * @param delayedWriteBytesPerSecond to which writes are slowed for the same reason; 0 = they are not
  * @param snapshotsOpen that readers hold; what they see cannot be cleaned up
+ * @param files number of live SST files
+ * @param compactionRoomBytes free disk space that compaction may need at once, because it writes its output before it deletes
+ *     its input
  */
 public record StoreFigures(
         long rowsEstimate,
@@ -30,9 +33,11 @@ public record StoreFigures(
         long flushesRunning,
         boolean isWriteStopped,
         long delayedWriteBytesPerSecond,
-        long snapshotsOpen) {
+        long snapshotsOpen,
+        long files,
+        long compactionRoomBytes) {
     /** Of a store that has nothing to say. */
-    public static final StoreFigures NONE = new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0);
+    public static final StoreFigures NONE = new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0);
 
     /** Whether a write takes as long as flushes and compactions let it: it ends by itself. */
     public boolean isHoldingWrites() {

@@ -1,0 +1,122 @@
+package io.statehouse.statemachine.storage;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyMetaData;
+import org.rocksdb.LevelMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.SstFileMetaData;
+
+/** The SST files of one table at one moment, and the compaction work that they suggest. */
+final class TableFiles {
+    /** Up to this size a table is cheap to rewrite, so garbage of unknown size is assumed to be large. */
+    private static final long SMALL_TABLE_BYTES = 1L << 30;
+
+    private static final long LARGE_ROW_BYTES = 4L << 20;
+
+    private final Table table;
+    private final ColumnFamilyMetaData metadata;
+
+    /** Adjacent files of a level that are to become one. */
+    record Merge(Table table, int level, List<SmallFiles.File> files) {
+        long bytes() {
+            return files.stream().mapToLong(SmallFiles.File::bytes).sum();
+        }
+    }
+
+    TableFiles(RocksDB database, Table table, ColumnFamilyHandle handle) {
+        this.table = table;
+        this.metadata = database.getColumnFamilyMetaData(handle);
+    }
+
+    /** RocksDB itself bounds the number of files at level 0 and under universal compaction. */
+    List<Merge> merges() {
+        if (RocksSettings.isUniversal(table)) {
+            return List.of();
+        }
+        return metadata.levels().stream()
+                .filter(level -> level.level() > 0)
+                .flatMap(level ->
+                        SmallFiles.merges(files(level)).stream().map(files -> new Merge(table, level.level(), files)))
+                .toList();
+    }
+
+    private static List<SmallFiles.File> files(LevelMetaData level) {
+        return level.files().stream()
+                .map(file -> new SmallFiles.File(file.fileName(), file.size(), file.beingCompacted()))
+                .toList();
+    }
+
+    /** Returns the size of the files that a compaction of the garbage would read. Universal compaction reads them all. */
+    long inputBytes(Garbage garbage) {
+        if (RocksSettings.isUniversal(table)) {
+            return metadata.size();
+        }
+        return all().stream()
+                .filter(file -> overlaps(file, garbage.first(), garbage.last()))
+                .mapToLong(SstFileMetaData::size)
+                .sum();
+    }
+
+    /**
+     * Estimates the garbage that was written before the database was opened, from the number of rows that hide older ones. The
+     * size of the hidden rows is unknown.
+     */
+    @Nullable
+    Garbage inheritedGarbage() {
+        long rowBytes = metadata.size() <= SMALL_TABLE_BYTES ? LARGE_ROW_BYTES : averageRowBytes();
+        Stream<Garbage> found = table == Table.JOURNAL
+                ? overwriting().stream().map(file -> garbage(file, rowBytes * Math.max(1, file.numEntries())))
+                : all().stream()
+                        .filter(file -> file.numDeletions() > 0)
+                        .map(file -> garbage(file, rowBytes * file.numDeletions()));
+        return found.reduce(Garbage::plus).orElse(null);
+    }
+
+    private static Garbage garbage(SstFileMetaData file, long bytes) {
+        return new Garbage(bytes, file.smallestKey(), file.largestKey());
+    }
+
+    /** Commits are appended in key order, so of two journal files that overlap, the newer one overwrites rows. */
+    private Set<SstFileMetaData> overwriting() {
+        List<SstFileMetaData> byKey = all().stream()
+                .sorted(Comparator.comparing(SstFileMetaData::smallestKey, Arrays::compareUnsigned))
+                .toList();
+        Set<SstFileMetaData> newer = new HashSet<>();
+        SstFileMetaData farthest = null;
+        for (SstFileMetaData file : byKey) {
+            if (farthest != null && overlaps(farthest, file.smallestKey(), file.largestKey())) {
+                newer.add(file.largestSeqno() > farthest.largestSeqno() ? file : farthest);
+            }
+            if (farthest == null || Arrays.compareUnsigned(file.largestKey(), farthest.largestKey()) > 0) {
+                farthest = file;
+            }
+        }
+        return newer;
+    }
+
+    /** RocksDB knows the row counts of only some files after opening, and reports 0 for the others. */
+    private long averageRowBytes() {
+        List<SstFileMetaData> counted =
+                all().stream().filter(file -> file.numEntries() > 0).toList();
+        long rows = counted.stream().mapToLong(SstFileMetaData::numEntries).sum();
+        return counted.stream().mapToLong(SstFileMetaData::size).sum() / Math.max(1, rows);
+    }
+
+    private List<SstFileMetaData> all() {
+        return metadata.levels().stream()
+                .flatMap(level -> level.files().stream())
+                .toList();
+    }
+
+    private static boolean overlaps(SstFileMetaData file, byte[] first, byte[] last) {
+        return Arrays.compareUnsigned(file.smallestKey(), last) <= 0
+                && Arrays.compareUnsigned(file.largestKey(), first) >= 0;
+    }
+}
