@@ -30,12 +30,12 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
     names["db"].close()
 
 
-def test_the_example_of_the_repository_runs(address: str, namespace: str, monkeypatch: Any) -> None:
+def test_the_example_of_the_repository_runs(address: str, namespace: str, monkeypatch: Any, capsys: Any) -> None:
     monkeypatch.setenv("STATEHOUSE_NAMESPACE", namespace)
     example, _ = examples(PACKAGE.parent.parent)
     names: dict[str, Any] = {}
     exec(compile(re.sub(r"localhost:50051[^\"]*", address, example), "README.md", "exec"), names)
-    assert names["receipt"] == {"paid": True}
+    assert capsys.readouterr().out == "100\n[('price', 100)]\n"
     names["db"].close()
 
 
