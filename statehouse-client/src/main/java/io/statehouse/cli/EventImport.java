@@ -86,14 +86,25 @@ final class EventImport {
         long timeline = session.timelineMadeBy();
         isOntoTimeline = timeline != 0;
         String origin = originOf(reader.header(), timeline);
+        var expired = new ExpiredValues(reader.header().untilTime());
+        long last = 0;
         for (var line = reader.next(); line != null; line = reader.next()) {
+            last = line.commitTs();
             try {
-                apply(line, origin + line.commitTs(), reader.header().untilTime());
+                apply(line, origin + line.commitTs(), reader.header().untilTime(), expired);
             } catch (StatehouseException e) {
                 throw new UsageError(
                         "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; "
                                 + (applied + found) + " commits are imported; the same command resumes after them",
                         e);
+            }
+        }
+        int part = 0;
+        for (Commit.Builder deletes : expired.deletes()) {
+            part++;
+            String id = origin + last + "-expired-" + part;
+            if (!isThere(id)) {
+                lastCommitTs = session.client().commit(deletes.id(id).build()).commitTs();
             }
         }
     }
@@ -107,8 +118,9 @@ final class EventImport {
     }
 
     /** A part behind the first one has an id of its own, so that a repetition goes on behind those that are there. */
-    private void apply(ExportedLine.Committed line, String id, Instant untilTime) {
+    private void apply(ExportedLine.Committed line, String id, Instant untilTime, ExpiredValues expired) {
         ImportParts parts = ImportParts.of(line, isOntoTimeline);
+        parts.transactions().forEach(expired::add);
         int count = parts.transactions().size();
         boolean isNew = false;
         for (int part = 1; part <= count; part++) {
