@@ -82,7 +82,7 @@ public final class TimelineService {
                 && committed.commitTs().equals(made.created().commitTs())) {
             return new Begun(null, committed.again());
         }
-        CommitTs at = past.at(moment).at();
+        CommitTs at = forkPoint(past, create, past.at(moment).at());
         CommitTs oldest = past.machine()
                 .retention(create.from().parent(), create.namespace())
                 .floor();
@@ -90,6 +90,29 @@ public final class TimelineService {
             throw new CompactedException(create.namespace(), oldest);
         }
         return new Begun(at, null);
+    }
+
+    /**
+     * Returns the commit to fork from. Apply would attach a fork from before its parent's creation to an older ancestor, and a
+     * merge would then write there.
+     */
+    private static CommitTs forkPoint(PastViews past, CreateTimeline create, CommitTs at) {
+        if (create.from().parent().equals(TimelineId.MAIN)) {
+            return at;
+        }
+        LivingTimeline parent = past.machine().timeline(create.from().parent(), create.namespace());
+        CommitTs created = parent.created().commitTs();
+        if (parent.parent().upTo().isAfter(at)) {
+            String ancestor = names(past.machine().timelines(create.namespace()))
+                    .getOrDefault(parent.parent().timeline(), "main");
+            throw Refusals.invalid(
+                    "commit_ts",
+                    "timeline " + parent.name() + " starts at commit "
+                            + parent.parent().upTo() + "; to fork at commit " + at + ", create the new timeline from "
+                            + ancestor);
+        }
+        // The parent has the same state from its fork point until its creation.
+        return created.isAfter(at) ? created : at;
     }
 
     /** Deletes a timeline; what was written on it is gone. */
