@@ -175,9 +175,9 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
  * @param {any} timeline as TimelineInfo has it
  * @param {AbortSignal} signal
  */
-export async function onBoth(namespace, { agentId, key }, { number, parent }, signal) {
+export async function onBoth(namespace, { agentId, key, parentKey }, { number, parent }, signal) {
     const name = { namespace, agentId, key };
-    const [before, state] = await Promise.all([parent, number].map(timeline => held("state", { ...name, options: { timeline } }, signal)));
+    const [before, state] = await Promise.all([[parent, parentKey || key], [number, key]].map(([timeline, key]) => held("state", { ...name, key, options: { timeline } }, signal)));
     return { mark: await markOf({ ...name, timeline: number }, { state, before, beforeVersion: before.version }, signal, { timeline: parent }) };
 }
 

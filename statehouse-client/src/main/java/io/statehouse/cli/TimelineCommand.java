@@ -165,9 +165,9 @@ final class TimelineCommand {
             StatehouseClient above = client.onTimeline(parent);
             StatehouseClient there = client.onTimeline(name);
             for (TimelineChange change : changes) {
-                Json before = value(there, change, change.baseVersion());
-                Json parents = value(above, change, change.parentVersion());
-                Json own = value(there, change, change.version());
+                Json before = value(there, change.agentId(), change.key(), change.baseVersion());
+                Json parents = value(above, change.agentId(), change.parentKey(), change.parentVersion());
+                Json own = value(there, change.agentId(), change.key(), change.version());
                 if (session.isJson()) {
                     session.output()
                             .line(json(change)
@@ -185,10 +185,8 @@ final class TimelineCommand {
             }
         }
 
-        private static @Nullable Json value(StatehouseClient on, TimelineChange change, long version) {
-            return version == 0
-                    ? null
-                    : on.getVersion(change.agentId(), change.key(), version).value();
+        private static @Nullable Json value(StatehouseClient on, String agentId, String key, long version) {
+            return version == 0 ? null : on.getVersion(agentId, key, version).value();
         }
 
         private static String shown(@Nullable Json value) {

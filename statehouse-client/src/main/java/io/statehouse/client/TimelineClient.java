@@ -127,7 +127,8 @@ public final class TimelineClient {
                         key.getBaseVersion(),
                         key.getDeleted(),
                         key.getAppended(),
-                        key.getConflict()))
+                        key.getConflict(),
+                        key.getParentKey().isEmpty() ? key.getKey() : key.getParentKey()))
                 .toList();
     }
 

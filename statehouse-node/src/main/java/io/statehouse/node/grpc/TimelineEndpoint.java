@@ -135,7 +135,9 @@ record TimelineEndpoint(
                 .setBaseTs(found.base().value())
                 .setReadTs(found.at().value());
         for (MergeService.Difference difference : found.keys()) {
+            String parentKey = difference.target().key().name();
             response.addKeys(TimelineDifference.newBuilder()
+                    .setParentKey(parentKey.equals(difference.key().name()) ? "" : parentKey)
                     .setAgentId(difference.key().agent().id())
                     .setKey(difference.key().name())
                     .setVersion(difference.version())

@@ -68,10 +68,15 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         if (own != null) {
             return own;
         }
+        Decision ofGroup = decisions.get(change.group());
+        if (ofGroup != null) {
+            // A value given for a list's key replaces the list, so the timeline's changes to its items apply.
+            return ofGroup instanceof Decision.Ours ? ofGroup : new Decision.Theirs();
+        }
         return switch (change.isConflict() ? conflicts : Choice.THEIRS) {
             case OURS -> new Decision.Ours();
             case THEIRS -> new Decision.Theirs();
-            case REFUSE -> throw Refusals.changedOnBoth(key, "; compare them, and say which one to take");
+            case REFUSE -> throw Refusals.changedOnBoth(change.group(), "; compare them, and say which one to take");
         };
     }
 

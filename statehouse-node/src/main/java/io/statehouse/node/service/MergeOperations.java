@@ -69,7 +69,8 @@ final class MergeOperations {
                 if (LayerKeys.isOfSession(parents)) {
                     sessions.add(parents);
                 }
-                count += Math.max(1, change.appended().size());
+                count += Math.max(1, change.appended().size())
+                        + change.target().staleItems().size();
             }
         }
         // There are as many conditions: one for each key, and one for each session.
@@ -138,20 +139,20 @@ final class MergeOperations {
         } else if (own == null || value == null) {
             add(new KeyOperation.Delete(parents));
         } else {
-            add(put(key, own, value));
+            add(put(key, parents, own, value));
         }
+        change.target().staleItems().forEach(item -> add(new KeyOperation.Delete(item)));
     }
 
     /** The parent's key, which must still be as it was compared. */
     private Key require(MergeService.Difference change) {
-        Key parents = sides.parentOf(change.key());
+        Key parents = change.target().key();
         conditions.add(new CommitCondition.VersionEquals(parents, change.parentVersion()));
         reads.add(new RecordedRead(change.key(), change.version()));
         return parents;
     }
 
-    private KeyOperation put(Key key, StoredEntry own, JsonBytes value) {
-        Key parents = sides.parentOf(key);
+    private KeyOperation put(Key key, Key parents, StoredEntry own, JsonBytes value) {
         JsonBytes added = LayerKeys.isSum(key) ? LayerValues.added(valueOf(base.find(key)), value) : null;
         if (added != null) {
             return new KeyOperation.Edit(parents, KeyOperation.Change.ADD, added);

@@ -69,6 +69,7 @@ public final class MergeService {
      *     means
      * @param isConflict the parent has changed it, too, or it cannot be put there
      * @param isTakeable whether the parent may get it although it is a conflict
+     * @param group the key whose decision applies unless this one has its own: the list, for an item of an overwritten list
      */
     public record Difference(
             Key key,
@@ -78,9 +79,25 @@ public final class MergeService {
             boolean isDeleted,
             List<Long> appended,
             boolean isConflict,
-            boolean isTakeable) {
+            boolean isTakeable,
+            Target target,
+            Key group) {
         public Difference {
             appended = List.copyOf(appended);
+        }
+
+        Difference inGroup(Key group, boolean isConflict) {
+            return new Difference(
+                    key,
+                    version,
+                    parentVersion,
+                    baseVersion,
+                    isDeleted,
+                    appended,
+                    isConflict,
+                    isTakeable,
+                    target,
+                    group);
         }
 
         /** Refuses what cannot be done to a list. */
@@ -96,6 +113,18 @@ public final class MergeService {
                         "key " + key.name() + " of " + key.agent().id()
                                 + " cannot be given a value: it is a list or belongs to the agent layer");
             }
+        }
+    }
+
+    /**
+     * The parent's key that a change applies to. A list item can have another number there.
+     *
+     * @param isList whether the change overwrites a list
+     * @param staleItems the parent's own items of that list, which are deleted if the change is taken
+     */
+    public record Target(Key key, boolean isList, List<Key> staleItems) {
+        public Target {
+            staleItems = List.copyOf(staleItems);
         }
     }
 

@@ -4,66 +4,47 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
-import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.event.CommittedTransaction;
-import io.statehouse.statemachine.event.KeyEvent;
-import io.statehouse.statemachine.journal.JournalPage;
 import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What was written on a timeline since it was made, or last merged, beside what its parent holds.
- *
- * <p>It goes along the commits of the timeline, so it costs what was written there, whatever the namespace holds.
- */
+/** Compares the keys written on a timeline with its parent, in steps of bounded work. */
 final class TimelineComparison {
-    /** Their names are in memory together. */
-    private static final int KEYS_MAX = 10_000;
+    static final int ROWS_PER_STEP = 256;
+    static final long BYTES_PER_STEP = 1 << 20;
 
-    /** What an item's name looks like. No list has so many that a number needs the first digit. */
-    private static final Pattern ITEM = Pattern.compile("(.+)/(0\\d{18})", Pattern.DOTALL);
-
-    private static final int ROWS_PER_STEP = 256;
-    private static final long BYTES_PER_STEP = 1 << 20;
+    /** More of the parent's own items than one merge can delete; counting stops here. */
+    private static final int PARENT_ITEMS_MAX = 10_001;
 
     private final Sides sides;
-    private final Map<Key, List<Long>> appended = new LinkedHashMap<>();
-    private final Set<Key> written = new LinkedHashSet<>();
-    /** Lists that were appended to, and written by other means: their numbers do not go on from the parent's. */
-    private final Set<Key> torn = new HashSet<>();
+    private final TimelineWrites writes;
+    private final Map<Key, MergeService.Difference> changes = new LinkedHashMap<>();
 
-    /** As of which commit each agent and the parent were made to agree; some were merged by themselves. */
-    private final Map<String, CommitTs> bases = new HashMap<>();
+    /** Null until all writes are collected. */
+    private @Nullable MergedItems merged;
 
-    private int items;
-    private final List<MergeService.Difference> changes = new ArrayList<>();
-    private CommitTs next;
-    /** The keys that are still to be compared; null = there are still commits to be looked at. */
+    /** The keys left to compare; null until the earlier merges are read. */
     private @Nullable Iterator<Key> rest;
 
     /**
-     * What is compared.
+     * The two sides of a comparison.
      *
-     * @param agent whose keys; null = those of all
-     * @param base as of which the timeline and its parent were the same, or were made to agree
-     * @param merged the commit that made them agree; that of the fork when none did
-     * @param at as of which both are looked at
+     * @param agent the only agent to compare; null = all
+     * @param base the commit as of which the timeline was forked or last merged
+     * @param merged the commit of the last merge, or of the fork if there was none
+     * @param at the commit as of which both sides are read
      */
     record Sides(LivingTimeline timeline, @Nullable String agent, CommitTs base, CommitTs merged, CommitTs at) {
         Key parentOf(Key key) {
@@ -74,7 +55,7 @@ final class TimelineComparison {
                     .key(key.name());
         }
 
-        private JournalQuery.Scope written() {
+        JournalQuery.Scope written() {
             return agent == null
                     ? new JournalQuery.Scope.OfNamespace(timeline.timeline(), timeline.namespace())
                     : new JournalQuery.Scope.OfAgent(new Agent(timeline.timeline(), timeline.namespace(), agent));
@@ -83,147 +64,234 @@ final class TimelineComparison {
 
     TimelineComparison(Sides sides) {
         this.sides = sides;
-        this.next = sides.base().next();
+        this.writes = new TimelineWrites(sides);
     }
 
     Sides sides() {
         return sides;
     }
 
-    /** Looks at some more commits, and then at some more of the keys that they wrote; whether that were all. */
+    /** Does the next part of the work and returns whether the comparison is complete. */
     boolean step(PastViews past) {
-        if (rest == null) {
-            walk(past);
+        if (merged == null) {
+            if (writes.step(past)) {
+                merged = new MergedItems(sides, listsToMap(past));
+            }
             return false;
         }
-        StateView now = past.at(sides.at());
+        if (rest == null) {
+            if (!merged.step(past)) {
+                return false;
+            }
+            rest = writes.keys().iterator();
+        }
         long bytes = 0;
-        for (int looked = 0; looked < ROWS_PER_STEP && bytes < BYTES_PER_STEP && rest.hasNext(); looked++) {
-            bytes += compare(rest.next(), past, now);
+        for (int keys = 0; keys < ROWS_PER_STEP && bytes < BYTES_PER_STEP && rest.hasNext(); keys++) {
+            bytes += compare(rest.next(), past, merged);
         }
         return !rest.hasNext();
     }
 
-    private void walk(PastViews past) {
-        var query = new JournalQuery(sides.written(), next, sides.at(), false);
-        JournalPage page = past.read(query, ROWS_PER_STEP, BYTES_PER_STEP);
-        for (CommittedTransaction commit : page.events()) {
-            take(commit, past);
-        }
-        LimitGuard.atMost("timelineKeysMax", KEYS_MAX, written.size() + (long) appended.size() + items);
-        if (page.next() != null) {
-            next = page.next();
-        } else {
-            rest = Stream.concat(appended.keySet().stream(), written.stream())
-                    .toList()
-                    .iterator();
-        }
-    }
-
-    private void take(CommittedTransaction commit, PastViews past) {
-        List<KeyEvent> events = commit.events();
-        for (int index = 0; index < events.size(); index++) {
-            KeyEvent event = events.get(index);
-            Key key = event.key();
-            if (LayerKeys.isOfOneTimeline(key) || !commit.commitTs().isAfter(baseOf(key.agent(), past))) {
-                continue;
-            }
-            Key item = KeyOperation.Append.item(key, event.version());
-            boolean isAppend =
-                    index + 1 < events.size() && events.get(index + 1).key().equals(item);
-            if (isAppend && !written.contains(key)) {
-                appended.computeIfAbsent(key, list -> new ArrayList<>()).add(event.version());
-                items++;
-                index++;
-            } else if (isAppend) {
-                torn.add(key);
-                index++;
-            } else if (!isAppended(key)) {
-                written.add(key);
-                if (appended.remove(key) != null) {
-                    torn.add(key);
-                }
-            }
-        }
-    }
-
-    private CommitTs baseOf(Agent agent, PastViews past) {
-        return bases.computeIfAbsent(agent.id(), id -> {
-            StoredEntry mark = past.at(sides.at()).find(MergeService.markOf(sides.timeline(), id));
-            CommitTs alone = MergeService.mergedTo(mark, sides.timeline());
-            return alone.isAfter(sides.base()) ? alone : sides.base();
-        });
-    }
-
-    /** Whether a key is an item that was appended on the timeline: it is looked at with its list. */
-    private boolean isAppended(Key key) {
-        Key list = listOf(key);
-        List<Long> numbers = list == null ? null : appended.get(list);
-        return numbers != null && Collections.binarySearch(numbers, numberOf(key)) >= 0;
-    }
-
-    /** The list that would have a key of this name as an item; null = none would. */
-    private static @Nullable Key listOf(Key key) {
-        Matcher item = ITEM.matcher(key.name());
-        return item.matches() ? key.agent().key(item.group(1)) : null;
-    }
-
-    /** Whether a key is an item of a list, here or on the parent. Any key may have such a name. */
-    private boolean isItem(Key key, StateView now) {
-        Key list = listOf(key);
-        return list != null
-                && Stream.of(list, sides.parentOf(list)).anyMatch(one -> hasItem(one, now.find(one), numberOf(key)));
-    }
-
-    /** A list holds the number of its last item, which is its version, unless it was written by other means. */
-    private boolean hasItem(Key list, @Nullable StoredEntry newest, long number) {
-        return newest != null
-                && number <= newest.version()
-                && (torn.contains(list) || Long.toString(newest.version()).equals(String.valueOf(newest.value())));
-    }
-
-    private static Long numberOf(Key item) {
-        return Long.valueOf(item.name().substring(item.name().length() - (KeyOperation.Append.ITEM_NAME_BYTES - 1)));
-    }
-
-    /** What differs, once everything was looked at. */
+    /** Returns the differences. A list that was overwritten and its changed items conflict together or not at all. */
     List<MergeService.Difference> changes() {
-        return changes;
+        Set<Key> conflicting = new HashSet<>();
+        for (MergeService.Difference change : changes.values()) {
+            if (change.isConflict()) {
+                conflicting.add(groupOf(change.key()));
+            }
+        }
+        return changes.values().stream()
+                .map(change -> change.inGroup(groupOf(change.key()), conflicting.contains(groupOf(change.key()))))
+                .toList();
     }
 
-    /** Returns how many bytes it has read. */
-    private long compare(Key key, PastViews past, StateView now) {
-        boolean isItem = isItem(key, now);
-        if (isItem && torn.contains(listOf(key))) {
-            // Decided with its list.
+    private Key groupOf(Key key) {
+        ListItem item = ListItem.parse(key);
+        MergeService.Difference list = item == null ? null : changes.get(item.list());
+        return list != null && list.target().isList() && list.appended().isEmpty() ? list.key() : key;
+    }
+
+    /** Returns the lists whose older items were changed, or that were overwritten and exist on the parent. */
+    private Set<Key> listsToMap(PastViews past) {
+        if (past.at(sides.at())
+                .keys(MergeService.markOf(sides.timeline(), null).agent(), new PageRequest("", null, 1, 1))
+                .items()
+                .isEmpty()) {
+            return Set.of();
+        }
+        Set<Key> lists = new HashSet<>();
+        for (Key key : writes.keys()) {
+            ListItem item = ListItem.parse(key);
+            if (item != null) {
+                lists.add(item.list());
+            } else if (writes.isOverwritten(key) && isList(sides.parentOf(key), past.at(sides.at()))) {
+                lists.add(key);
+            }
+        }
+        return lists;
+    }
+
+    /** Returns the number of value bytes read. */
+    private long compare(Key key, PastViews past, MergedItems merged) {
+        StateView now = past.at(sides.at());
+        ListItem item = ListItem.parse(key);
+        if (item != null && isReplaced(item.list(), now)) {
+            // The list is reported instead.
             return 0;
         }
-        StoredEntry then = past.at(baseOf(key.agent(), past)).find(key);
-        StoredEntry own = now.find(key);
-        StoredEntry parents = now.find(sides.parentOf(key));
-        List<Long> numbers = appended.getOrDefault(key, List.of());
-        // Of a sum the parent lacks what was added, also where it has grown to the same.
-        boolean isDifferent = !numbers.isEmpty()
-                || (!EntryPairs.isSame(own, then) && (LayerKeys.isSum(key) || !EntryPairs.isSame(own, parents)));
-        if (isDifferent) {
-            // What was appended is appended there too, however long the parent's list is by now.
-            boolean isConflict = torn.contains(key)
-                    || (LayerKeys.isOfSession(key.agent())
-                            ? isContinued(key.agent(), past)
-                            : numbers.isEmpty()
-                                    ? isChanged(key, then, parents, now.wallMillis())
-                                    : isDeleted(parents) && !EntryPairs.isNothing(then));
-            changes.add(new MergeService.Difference(
+        Key counterpart = item == null ? sides.parentOf(key) : counterpart(item, past, merged);
+        var pair = new Pair(
+                key,
+                counterpart == null ? sides.parentOf(key) : counterpart,
+                past.at(writes.baseOf(key.agent(), past)).find(key),
+                now.find(key),
+                counterpart == null ? null : now.find(counterpart));
+        if (isReplaced(key, now)) {
+            add(pair.difference(List.of(), true, false));
+        } else if (!writes.isOverwritten(key)) {
+            boolean isConflict =
+                    LayerKeys.isOfSession(key.agent()) ? isContinued(key.agent(), past) : isOverwritten(pair, now);
+            add(pair.difference(writes.appendedTo(key), isConflict, true));
+        } else if (pair.isDifferent() && counterpart == null) {
+            add(pair.difference(List.of(), true, false));
+        } else if (pair.isDifferent()) {
+            add(overwrite(pair, past, merged));
+        }
+        return bytesOf(pair.then) + bytesOf(pair.own) + bytesOf(pair.parents);
+    }
+
+    private void add(MergeService.Difference change) {
+        changes.put(change.key(), change);
+    }
+
+    /** A key at the merge base, on the timeline now, and on the parent now, where it may have another name. */
+    private record Pair(
+            Key key,
+            Key onParent,
+            @Nullable StoredEntry then,
+            @Nullable StoredEntry own,
+            @Nullable StoredEntry parents) {
+        /** The parent lacks what was added to a sum, even if its own additions gave the same total. */
+        boolean isDifferent() {
+            return !EntryPairs.isSame(own, then) && (LayerKeys.isSum(key) || !EntryPairs.isSame(own, parents));
+        }
+
+        MergeService.Difference difference(List<Long> appended, boolean isConflict, boolean isTakeable) {
+            return difference(new MergeService.Target(onParent, false, List.of()), appended, isConflict, isTakeable);
+        }
+
+        MergeService.Difference difference(
+                MergeService.Target target, List<Long> appended, boolean isConflict, boolean isTakeable) {
+            return new MergeService.Difference(
                     key,
                     versionOf(own),
                     versionOf(parents),
                     versionOf(then),
                     EntryPairs.isNothing(own),
-                    numbers,
+                    appended,
                     isConflict,
-                    !torn.contains(key) && !isItem));
+                    isTakeable,
+                    target,
+                    key);
         }
-        return bytesOf(then) + bytesOf(own) + bytesOf(parents);
+    }
+
+    /** Returns whether a list was overwritten and also has new items, so that its numbers no longer follow the parent's. */
+    private boolean isReplaced(Key list, StateView now) {
+        List<Long> numbers = writes.appendedTo(list);
+        return writes.isOverwritten(list)
+                && !numbers.isEmpty()
+                && (ListItem.isCounter(now.find(list))
+                        || numbers.stream()
+                                .anyMatch(number -> !EntryPairs.isNothing(now.find(new ListItem(list, number).key()))));
+    }
+
+    /** Returns the parent's key for an item, or null if the parent never got the item or uses its number for another. */
+    private @Nullable Key counterpart(ListItem item, PastViews past, MergedItems merged) {
+        Key sameName = sides.parentOf(item.key());
+        if (item.number() <= versionAtFork(item.list(), past)) {
+            return sameName;
+        }
+        Key copy = merged.onParent(item);
+        if (copy != null) {
+            return copy;
+        }
+        StateView now = past.at(sides.at());
+        Key parentsList = sides.parentOf(item.list());
+        boolean isOwnItem = ListItem.isCounter(now.findVersion(item.list(), item.number()));
+        boolean isParentsItem = isList(parentsList, now) && item.number() <= versionOf(now.find(parentsList));
+        return isOwnItem || isParentsItem ? null : sameName;
+    }
+
+    private long versionAtFork(Key key, PastViews past) {
+        return versionOf(past.at(sides.timeline().parent().upTo()).find(key));
+    }
+
+    /** Returns whether the last write to a key was an append. */
+    private static boolean isList(Key key, StateView view) {
+        StoredEntry entry = view.find(key);
+        return entry != null
+                && ListItem.isCounter(entry)
+                && view.find(new ListItem(key, entry.version()).key()) != null;
+    }
+
+    /** Returns whether the parent has put or deleted the key of a list that the timeline appended to. */
+    private static boolean isOverwritten(Pair list, StateView now) {
+        // A key that was never written is not overwritten: an earlier merge may have declined all items.
+        return list.parents != null
+                && !isList(list.onParent, now)
+                && isChanged(list.key, list.then, list.parents, now.wallMillis());
+    }
+
+    /** Compares a key that the timeline put or deleted. */
+    private MergeService.Difference overwrite(Pair pair, PastViews past, MergedItems merged) {
+        StateView now = past.at(sides.at());
+        boolean wasList = isList(pair.key, past.at(writes.baseOf(pair.key.agent(), past)));
+        boolean isParentsList = isList(pair.onParent, now);
+        List<Key> parentsOwn = isParentsList ? parentsOwnItems(pair.key, past, merged) : List.of();
+        boolean isConflict;
+        if (LayerKeys.isOfSession(pair.key.agent())) {
+            isConflict = isContinued(pair.key.agent(), past);
+        } else if (wasList && isParentsList) {
+            // The two counters say nothing, since merges renumber items.
+            isConflict = !parentsOwn.isEmpty();
+        } else {
+            isConflict = isChanged(pair.key, pair.then, pair.parents, now.wallMillis());
+        }
+        // Taking a list that the timeline emptied must not leave the parent's newer items behind without their list.
+        boolean isEmptied = !parentsOwn.isEmpty()
+                && items(pair.key, 0, 1, number -> true, now).isEmpty();
+        var target =
+                new MergeService.Target(pair.onParent, wasList || isParentsList, isEmptied ? parentsOwn : List.of());
+        return pair.difference(target, List.of(), isConflict, true);
+    }
+
+    /** Returns the live items of the parent's list that the timeline neither inherited nor contributed. */
+    private List<Key> parentsOwnItems(Key list, PastViews past, MergedItems merged) {
+        return items(
+                sides.parentOf(list),
+                versionAtFork(list, past),
+                PARENT_ITEMS_MAX,
+                number -> !merged.isFromTimeline(list, number),
+                past.at(sides.at()));
+    }
+
+    /** Returns up to {@code max} live items of a list with a wanted number above {@code after}. */
+    private static List<Key> items(Key list, long after, int max, LongPredicate isWanted, StateView view) {
+        List<Key> items = new ArrayList<>();
+        String next = new ListItem(list, after).key().name();
+        while (next != null && items.size() < max) {
+            ListPage<String> page =
+                    view.keys(list.agent(), new PageRequest(list.name() + "/0", next, ROWS_PER_STEP, BYTES_PER_STEP));
+            for (String name : page.items()) {
+                ListItem item = ListItem.parse(list.agent().key(name));
+                if (item != null && item.list().equals(list) && isWanted.test(item.number()) && items.size() < max) {
+                    items.add(item.key());
+                }
+            }
+            next = page.next();
+        }
+        return items;
     }
 
     /**
@@ -282,10 +350,5 @@ final class TimelineComparison {
 
     private static long bytesOf(@Nullable StoredEntry entry) {
         return entry == null || entry.value() == null ? 0 : entry.value().length();
-    }
-
-    /** What was never written was not deleted: the parent may have been given nothing of a list. */
-    private static boolean isDeleted(@Nullable StoredEntry entry) {
-        return entry != null && entry.isTombstone();
     }
 }
