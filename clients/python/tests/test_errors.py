@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 
 from statehouse import (
-    Append,
     Client,
     FuturePoint,
     LimitExceeded,
+    MergePatch,
     NotFound,
     OutcomeUnknown,
     Put,
@@ -81,11 +81,11 @@ def test_a_value_or_a_key_that_is_too_large(db: Client) -> None:
         db.put("ada", "plan", "x" * (64 << 20))
     assert (raised.value.code, raised.value.details["limit"]) == ("LIMIT_EXCEEDED", "largeValueBytesMax")
     with pytest.raises(LimitExceeded, match="valueBytesMax is 1048576"):
-        db.commit(Append("ada", "log", "x" * 2_000_000))
+        db.commit(MergePatch("ada", "log", "x" * 2_000_000))
     with pytest.raises(LimitExceeded, match="keyBytesMax"):
         db.put("ada", "k" * 2000, 1)
     with pytest.raises(LimitExceeded, match="divide it"):
-        db.commit(Append("ada", "log", "x" * 9_000_000))
+        db.commit(MergePatch("ada", "log", "x" * 9_000_000))
 
 
 def test_a_refusal_after_a_silent_try_is_a_refusal(address: str, namespace: str) -> None:
@@ -95,7 +95,7 @@ def test_a_refusal_after_a_silent_try_is_a_refusal(address: str, namespace: str)
         patient = Retry(try_timeout=2, connect_timeout=60)
         with Client(addresses, namespace=namespace, retry=patient, timeout=60) as db:
             with pytest.raises(Refused, match="valueBytesMax"):
-                db.commit(Append("ada", "log", "x" * 2_000_000))
+                db.commit(MergePatch("ada", "log", "x" * 2_000_000))
 
 
 def test_a_name_that_is_no_text(vacant: str) -> None:

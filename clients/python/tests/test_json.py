@@ -30,8 +30,6 @@ def itself() -> list[Any]:
         ({"a": float("nan")}, r"value\['a'\] is nan"),
         ([Decimal("Infinity")], r"value\[0\] is Infinity"),
         ({(1, 2): 3}, r"value has a tuple as a key"),
-        (["\ud800"], r"value\[0\] holds half of a surrogate pair"),
-        ({"\ud800": 1}, r"surrogate pair in a key"),
         (itself(), r"value\[0\] contains itself"),
         ({1, 2}, r"value is a set"),
         (b"\x00", r"value is a bytes, .* statehouse\.data_url\(\)"),

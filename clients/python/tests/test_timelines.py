@@ -202,7 +202,7 @@ def test_a_call_that_knows_no_timelines_is_refused(there: Client) -> None:
 def test_every_request_is_placed_or_refused() -> None:
     """Else a node would take it for one of main. Those of no timeline are told apart by hand."""
     free = {"Health", "Version", "GetCaller", "GetClusterStatus", "GetTransaction", "ResolveTransaction"}
-    free |= {"GetPart", "PutPart"}
+    free |= {"GetPart", "PutPart", "CommitBulk"}
     calls = [one for one in vars(_wire).values() if isinstance(one, _wire.Method)]
     for method in calls:
         request = method.request()

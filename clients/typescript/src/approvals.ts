@@ -2,9 +2,9 @@
 
 import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
 import { exists, type Operation, remove } from "./changes.js";
+import { commit } from "./commit.js";
 import { newId } from "./ids.js";
 import type { Json } from "./json.js";
-import { commit } from "./large.js";
 import { transaction } from "./requests.js";
 import type { Commit } from "./values.js";
 

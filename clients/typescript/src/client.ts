@@ -7,11 +7,12 @@ import { Approvals } from "./approvals.js";
 import { Budgets } from "./budgets.js";
 import { type CallOptions, Calls, type RepeatableOptions } from "./calls.js";
 import { type Condition, type Keeping, type Operation, type Place, put, remove, versionIs } from "./changes.js";
+import { commit } from "./commit.js";
 import { Documents } from "./documents.js";
 import * as history from "./history.js";
 import { newId } from "./ids.js";
 import type { Json } from "./json.js";
-import { commit, whole } from "./large.js";
+import { whole } from "./large.js";
 import { Leases } from "./leases.js";
 import { changedOptions, readOptions, type StatehouseOptions, type ViewOptions } from "./options.js";
 import { getMany, pages, type ReadingOptions, get as readOne, type ScanOptions, scan } from "./reads.js";
@@ -102,7 +103,11 @@ export class Statehouse {
     return this.commit([remove(agent, key, o)], { ...o, require: version(agent, key, o) });
   }
 
-  /** Applies operations all or not at all, once however often they are sent. */
+  /**
+   * Applies operations atomically, and once however often they are sent.
+   *
+   * One commit takes up to 50,000 operations and about 400 MiB, and 64 MiB per value; a large one is uploaded first.
+   */
   async commit(operations: readonly Operation[], o: CommitOptions = {}): Promise<values.Commit> {
     const { namespace, actor } = this.calls.options;
     const terms = { ...o, actor: o.actor ?? actor };

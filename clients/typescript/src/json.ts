@@ -10,9 +10,6 @@ export class JsonText {
   constructor(readonly text: string) {}
 }
 
-/** Text with half of a surrogate pair is no Unicode. */
-const HALF_A_PAIR = /\p{Surrogate}/u;
-
 /** What helps beside a value's own way to become one that JSON has. */
 const REMEDIES: Readonly<Record<string, string>> = { Promise: "await it first", Uint8Array: "convert it with dataUrl" };
 
@@ -29,9 +26,7 @@ export function encode(value: unknown, name: string): JsonText {
 function write(value: unknown, place: string, above: Set<object>): string {
   switch (typeof value) {
     case "string":
-      if (HALF_A_PAIR.test(value)) {
-        throw new UnserializableValue(`${place} holds half of a surrogate pair, which is no text`);
-      }
+      // A lone surrogate is written as an escape.
       return JSON.stringify(value);
     case "boolean":
     case "bigint":

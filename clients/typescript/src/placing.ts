@@ -57,6 +57,7 @@ const PLACES: { readonly [M in keyof Calls]: (request: Request<M>, timeline: num
   "ActivityService/GetActivity": inOptions,
   "LargeValueService/PutPart": nowhere,
   "LargeValueService/GetPart": nowhere,
+  "LargeValueService/CommitBulk": nowhere,
   "AgentService/Query": inItself,
   "AgentService/Execute": inItself,
   "ClusterService/GetClusterStatus": nowhere,

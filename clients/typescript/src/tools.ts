@@ -3,6 +3,7 @@
 import { unlessAborted } from "./aborts.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { put } from "./changes.js";
+import { commit } from "./commit.js";
 import {
   AmbiguousEffect,
   EffectFailed,
@@ -17,7 +18,6 @@ import {
 } from "./errors.js";
 import { newId } from "./ids.js";
 import { decode, encode, type Json, type JsonText } from "./json.js";
-import { commit } from "./large.js";
 import { waitTime } from "./options.js";
 import { scan } from "./reads.js";
 import { transaction } from "./requests.js";

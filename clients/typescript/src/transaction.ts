@@ -3,11 +3,11 @@
 import type { CallOptions, Calls } from "./calls.js";
 import * as changes from "./changes.js";
 import { type Condition, type Keeping, type Operation, type Place, unchanged, versionIs } from "./changes.js";
+import { commit } from "./commit.js";
 import { untilNoConflict } from "./conflicts.js";
 import { StatehouseError } from "./errors.js";
 import { newId } from "./ids.js";
 import { decode, type Json, JsonText } from "./json.js";
-import { commit } from "./large.js";
 import { entries, get, type KeyName, pages } from "./reads.js";
 import { transaction } from "./requests.js";
 import type { Commit, Entry, Lease, Read } from "./values.js";
@@ -88,7 +88,7 @@ export class Transaction {
   /**
    * The keys of an agent that begin so, with what is staged.
    *
-   * No key of the agent, new ones included, may be written to until the commit. At most 1,000 keys may have been read.
+   * No key of the agent, new ones included, may be written to until the commit. At most 50,000 keys may have been read.
    */
   async scan<T = Json>(agent: string, prefix = "", place: Place = {}): Promise<Entry<T>[]> {
     this.requireOpen();

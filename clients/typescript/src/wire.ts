@@ -35,6 +35,7 @@ export interface Calls {
   "ActivityService/GetActivity": [Ask<GetActivityRequest>, GetActivityResponse];
   "LargeValueService/PutPart": [Ask<PutPartRequest>, PutPartResponse];
   "LargeValueService/GetPart": [Ask<GetPartRequest>, GetPartResponse];
+  "LargeValueService/CommitBulk": [Ask<CommitBulkRequest>, CommitResponse];
   "AgentService/Query": [Ask<AgentRequest>, AgentResponse];
   "AgentService/Execute": [Ask<AgentRequest>, AgentResponse];
   "ClusterService/GetClusterStatus": [Ask<GetClusterStatusRequest>, GetClusterStatusResponse];
@@ -105,6 +106,12 @@ export interface ClusterMember {
   lagEntries?: Long;
   copiedBytes: Long;
   copyBytes: Long;
+}
+
+export interface CommitBulkRequest {
+  txnId: string;
+  namespace: string;
+  sha256: string[];
 }
 
 export interface CommitRequest {
@@ -889,6 +896,7 @@ export interface TransactionOperation {
   data?: Data;
   touch?: TouchKey;
   parts?: ValueParts;
+  appendParts?: ValueParts;
   ttlMs: Long;
   expiresMs?: Long;
   timeline: number;

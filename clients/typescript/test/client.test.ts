@@ -194,14 +194,15 @@ test("a scan in a transaction holds off new keys", async () => {
   await assert.rejects(other.commit(), Conflict);
 });
 
-test("a transaction that has read too many keys says what to do", async () => {
+test("a transaction may read more than 1,000 keys", async () => {
   const db = await client();
   for (const start of [0, 600]) {
     await db.commit(Array.from({ length: 600 }, (_, index) => put("ada", `task/${start + index}`, "open")));
   }
   const tx = db.transaction();
   tx.put("ada", "count", (await tx.scan("ada", "task/")).length);
-  await assert.rejects(tx.commit(), /^LimitExceeded: readSetMax is 1000, .*; read fewer keys in one transaction;/);
+  await tx.commit();
+  assert.equal((await db.get("ada", "count")).value, 1200);
 });
 
 test("work is done again until it fits", async () => {

@@ -5,11 +5,11 @@ import { after, test } from "node:test";
 import { Admin } from "../src/admin.js";
 import {
   add,
-  append,
   Compacted,
   FuturePoint,
   InvalidRequest,
   LimitExceeded,
+  mergePatch,
   NotFound,
   OutcomeUnknown,
   PermissionDenied,
@@ -136,7 +136,7 @@ test("a write that is aborted after it was sent is in doubt, a read is not", asy
 
 test("every kind of refusal has its class", async () => {
   const db = await client();
-  await assert.rejects(db.commit([append("ada", "plan", "x".repeat(2_000_000))]), (error) => {
+  await assert.rejects(db.commit([mergePatch("ada", "plan", "x".repeat(2_000_000))]), (error) => {
     return error instanceof LimitExceeded && /valueBytesMax is 1048576, .*; divide it/.test(error.message);
   });
   await assert.rejects(db.put("ada", "k".repeat(2000), 1), LimitExceeded);

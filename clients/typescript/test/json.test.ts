@@ -67,8 +67,6 @@ for (const [value, told] of [
   [new Uint8Array(1), "value is a Uint8Array, which JSON does not have; convert it with dataUrl"],
   [{ photo: Buffer.of(1) }, "value.photo is a Uint8Array, which JSON does not have; convert it with dataUrl"],
   [[new Date("never")], "value[0] is an invalid Date"],
-  [["\ud800"], "value[0] holds half of a surrogate pair"],
-  [{ "\ud800": 1 }, "a name in value holds half of a surrogate pair"],
   [itself, "value[0] contains itself"],
   [deep, "value nests too deep"],
 ] as const) {

@@ -152,7 +152,7 @@ test("what is larger than any value or transaction may be is refused before it i
   await assert.rejects(db.put("ada", "page", "x".repeat(64 << 20)), (error) => {
     return error instanceof LimitExceeded && /largeValueBytesMax is 67108864, .*; divide it [^,]*$/.test(error.message);
   });
-  const pages = Array.from({ length: 100 }, (_, number) => put("ada", `page/${number}`, "x".repeat(50_000)));
+  const pages = Array.from({ length: 6000 }, (_, number) => put("ada", `page/${number}`, "x".repeat(10_000)));
   await assert.rejects(db.commit(pages), (error) => {
     return error instanceof LimitExceeded && error.details.limit === "transactionBytesMax";
   });

@@ -10,7 +10,7 @@ const CALLS = {
   WatchService: "Watch",
   HistoryService: "ListVersions Diff Revert Explain GetRetention SetRetention",
   ActivityService: "GetActivity",
-  LargeValueService: "PutPart GetPart",
+  LargeValueService: "PutPart GetPart CommitBulk",
   AgentService: "Query Execute",
   ClusterService: "GetClusterStatus TransferLeadership ChangeMembers ResetLogTime",
   AccessService: "CreateToken RevokeToken ListTokens",

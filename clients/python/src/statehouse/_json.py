@@ -28,7 +28,8 @@ def encode(value: Any, name: str = "value") -> bytes:
 
     try:
         text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=other)
-        return (_MARKED.sub(r"\1", text) if decimals else text).encode()
+        # UTF-8 has no lone surrogates; the error handler writes them as the escapes that JSON uses.
+        return (_MARKED.sub(r"\1", text) if decimals else text).encode(errors="backslashreplace")
     except RecursionError:
         raise UnserializableValue(f"{name} nests too deep for JSON") from None
     except (TypeError, ValueError) as error:
@@ -47,10 +48,8 @@ def decode_exact(text: bytes | str) -> Any:
 
 def _culprit(value: Any, path: str, above: set[int]) -> str:
     """Names the first part that JSON cannot hold, and what to do about it; empty when there is none."""
-    if value is None or isinstance(value, (bool, int)):
+    if value is None or isinstance(value, (bool, int, str)):
         return ""
-    if isinstance(value, str):
-        return "" if _is_text(value) else f"{path} holds half of a surrogate pair, which is no text"
     if isinstance(value, (float, Decimal)):
         return "" if math.isfinite(value) else f"{path} is {value}, which JSON does not have; use None or a string"
     if not isinstance(value, (dict, list, tuple)):
@@ -62,8 +61,6 @@ def _culprit(value: Any, path: str, above: set[int]) -> str:
         for key, part in value.items():
             if not (key is None or isinstance(key, (str, int, float))):
                 return f"{path} has a {type(key).__name__} as a key; JSON has only strings"
-            if isinstance(key, str) and not _is_text(key):
-                return f"{path} has half of a surrogate pair in a key, which is no text"
             if found := _culprit(part, f"{path}[{key!r}]", above):
                 return found
         return ""
@@ -80,11 +77,3 @@ def _way(value: Any) -> str:
         return "statehouse.data_url()"
     ways = {"isoformat": ".isoformat()", "model_dump": ".model_dump(mode='json')", "tolist": ".tolist()"}
     return next((way for name, way in ways.items() if hasattr(value, name)), "str()")
-
-
-def _is_text(value: str) -> bool:
-    try:
-        value.encode()
-    except UnicodeEncodeError:
-        return False
-    return True

@@ -23,6 +23,7 @@ _OF_ANY_TIMELINE = {
     "ResolveTransactionRequest",
     "GetPartRequest",
     "PutPartRequest",
+    "CommitBulkRequest",
 }
 """Requests about the caller, a node, a transaction id or a part of a large value, which are one on all timelines."""
 

@@ -74,7 +74,7 @@ class AsyncClientTransaction:
         return entry
 
     async def scan(self, agent: str, prefix: str = "", *, namespace: str | None = None) -> list[Entry]:
-        """The keys of an agent that begin so, with what is staged; at most 1,000.
+        """The keys of an agent that begin so, with what is staged; at most 50,000.
 
         No key of the agent, new ones included, may be written to until the commit.
         """

@@ -1,47 +1,44 @@
 # Made from aio/_large.py by tools/make_sync.py; change that one.
-"""Values that are too large for one message, which travel part by part."""
+"""Commits and reads values and transactions that are too large for one message."""
 
 from collections import Counter
-from hashlib import sha256
 from typing import Any
 
-from .. import _answers, _json, _wire
+from .. import _answers, _json, _parts, _wire
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
 from ._calls import Calls
 from ._io import each
 
-_PART = 1 << 18
-_VALUE_MAX = 1 << 20
-_TRANSACTION_MAX = 4 << 20
-"""All three as the contract has them."""
-
 _UPLOADS_MAX = 3
-"""The server may let go of a part between two tries, which no usual upload is slow enough for."""
+"""The server may drop a part between two attempts, but only if an upload is unusually slow."""
 
 _CHECK_SECONDS = 10.0
-"""How much longer a commit may take when the server reads parts first."""
+"""Extra time for a commit whose parts the server reads first."""
 
-Parts = dict[tuple[str, bytes], memoryview]
-"""The contents of parts, by their namespace and SHA-256."""
+_BULK_SECONDS = 60.0
+"""Extra time for a bulk commit, which may wait for others."""
 
 
 def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
-    """Commits a transaction with values of any size that the server takes.
+    """Commits a transaction atomically. Parts are uploaded only when the server reports that some are missing."""
+    plan = _parts.plan(transaction)
+    method = _wire.COMMIT
+    request: Fields = {"txn_id": id, "transaction": plan.transaction}
+    patience = _CHECK_SECONDS if plan.parts else 0.0
+    if plan.is_bulk:
+        serialized = (calls.request(method, request)).transaction.SerializeToString()
+        home = next((one["namespace"] for one in transaction["operations"]), calls.options.namespace)
+        request = {"txn_id": id, "namespace": home, "sha256": plan.add_transaction(home, serialized)}
+        method, patience = _wire.COMMIT_BULK, _BULK_SECONDS
 
-    Their parts are sent when the server says that it lacks some: what it has already is not sent again.
-    """
-    parts: Parts = {}
-    request = {"txn_id": id, "transaction": _referring(transaction, parts)}
-    patience = _CHECK_SECONDS if parts else 0.0
-
-    counts = Counter(namespace for namespace, _ in parts)
+    counts = Counter(namespace for namespace, _ in plan.parts)
 
     def send(part: tuple[str, bytes]) -> None:
-        # There is room for all parts of a namespace once the first is taken.
+        # The first part reserves room for all parts of its namespace.
         upload = {"upload": id, "upload_parts": counts[part[0]]}
-        calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
+        calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(plan.parts[part]), **upload})
 
     uploads = 0
 
@@ -52,35 +49,10 @@ def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
         if not is_lacking or uploads == _UPLOADS_MAX:
             return False
         uploads += 1
-        each(send, parts)
+        each(send, plan.parts)
         return True
 
-    return _answers.commit(id, calls.ask(_wire.COMMIT, request, id, patience, mend if parts else None))
-
-
-def _referring(transaction: Fields, parts: Parts) -> Fields:
-    """The transaction with references in the place of values that it has no room for, whose parts are collected."""
-    operations = transaction["operations"]
-    if sum(len(_put(one)) for one in operations) <= _VALUE_MAX:
-        return transaction
-    is_too_large = _wire.COMMIT.asked({"transaction": transaction}).ByteSize() > _TRANSACTION_MAX
-    most = _PART if is_too_large else _VALUE_MAX
-    return transaction | {"operations": [_cut(one, parts) if len(_put(one)) > most else one for one in operations]}
-
-
-def _put(operation: Fields) -> bytes:
-    """The JSON of the value that an operation puts; empty when it does something else."""
-    return bytes(operation.get("json") or operation.get("put_if_absent", {}).get("json", b""))
-
-
-def _cut(operation: Fields, parts: Parts) -> Fields:
-    whole = memoryview(_put(operation))
-    pieces = [whole[start : start + _PART] for start in range(0, len(whole), _PART)]
-    names = [sha256(piece).digest() for piece in pieces]
-    parts.update(((operation["namespace"], name), piece) for name, piece in zip(names, pieces, strict=True))
-    referring: Fields = {"parts": {"bytes": len(whole), "sha256": names}}
-    rest = {name: field for name, field in operation.items() if name not in ("json", "put_if_absent")}
-    return rest | (referring if "json" in operation else {"put_if_absent": referring})
+    return _answers.commit(id, calls.ask(method, request, id, patience, mend if plan.parts else None))
 
 
 def value(calls: Calls, namespace: str, message: Any) -> Any:

@@ -150,8 +150,9 @@ class Client(History):
     ) -> Commit:
         """Applies operations all or not at all, once however often they are sent.
 
-        Nothing is applied unless all that is required holds, and the lease `fence` is still held. `reads` is recorded as what
-        the caller had read. Sent again under an `id` of the caller's (see `new_id`), the same is answered as the first time.
+        One commit takes up to 50,000 operations and about 400 MiB, and 64 MiB per value; a large one is uploaded first and
+        then applied atomically. Nothing is applied unless all that is required holds, and the lease `fence` is still held.
+        `reads` is recorded as what the caller had read. A retry with the same `id` (see `new_id`) returns the first result.
         """
         chosen = id or new_id()
         origin = _requests.origin(actor or self.options.actor, trace_id, labels)

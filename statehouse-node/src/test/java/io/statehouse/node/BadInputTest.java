@@ -231,7 +231,7 @@ class BadInputTest {
 
     @Test
     void jsonThatIsNoneIsRefused() {
-        for (String text : new String[] {"", "{", "NaN", "{\"a\":1,\"a\":2}", "\"\\ud800\"", "1 2"}) {
+        for (String text : new String[] {"", "{", "NaN", "{\"a\":1,\"a\":2}", "1 2"}) {
             invalid(
                     "json",
                     () -> commit(json("k", text.getBytes(StandardCharsets.UTF_8)))

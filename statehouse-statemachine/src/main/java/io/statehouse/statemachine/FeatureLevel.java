@@ -55,6 +55,15 @@ public final class FeatureLevel {
     /** Steps of apply that are bounded by bytes as well as by count. */
     public static final int BOUNDED_STEPS = 10;
 
+    /** Transactions that are too large for a log entry. */
+    public static final int BULK_COMMITS = 10;
+
+    /** List items in parts, and values in parts that are no larger than one part. */
+    public static final int ANY_VALUE_IN_PARTS = 10;
+
+    /** Values whose strings contain an escaped lone surrogate. */
+    public static final int LONE_SURROGATES = 10;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 10;
 

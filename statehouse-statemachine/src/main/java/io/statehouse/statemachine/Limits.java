@@ -89,6 +89,18 @@ public record Limits(
     /** How many times as many operations a merge may have: it is rare and cannot be split. */
     private static final int TIMES_MERGED = 10;
 
+    /** How many times as many operations, conditions and reads a bulk commit may have. */
+    private static final int BULK_COUNT_FACTOR = 50;
+
+    /** How many times as many bytes of keys and inline values a bulk commit may have. */
+    private static final int BULK_BYTES_FACTOR = 8;
+
+    /** How many times the bytes of an ordinary transaction a serialized bulk commit may have, conditions and reads included. */
+    private static final int BULK_SERIALIZED_FACTOR = 12;
+
+    /** How many of the largest values a bulk commit may have; with its own parts they fit the upload room of a namespace. */
+    private static final int BULK_LARGE_VALUES = 6;
+
     /** How many bytes each part of a large value has but the last. */
     public int partBytes() {
         return valueBytesMax / PARTS_PER_VALUE;
@@ -130,6 +142,31 @@ public record Limits(
                 mergeOperationsMax(),
                 originBytesMax,
                 txnIdRetention);
+    }
+
+    /** Returns the limits on the counts and the inline bytes of a bulk commit. */
+    public Limits ofBulkCommits() {
+        return new Limits(
+                idBytesMax,
+                keyBytesMax,
+                valueBytesMax,
+                jsonDepthMax,
+                BULK_COUNT_FACTOR * transactionOperationsMax,
+                BULK_BYTES_FACTOR * transactionBytesMax,
+                BULK_COUNT_FACTOR * conditionsMax,
+                BULK_COUNT_FACTOR * readSetMax,
+                originBytesMax,
+                txnIdRetention);
+    }
+
+    /** Returns the largest size of a serialized bulk commit. */
+    public int bulkSerializedBytesMax() {
+        return BULK_SERIALIZED_FACTOR * transactionBytesMax;
+    }
+
+    /** Returns the largest total size of the values in parts of a bulk commit. */
+    public long bulkLargeBytesMax() {
+        return BULK_LARGE_VALUES * largeValueBytesMax();
     }
 
     /** How many keys the deletes by prefix of one transaction may delete together. */

@@ -23,6 +23,7 @@ import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonParser;
 import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.json.LoneSurrogates;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
@@ -280,6 +281,9 @@ record JsonToMessage(JsonForm form) {
     private static String string(JsonNode node) throws Misfit {
         if (!(node instanceof JsonString string)) {
             throw expected("a string", node);
+        }
+        if (LoneSurrogates.areIn(string.value())) {
+            throw new Misfit("", "contains a lone surrogate, which only JSON values may");
         }
         return string.value();
     }

@@ -90,9 +90,12 @@ final class ApiMapper {
     }
 
     CommitTransaction transaction(CommitRequest request) {
-        Transaction transaction = request.getTransaction();
+        return transaction(new TxnId(request.getTxnId()), request.getTransaction());
+    }
+
+    CommitTransaction transaction(TxnId id, Transaction transaction) {
         return new CommitTransaction(
-                new TxnId(request.getTxnId()),
+                id,
                 each(transaction.getOperationsList(), this::operation),
                 each(transaction.getConditionsList(), ApiMapper::condition),
                 each(transaction.getReadSetList(), ApiMapper::readRecord),
@@ -124,6 +127,8 @@ final class ApiMapper {
             case TOUCH -> new KeyOperation.Touch(key, lifetime(operation));
             case PARTS ->
                 new KeyOperation.Put(key, LargeValueEndpoint.value(operation.getParts()), lifetime(operation));
+            case APPEND_PARTS ->
+                new KeyOperation.Append(key, LargeValueEndpoint.value(operation.getAppendParts()), lifetime(operation));
             case DELETE_PREFIX -> new KeyOperation.DeletePrefix(key.agent(), key.name());
             case ACTION_NOT_SET -> throw Refusals.invalid("operations", "an operation without an action");
         };

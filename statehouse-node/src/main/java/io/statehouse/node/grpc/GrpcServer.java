@@ -151,7 +151,7 @@ public final class GrpcServer implements AutoCloseable {
                 AdminServiceGrpc.bindService(new AdminEndpoint(services.backups(), limits, threads)),
                 AccessServiceGrpc.bindService(new AccessEndpoint(calls, leader, services.tokens())),
                 QuotaServiceGrpc.bindService(new QuotaEndpoint(calls, leader, past.namespaces())),
-                LargeValueServiceGrpc.bindService(new LargeValueEndpoint(calls, leader, parts)),
+                LargeValueServiceGrpc.bindService(new LargeValueEndpoint(calls, leader, parts, api)),
                 TimelineServiceGrpc.bindService(
                         new TimelineEndpoint(calls, leader, past.timelines(), past.merges(), json)),
                 ActivityServiceGrpc.bindService(

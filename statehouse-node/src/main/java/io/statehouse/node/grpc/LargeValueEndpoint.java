@@ -1,24 +1,31 @@
 package io.statehouse.node.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.StreamObserver;
 import io.statehouse.node.service.LargeValueService;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.proto.v1.CommitBulkRequest;
+import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.GetPartRequest;
 import io.statehouse.proto.v1.GetPartResponse;
 import io.statehouse.proto.v1.LargeValueServiceGrpc;
 import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.PutPartResponse;
+import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.ValueParts;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.LargeValue;
 import io.statehouse.statemachine.PartId;
 import io.statehouse.statemachine.Sha256;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.StorePart;
+import java.util.List;
 
 /** The calls that carry large values part by part, and what other calls say of such values. */
-record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService values)
+record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService values, ApiMapper api)
         implements LargeValueServiceGrpc.AsyncService {
     @Override
     public void putPart(PutPartRequest request, StreamObserver<PutPartResponse> observer) {
@@ -52,6 +59,30 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
                         .thenApply(content -> GetPartResponse.newBuilder()
                                 .setContent(UnsafeByteOperations.unsafeWrap(content))
                                 .build()));
+    }
+
+    @Override
+    public void commitBulk(CommitBulkRequest request, StreamObserver<CommitResponse> observer) {
+        leader.answer(observer, LargeValueServiceGrpc.getCommitBulkMethod(), request, () -> {
+            BulkCommit uploaded = new BulkCommit(
+                    new TxnId(request.getTxnId()),
+                    ApiMapper.namespace(request.getNamespace()),
+                    request.getSha256List().stream()
+                            .map(hash -> part("sha256", hash))
+                            .toList());
+            return values.commit(
+                            Calls.caller(), uploaded, contents -> api.transaction(uploaded.txnId(), parse(contents)))
+                    .thenApply(AnswerMapper::commit);
+        });
+    }
+
+    private static Transaction parse(List<byte[]> parts) {
+        try {
+            return Transaction.parseFrom(ByteString.copyFrom(
+                    parts.stream().map(UnsafeByteOperations::unsafeWrap).toList()));
+        } catch (InvalidProtocolBufferException e) {
+            throw Refusals.invalid("sha256", "the parts are not a serialized Transaction: " + e.getMessage());
+        }
     }
 
     /** How the wire says where a value is. */

@@ -118,7 +118,11 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
                                         : message.setJson(AnswerMapper.bytes(put.value())))
                         .build();
             case KeyOperation.Append append ->
-                lasting(append.lifetime(), message.setAppend(AnswerMapper.bytes(append.value())))
+                lasting(
+                                append.lifetime(),
+                                append.value().isInParts()
+                                        ? message.setAppendParts(LargeValueEndpoint.parts(append.value()))
+                                        : message.setAppend(AnswerMapper.bytes(append.value())))
                         .build();
             case KeyOperation.Edit edit -> operation(edit, message).build();
             case KeyOperation.PutIfAbsent put ->

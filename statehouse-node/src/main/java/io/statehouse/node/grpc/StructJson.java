@@ -10,6 +10,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonParser;
 import io.statehouse.statemachine.json.JsonSyntaxException;
 import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.json.LoneSurrogates;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +121,7 @@ public record StructJson(int depthMax) {
 
     private static Struct struct(JsonNode.JsonObject object) {
         Struct.Builder struct = Struct.newBuilder();
-        object.members().forEach((name, member) -> struct.putFields(name, value(member)));
+        object.members().forEach((name, member) -> struct.putFields(LoneSurrogates.replaced(name), value(member)));
         return struct.build();
     }
 
@@ -133,7 +134,7 @@ public record StructJson(int depthMax) {
             case JsonNode.JsonNumber number ->
                 value.setNumberValue(finite(number.text())).build();
             case JsonNode.JsonString string ->
-                value.setStringValue(string.value()).build();
+                value.setStringValue(LoneSurrogates.replaced(string.value())).build();
             case JsonNode.JsonArray array -> value.setListValue(list(array)).build();
             case JsonNode.JsonObject object ->
                 value.setStructValue(struct(object)).build();

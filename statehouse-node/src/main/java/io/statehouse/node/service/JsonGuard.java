@@ -62,15 +62,4 @@ public final class JsonGuard {
             }
         }
     }
-
-    static boolean hasLoneSurrogate(String text) {
-        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-            // A pair is one code point beyond the surrogates.
-            int codePoint = text.codePointAt(i);
-            if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-                return true;
-            }
-        }
-        return false;
-    }
 }

@@ -6,27 +6,33 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.PartId;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.command.BulkCommit;
+import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.StorePart;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The parts of large values: taken ahead of their commits, and read one by one. */
 public final class LargeValueService {
     /** Parts take turns of their own, so that a caller's commits do not wait behind the caller's parts. */
-    private static final String TURNS = " parts";
+    static final String TURNS = " parts";
 
     private final StateService state;
     private final ReplicatedLog log;
     private final AccessPolicy policy;
     private final LimitGuard guard;
+    private final BulkCommits bulk;
 
     public LargeValueService(StateService state, ReplicatedLog log, AccessPolicy policy, LimitGuard guard) {
         this.state = state;
         this.log = log;
         this.policy = policy;
         this.guard = guard;
+        this.bulk = new BulkCommits(state, log);
     }
 
     /** Keeps a part for a commit to come. A refusal fails the future. */
@@ -41,6 +47,19 @@ public final class LargeValueService {
             }
             throw Refusals.of(part.txnId(), reply);
         });
+    }
+
+    /**
+     * Commits a transaction that was uploaded as parts. Only the leader accepts it.
+     *
+     * @param parser converts the contents of the uploaded parts to the transaction
+     */
+    public CompletableFuture<Reply.Committed> commit(
+            CallContext caller, BulkCommit uploaded, Function<List<byte[]>, CommitTransaction> parser) {
+        policy.require(caller, Role.WRITER, uploaded.namespace());
+        guard.checkNamespace(uploaded.namespace());
+        guard.check(uploaded.txnId());
+        return bulk.commit(caller, uploaded, parser);
     }
 
     /** The content of a part. This node is asked first: what refers to a part is never applied before it. */

@@ -2,6 +2,8 @@ package io.statehouse.node.service;
 
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.LargeValue;
 import io.statehouse.statemachine.Limits;
@@ -16,6 +18,7 @@ import io.statehouse.statemachine.command.Sizes;
 import io.statehouse.statemachine.command.SystemCommand;
 import io.statehouse.statemachine.decide.RequestRules;
 import io.statehouse.statemachine.journal.JournalQuery;
+import io.statehouse.statemachine.json.LoneSurrogates;
 
 /** Checks what a caller sends against the node's bounds, before anything is proposed, and names the bound that was passed. */
 public final class LimitGuard {
@@ -43,7 +46,7 @@ public final class LimitGuard {
     /** Checks everything about a transaction but the inside of its values. */
     void check(CommitTransaction transaction) {
         requireId("txn_id", transaction.txnId().value());
-        Limits most = transaction.isMerge() ? limits.ofMerges() : limits;
+        Limits most = limitsOf(transaction);
         atMost(
                 "transactionOperationsMax",
                 most.transactionOperationsMax(),
@@ -58,10 +61,30 @@ public final class LimitGuard {
         for (KeyOperation operation : transaction.operations()) {
             check(operation);
             bytes += sizeOf(operation);
-            atMost("transactionBytesMax", limits.transactionBytesMax(), bytes);
+            atMost("transactionBytesMax", most.transactionBytesMax(), bytes);
             LargeValue large = operation.largeValue();
             largeBytes += large == null ? 0 : large.bytes();
-            atMost("largeTransactionBytesMax", Limits.DEFAULT.largeTransactionBytesMax(), largeBytes);
+            atMost("largeTransactionBytesMax", transaction.largeBytesMax(Limits.DEFAULT), largeBytes);
+        }
+    }
+
+    /** A node whose limits on transactions were lowered applies them to bulk commits too. */
+    private Limits limitsOf(CommitTransaction transaction) {
+        boolean isLowered = limits.transactionOperationsMax() < Limits.DEFAULT.transactionOperationsMax()
+                || limits.transactionBytesMax() < Limits.DEFAULT.transactionBytesMax();
+        return transaction.isBulk() && isLowered ? limits : transaction.limits(limits);
+    }
+
+    /** Refuses lone surrogates in values. A member below their feature level would refuse to edit such a value, and diverge. */
+    static void refuseLoneSurrogates(CommitTransaction transaction) {
+        for (KeyOperation operation : transaction.operations()) {
+            JsonBytes json = operation instanceof KeyOperation.Edit edit ? edit.argument() : operation.value();
+            if (json != null && !json.isInParts() && LoneSurrogates.areIn(JsonGuard.stored(json))) {
+                throw Refusals.invalid(
+                        "json",
+                        "a string contains a lone surrogate, which needs feature level " + FeatureLevel.LONE_SURROGATES
+                                + "; upgrade all members, or replace the character");
+            }
         }
     }
 
@@ -173,7 +196,7 @@ public final class LimitGuard {
         if (text.isEmpty()) {
             throw Refusals.invalid(field, "empty");
         }
-        if (JsonGuard.hasLoneSurrogate(text)) {
+        if (LoneSurrogates.areIn(text)) {
             throw Refusals.invalid(field, "half of a surrogate pair");
         }
     }

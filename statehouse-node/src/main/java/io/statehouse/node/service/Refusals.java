@@ -308,7 +308,7 @@ public final class Refusals {
     private static ServiceException partsMissing(Key key) {
         return new ServiceException(
                 ErrorKind.PARTS_MISSING,
-                "the value of key " + key.name()
+                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name())
                         + " lacks a part: it was not sent, or no commit referred to it in time; nothing was applied, send"
                         + " the parts and commit again",
                 detailsOf(key));

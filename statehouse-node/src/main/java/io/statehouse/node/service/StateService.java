@@ -7,6 +7,7 @@ import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TxnId;
@@ -88,7 +89,8 @@ public final class StateService {
         return commit(caller, transaction, log::proposeInline);
     }
 
-    private interface Proposal {
+    /** Puts a checked transaction into the log. */
+    interface Proposal {
         CompletableFuture<Reply> propose(String account, CommitTransaction transaction);
     }
 
@@ -110,8 +112,14 @@ public final class StateService {
 
     /** The same for a request that reaches the leader as a whole: from here the transaction is not sent on. */
     CompletableFuture<Reply.Committed> commitHere(CallContext caller, CommitTransaction transaction) {
+        return commitHere(caller, transaction, log::propose);
+    }
+
+    /** Like {@link #commitHere(CallContext, CommitTransaction)}, with another way into the log. */
+    CompletableFuture<Reply.Committed> commitHere(
+            CallContext caller, CommitTransaction transaction, Proposal proposal) {
         admit(caller, transaction);
-        return propose(caller, transaction, log::propose).whenComplete((committed, failure) -> {
+        return propose(caller, transaction, proposal).whenComplete((committed, failure) -> {
             count(transaction, committed);
             logFullQueue(failure);
         });
@@ -134,6 +142,9 @@ public final class StateService {
     private void admit(CallContext caller, CommitTransaction transaction) {
         authorize(caller, transaction);
         guard.check(transaction);
+        if (featureLevel() < FeatureLevel.LONE_SURROGATES) {
+            LimitGuard.refuseLoneSurrogates(transaction);
+        }
         rates.take(transaction);
     }
 

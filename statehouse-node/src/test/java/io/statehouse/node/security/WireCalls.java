@@ -19,6 +19,7 @@ import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CallerServiceGrpc;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
+import io.statehouse.proto.v1.CommitBulkRequest;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.CreateTokenRequest;
@@ -126,6 +127,12 @@ final class WireCalls {
             case "Query", "Execute" -> agent(namespace, id);
             case "HandleMcp" -> ping(namespace);
             case "GetPart" -> getPart(namespace);
+            case "CommitBulk" ->
+                CommitBulkRequest.newBuilder()
+                        .setTxnId(id)
+                        .setNamespace(namespace)
+                        .addSha256(ByteString.copyFrom(new byte[32]))
+                        .build();
             case "PutPart" -> putPart(namespace, id);
             case "CreateToken" -> createToken(namespace, id);
             case "RevokeToken" ->

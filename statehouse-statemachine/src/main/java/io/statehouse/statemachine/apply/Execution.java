@@ -6,6 +6,7 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.ValueHome;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.CheckDigest;
 import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.Command;
@@ -133,6 +134,7 @@ final class Execution {
             case RetainDue due -> retain();
             case RaiseFeatureLevel raise -> raise(raise);
             case ResetLogTime reset -> reset();
+            case BulkCommit bulk -> answer(bulk);
             case ClientCommand asked -> answer(asked);
         };
     }
@@ -230,6 +232,18 @@ final class Execution {
             throw new DivergedException(check.commitTs(), check.digest(), here);
         }
         return new Reply.Done();
+    }
+
+    private Reply answer(BulkCommit bulk) {
+        CommitTransaction commit = PartUploads.transaction(bulk, unit);
+        if (commit == null) {
+            return bulk.partsMissing();
+        }
+        Reply reply = answer(commit);
+        if (!isOfThisTryOnly(reply)) {
+            parts.decided(bulk, unit);
+        }
+        return reply;
     }
 
     private Reply answer(ClientCommand command) {

@@ -12,6 +12,7 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.PartCodec;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.LoggedBatch;
@@ -167,6 +168,11 @@ public final class StateMachine implements AutoCloseable {
 
     /** What a command was answered when it was executed. */
     private Reply repeat(Command command, Applied now) {
+        if (command instanceof BulkCommit) {
+            // Its parts were freed when it was decided, so there is no fingerprint to compare.
+            Reply kept = fate(command.txnId());
+            return kept == null ? memory.ledger().forgotten(now.logWallMillis()) : kept;
+        }
         if (!(command instanceof ClientCommand asked)) {
             return new Reply.Done();
         }

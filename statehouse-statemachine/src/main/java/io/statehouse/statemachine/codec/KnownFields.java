@@ -40,7 +40,7 @@ final class KnownFields {
         }
     }
 
-    private static void require(LoggedTransaction transaction) {
+    static void require(LoggedTransaction transaction) {
         check(transaction);
         check(transaction.getOrigin());
         for (LoggedLabel label : transaction.getOrigin().getLabelsList()) {

@@ -27,6 +27,7 @@ import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.CheckDigest;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.CommitTransaction;
@@ -113,6 +114,7 @@ public final class LogCodec {
                 .setTxnOwner(command.txnId().owner());
         return switch (command) {
             case CommitTransaction commit -> stored.setTransaction(TransactionCodec.toStored(commit));
+            case BulkCommit bulk -> stored.setBulkCommit(BulkCodec.toStored(bulk));
             case StorePart part ->
                 stored.setStorePart(LoggedPart.newBuilder()
                         .setNamespace(part.namespace())
@@ -184,6 +186,7 @@ public final class LogCodec {
         TxnId id = new TxnId(stored.getTxnId(), stored.getTxnOwner());
         return switch (stored.getCommandCase()) {
             case TRANSACTION -> TransactionCodec.toCommit(id, stored.getTransaction());
+            case BULK_COMMIT -> BulkCodec.toCommand(id, stored.getBulkCommit());
             case RESOLVE -> new ResolveTransaction(id);
             case CHECK_DIGEST -> toCheck(stored.getCheckDigest());
             case EXPIRE_DUE -> new ExpireDue();

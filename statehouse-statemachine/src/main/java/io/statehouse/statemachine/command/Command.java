@@ -4,7 +4,7 @@ import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.TxnId;
 
 /** What the log may ask of the replicated state. */
-public sealed interface Command permits ClientCommand, SystemCommand {
+public sealed interface Command permits BulkCommit, ClientCommand, SystemCommand {
     /** The caller's name for it; empty in a command that no caller asked for. */
     TxnId txnId();
 

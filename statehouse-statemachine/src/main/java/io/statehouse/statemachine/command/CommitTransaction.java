@@ -3,6 +3,7 @@ package io.statehouse.statemachine.command;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.List;
  * Apply all operations as one commit if all conditions hold, else nothing.
  *
  * @param isMerge whether it merges a timeline, or reverts an agent, and may have as many operations as that takes
+ * @param isBulk whether it reaches the log as a {@link BulkCommit}, which has higher limits
  */
 public record CommitTransaction(
         TxnId txnId,
@@ -18,7 +20,8 @@ public record CommitTransaction(
         List<CommitCondition> conditions,
         List<RecordedRead> readSet,
         CommitOrigin origin,
-        boolean isMerge)
+        boolean isMerge,
+        boolean isBulk)
         implements ClientCommand {
     /** Owns the ids of transactions that name no key. */
     public static final String NO_NAMESPACE = "\0";
@@ -32,7 +35,18 @@ public record CommitTransaction(
         readSet = List.copyOf(readSet);
     }
 
-    /** One that is no merge. */
+    /** Creates a transaction that fits a log entry. */
+    public CommitTransaction(
+            TxnId txnId,
+            List<KeyOperation> operations,
+            List<CommitCondition> conditions,
+            List<RecordedRead> readSet,
+            CommitOrigin origin,
+            boolean isMerge) {
+        this(txnId, operations, conditions, readSet, origin, isMerge, false);
+    }
+
+    /** Creates a transaction that fits a log entry and is no merge. */
     public CommitTransaction(
             TxnId txnId,
             List<KeyOperation> operations,
@@ -43,7 +57,25 @@ public record CommitTransaction(
     }
 
     public CommitTransaction under(TxnId id) {
-        return new CommitTransaction(id, operations, conditions, readSet, origin, isMerge);
+        return new CommitTransaction(id, operations, conditions, readSet, origin, isMerge, isBulk);
+    }
+
+    /** Returns this transaction as a bulk commit. */
+    public CommitTransaction inBulk() {
+        return new CommitTransaction(txnId, operations, conditions, readSet, origin, isMerge, true);
+    }
+
+    /** Returns the limits on the counts and the inline bytes of this kind of transaction. */
+    public Limits limits(Limits ordinary) {
+        if (isBulk) {
+            return ordinary.ofBulkCommits();
+        }
+        return isMerge ? ordinary.ofMerges() : ordinary;
+    }
+
+    /** Returns the limit on the total size of the values in parts of this kind of transaction. */
+    public long largeBytesMax(Limits ordinary) {
+        return isBulk ? ordinary.bulkLargeBytesMax() : ordinary.largeTransactionBytesMax();
     }
 
     /** Owns the ids of transactions that change nothing and look at a namespace first: who makes them may be a mere reader there. */
@@ -88,7 +120,8 @@ public record CommitTransaction(
         boolean isOnMain = operations.stream().allMatch(operation -> isOnMain(operation.key()))
                 && conditions.stream().allMatch(condition -> isOnMain(condition.key()))
                 && readSet.stream().allMatch(read -> isOnMain(read.key()));
-        return isOnMain && !isMerge ? ClientCommand.super.neededLevel() : FeatureLevel.TIMELINES;
+        return Math.max(
+                ClientCommand.super.neededLevel(), isOnMain && !isMerge ? FeatureLevel.FIRST : FeatureLevel.TIMELINES);
     }
 
     private static boolean isOnMain(Key key) {

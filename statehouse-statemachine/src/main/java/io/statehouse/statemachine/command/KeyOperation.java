@@ -27,7 +27,8 @@ public sealed interface KeyOperation {
 
     /** The value that it has in parts, and does not carry; null when there is none. */
     default @Nullable LargeValue largeValue() {
-        return null;
+        JsonBytes value = value();
+        return value != null && value.isInParts() ? value.parts() : null;
     }
 
     /** How long the key holds what it gets. */
@@ -43,6 +44,10 @@ public sealed interface KeyOperation {
     /** Whether its events alone tell which version it made. */
     default boolean isToldByEvents() {
         return true;
+    }
+
+    private static int levelOfParts(JsonBytes value) {
+        return value.parts().parts().size() > 1 ? FeatureLevel.LARGE_VALUES : FeatureLevel.ANY_VALUE_IN_PARTS;
     }
 
     /** One whose effect depends on what the store holds when it is applied: only the events say what it did. */
@@ -61,12 +66,7 @@ public sealed interface KeyOperation {
 
         @Override
         public int featureLevel() {
-            return value.isInParts() ? FeatureLevel.LARGE_VALUES : FeatureLevel.FIRST;
-        }
-
-        @Override
-        public @Nullable LargeValue largeValue() {
-            return value.isInParts() ? value.parts() : null;
+            return value.isInParts() ? levelOfParts(value) : FeatureLevel.FIRST;
         }
     }
 
@@ -96,7 +96,7 @@ public sealed interface KeyOperation {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.EDITS;
+            return value.isInParts() ? FeatureLevel.ANY_VALUE_IN_PARTS : FeatureLevel.EDITS;
         }
     }
 
@@ -127,17 +127,12 @@ public sealed interface KeyOperation {
     record PutIfAbsent(Key key, JsonBytes value, Lifetime lifetime) implements Computed {
         @Override
         public int featureLevel() {
-            return value.isInParts() ? FeatureLevel.LARGE_VALUES : FeatureLevel.PUTS_IF_ABSENT;
+            return value.isInParts() ? levelOfParts(value) : FeatureLevel.PUTS_IF_ABSENT;
         }
 
         @Override
         public boolean isToldByEvents() {
             return false;
-        }
-
-        @Override
-        public @Nullable LargeValue largeValue() {
-            return value.isInParts() ? value.parts() : null;
         }
     }
 

@@ -53,7 +53,7 @@ public final class RequestRules {
     /** The first rule that a transaction breaks; null when there is none. */
     public @Nullable Reply firstBroken(CommitTransaction commit, KnownTimelines timelines) {
         FieldRules rules = new FieldRules(limits);
-        Limits most = commit.isMerge() ? limits.ofMerges() : limits;
+        Limits most = commit.limits(limits);
         rules.atMost(
                 "transactionOperationsMax",
                 most.transactionOperationsMax(),
@@ -75,8 +75,8 @@ public final class RequestRules {
             largeBytes += large == null ? 0 : large.bytes();
             bytes += operation.valueBytes() + Sizes.of(operation.key());
         }
-        rules.atMost("transactionBytesMax", limits.transactionBytesMax(), bytes);
-        rules.atMost("largeTransactionBytesMax", limits.largeTransactionBytesMax(), largeBytes);
+        rules.atMost("transactionBytesMax", most.transactionBytesMax(), bytes);
+        rules.atMost("largeTransactionBytesMax", commit.largeBytesMax(limits), largeBytes);
         for (CommitCondition condition : commit.conditions()) {
             if (condition instanceof CommitCondition.AgentUnchangedSince since) {
                 check(since.agent(), timelines, rules);
@@ -121,7 +121,7 @@ public final class RequestRules {
         long parts = LargeValue.partsOf(value.bytes(), partBytes);
         int given = value.parts().size();
         rules.atMost("largeValueBytesMax", limits.largeValueBytesMax(), value.bytes());
-        rules.require(value.bytes() > partBytes, "parts", "a value of up to " + partBytes + " bytes is sent whole");
+        rules.require(value.bytes() > 0, "parts", "the value is empty");
         rules.require(
                 parts == given,
                 "parts",

@@ -180,24 +180,13 @@ public final class JsonCheck {
         return count;
     }
 
-    /** Half of a pair must be followed by the other at once, and only escapes write halves. */
     private void string() throws JsonSyntaxException {
         expect('"');
-        boolean isHalf = false;
         while (true) {
             int first = take();
-            boolean isOtherHalf = false;
             if (first == '\\') {
-                int escaped = escaped();
-                isOtherHalf = isHalf && Character.isLowSurrogate((char) escaped);
-                if (!isOtherHalf && (isHalf || Character.isLowSurrogate((char) escaped))) {
-                    throw error("a lone surrogate in a string");
-                }
-                isHalf = Character.isHighSurrogate((char) escaped);
+                int unused = escaped();
                 continue;
-            }
-            if (isHalf) {
-                throw error("a lone surrogate in a string");
             }
             if (first == '"') {
                 return;

@@ -38,7 +38,7 @@ public sealed interface JsonNode {
         }
     }
 
-    /** A string without lone surrogates. */
+    /** A string; it may contain lone surrogates. */
     record JsonString(String value) implements JsonNode {}
 
     /** Values in order. */

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 
 /**
  * Reads UTF-8 text as one JSON value, strictly by RFC 8259, and refuses what would not survive elsewhere: a name twice in
- * one object, broken UTF-8, a lone surrogate, a number of more than {@value #NUMBER_CHARS_MAX} characters, nesting beyond a
- * limit.
+ * one object, broken UTF-8, a number of more than {@value #NUMBER_CHARS_MAX} characters, nesting beyond a
+ * limit. An escaped lone surrogate is accepted, as the RFC's grammar does.
  */
 public final class JsonParser {
     /** Longer numbers are refused: comparing them would cost more than they can mean. */
@@ -163,11 +163,9 @@ public final class JsonParser {
 
     private String string() throws JsonSyntaxException {
         expect('"');
-        int start = at;
         String plain = plain();
         if (peek() == '"') {
             at++;
-            // UTF-8 has no surrogates; only an escape can make a lone one.
             return plain;
         }
         var chars = new StringBuilder(plain);
@@ -180,7 +178,6 @@ public final class JsonParser {
             }
         }
         at++;
-        refuseLoneSurrogates(chars, start);
         return chars.toString();
     }
 
@@ -250,20 +247,6 @@ public final class JsonParser {
             at++;
         }
         return (char) code;
-    }
-
-    private static void refuseLoneSurrogates(CharSequence chars, int start) throws JsonSyntaxException {
-        int i = 0;
-        while (i < chars.length()) {
-            char c = chars.charAt(i);
-            boolean isPair = Character.isHighSurrogate(c)
-                    && i + 1 < chars.length()
-                    && Character.isLowSurrogate(chars.charAt(i + 1));
-            if (Character.isSurrogate(c) && !isPair) {
-                throw new JsonSyntaxException("a lone surrogate in a string", start);
-            }
-            i += isPair ? 2 : 1;
-        }
     }
 
     private void skipSpace() {

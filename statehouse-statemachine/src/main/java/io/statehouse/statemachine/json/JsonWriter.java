@@ -63,7 +63,7 @@ public final class JsonWriter {
         int written = 0;
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\') {
+            if (c < ' ' || c == '"' || c == '\\' || LoneSurrogates.isAt(value, i)) {
                 out.putUtf8(value, written, i).putUtf8(escaped(c));
                 written = i + 1;
             }

@@ -4,8 +4,10 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.LargeValue;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.PartId;
+import io.statehouse.statemachine.codec.BulkCodec;
 import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.codec.PartCodec.Place;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.FieldRules;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -208,6 +210,31 @@ public final class PartUploads {
                 }
             }
         }
+        letGo(over, unit);
+    }
+
+    /** Returns the transaction that the parts of a bulk commit hold; null when a part is missing. */
+    public static @Nullable CommitTransaction transaction(BulkCommit bulk, Rows rows) {
+        List<byte[]> contents = new ArrayList<>();
+        for (PartId part : bulk.parts()) {
+            byte[] content = Parts.find(new Place(bulk.namespace(), part), rows);
+            if (content == null) {
+                return null;
+            }
+            contents.add(content);
+        }
+        return BulkCodec.decode(bulk.txnId(), contents);
+    }
+
+    /** Frees everything that was uploaded for a decided bulk commit in its namespace, the serialized transaction included. */
+    public void decided(BulkCommit bulk, WriteUnit unit) {
+        List<Place> over = new ArrayList<>();
+        waiting.forEach((place, part) -> {
+            if (place.namespace().equals(bulk.namespace())
+                    && part.upload().id().equals(bulk.txnId().value())) {
+                over.add(place);
+            }
+        });
         letGo(over, unit);
     }
 

@@ -182,8 +182,7 @@ class LargeValueTest extends LargeValueSession {
                 .isEqualTo(new Reply.LimitExceeded("partBytes", 16, 17));
         assertThat(commands.execute(large(4_097)))
                 .isEqualTo(new Reply.LimitExceeded("largeValueBytesMax", 4_096, 4_097));
-        assertThat(commands.execute(large(16)))
-                .isEqualTo(new Reply.Invalid("parts", "a value of up to 16 bytes is sent whole"));
+        assertThat(commands.execute(large(0))).isEqualTo(new Reply.Invalid("parts", "the value is empty"));
         assertThat(commands.execute(large(33)))
                 .isEqualTo(new Reply.Invalid("parts", "33 bytes are 3 parts of 16, not 2"));
         assertThat(contents()).isZero();

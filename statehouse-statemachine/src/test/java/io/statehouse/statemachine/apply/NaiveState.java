@@ -6,6 +6,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitOrigin;
@@ -135,6 +136,7 @@ public final class NaiveState {
     private Reply answer(Command command) {
         return switch (command) {
             case CommitTransaction commit -> decide(commit);
+            case BulkCommit bulk -> throw new IllegalArgumentException("the model takes the transaction itself");
             case SystemCommand system -> new Reply.Done();
             case SetRetention set -> valid(set, valid -> new Reply.RetentionSet());
             case SetQuota set -> valid(set, this::set);

@@ -27,6 +27,7 @@ class JsonParserTest {
                 "-1.50E+007",
                 "1e-400",
                 "\"\"",
+                "{\"\\ud800\":\"\\ude00\\ud83d\"}",
                 "\"a\\\"b\\\\\\n\u00e9\uD83D\uDE00\"",
                 "\"\\u001f\\r\\tplain\u007f\u2028\\u0000\"",
                 "[]",
@@ -76,8 +77,6 @@ class JsonParserTest {
                 "{\"a\":1} 2",
                 "{\"a\":1,\"a\":2}",
                 "{\"a\":1,\"\\u0061\":2}",
-                "\"\\ud800\"",
-                "\"\\ude00\\ud83d\"",
                 "/**/1"
             })
     void whatIsNotStrictJsonIsRefused(String text) {

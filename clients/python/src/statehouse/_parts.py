@@ -1,0 +1,141 @@
+"""Decides which values of a transaction are uploaded as parts, and whether it needs a bulk commit."""
+
+from dataclasses import dataclass, field
+from hashlib import sha256
+
+from ._requests import Fields
+from .exceptions import LimitExceeded
+
+# The limits of the API contract.
+_PART_BYTES = 1 << 18
+_INLINE_VALUE_BYTES_MAX = 1 << 20
+_LARGE_VALUE_BYTES_MAX = 64 << 20
+_COUNT_MAX = 1000
+_BYTES_MAX = 4 << 20
+_LARGE_BYTES_MAX = 256 << 20
+_BULK_COUNT_MAX = 50_000
+_BULK_BYTES_MAX = 32 << 20
+_BULK_LARGE_BYTES_MAX = 384 << 20
+_BULK_SERIALIZED_BYTES_MAX = 48 << 20
+
+_BULK_PARTS_MAX = 1600
+"""A namespace may have 2,048 pending parts; the rest is for the transaction itself, which is stored twice."""
+
+_FRAMING_BYTES = 32
+"""An upper estimate of the tags, lengths and numbers of one operation, condition or read."""
+
+_REFERENCE_BYTES = 40
+"""An upper estimate of a reference to one part."""
+
+_LISTS = {"operations": "transactionOperationsMax", "conditions": "conditionsMax", "read_set": "readSetMax"}
+_EDITS = ("add", "merge_patch", "json_patch")
+
+
+@dataclass
+class Plan:
+    """A transaction whose large values are replaced by references to parts."""
+
+    transaction: Fields
+    is_bulk: bool
+    parts: dict[tuple[str, bytes], memoryview] = field(default_factory=dict)
+    """The contents to upload, by namespace and SHA-256."""
+
+    def add(self, namespace: str, content: bytes) -> list[bytes]:
+        """Adds the parts of some bytes to the upload, and returns their hashes."""
+        whole = memoryview(content)
+        pieces = [whole[start : start + _PART_BYTES] for start in range(0, len(whole), _PART_BYTES)]
+        hashes = [sha256(piece).digest() for piece in pieces]
+        self.parts.update(((namespace, name), piece) for name, piece in zip(hashes, pieces, strict=True))
+        return hashes
+
+    def add_transaction(self, namespace: str, serialized: bytes) -> list[bytes]:
+        """Adds the serialized transaction of a bulk commit to the upload, and returns the hashes of its parts."""
+        _require("bulkSerializedBytesMax", _BULK_SERIALIZED_BYTES_MAX, len(serialized))
+        return self.add(namespace, serialized)
+
+
+def plan(transaction: Fields) -> Plan:
+    """Plans how a transaction is sent; raises LimitExceeded if no commit can hold it.
+
+    Values stay inline where possible, because only those can be patched and matched by `where`.
+    """
+    operations = transaction["operations"]
+    for name, limit in _LISTS.items():
+        _require(limit, _BULK_COUNT_MAX, len(transaction[name]))
+    sizes = [len(_value(one)) for one in operations]
+    _require("largeValueBytesMax", _LARGE_VALUE_BYTES_MAX, max(sizes, default=0))
+    edits = sum(len(one.get(kind, b"")) for one in operations for kind in _EDITS)
+    entries = [one for name in _LISTS for one in transaction[name]]
+    fixed = edits + sum(_key_bytes(one) + _FRAMING_BYTES for one in entries)
+
+    large = _largest(sizes, _BYTES_MAX - fixed, _PART_BYTES)
+    is_bulk = (
+        any(len(transaction[name]) > _COUNT_MAX for name in _LISTS)
+        or fixed + _inline_bytes(sizes, large) > _BYTES_MAX
+        or sum(sizes[index] for index in large) > _LARGE_BYTES_MAX
+    )
+    if is_bulk:
+        fixed = edits + sum(map(_key_bytes, operations))
+        large = _largest(sizes, _BULK_BYTES_MAX - fixed, _REFERENCE_BYTES)
+        _require("largeTransactionBytesMax", _BULK_LARGE_BYTES_MAX, sum(sizes[index] for index in large))
+        if sum(_count_parts(sizes[index]) for index in large) > _BULK_PARTS_MAX:
+            _require("transactionBytesMax", _BULK_BYTES_MAX, fixed + sum(sizes))
+        _require("transactionBytesMax", _BULK_BYTES_MAX, fixed + _inline_bytes(sizes, large))
+
+    planned = Plan(transaction, is_bulk)
+    if large:
+        referring = [_referring(one, planned) if index in large else one for index, one in enumerate(operations)]
+        planned.transaction = transaction | {"operations": referring}
+    return planned
+
+
+def _largest(sizes: list[int], room: int, least: int) -> set[int]:
+    """The indexes of all values that cannot be inline, and of the largest ones above `least` until the rest fits `room`."""
+    chosen: set[int] = set()
+    inline = sum(sizes)
+    for index in sorted(range(len(sizes)), key=sizes.__getitem__, reverse=True):
+        size = sizes[index]
+        if size <= _INLINE_VALUE_BYTES_MAX and (inline <= room or size <= least):
+            break
+        chosen.add(index)
+        inline -= size - _reference_bytes(size)
+    return chosen
+
+
+def _inline_bytes(sizes: list[int], large: set[int]) -> int:
+    return sum(_reference_bytes(size) if index in large else size for index, size in enumerate(sizes))
+
+
+def _reference_bytes(size: int) -> int:
+    return _REFERENCE_BYTES * (_count_parts(size) + 1)
+
+
+def _count_parts(size: int) -> int:
+    return -(-size // _PART_BYTES)
+
+
+def _key_bytes(entry: Fields) -> int:
+    # Names of the wrong type are reported when the request is built.
+    return len(f"{entry['namespace']}{entry['agent_id']}{entry['key']}".encode())
+
+
+def _value(operation: Fields) -> bytes:
+    """The JSON that an operation puts or appends; empty for other operations."""
+    return bytes(
+        operation.get("json") or operation.get("append") or operation.get("put_if_absent", {}).get("json", b"")
+    )
+
+
+def _referring(operation: Fields, planned: Plan) -> Fields:
+    value = _value(operation)
+    parts = {"bytes": len(value), "sha256": planned.add(operation["namespace"], value)}
+    rest = {name: one for name, one in operation.items() if name not in ("json", "append", "put_if_absent")}
+    if "put_if_absent" in operation:
+        return rest | {"put_if_absent": {"parts": parts}}
+    return rest | {"append_parts" if "append" in operation else "parts": parts}
+
+
+def _require(limit: str, most: int, actual: int) -> None:
+    if actual > most:
+        told = f"{limit} is {most}, the request has {actual}; divide it among several keys or commits"
+        raise LimitExceeded(told, "LIMIT_EXCEEDED", {"limit": limit, "max": str(most), "actual": str(actual)})
