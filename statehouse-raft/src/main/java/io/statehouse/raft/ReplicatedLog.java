@@ -99,6 +99,19 @@ public interface ReplicatedLog extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Fetches another member's forwarding key: a random secret that changes at each start and is served on the Raft port only.
+     * Presenting it at that member's API proves that a request comes from a member and not from a client.
+     */
+    default CompletableFuture<Long> readForwardingKey(Member member) {
+        return CompletableFuture.failedFuture(new LogException.Unavailable("this log has no other members", null));
+    }
+
+    /** Returns whether the key is this member's current forwarding key. */
+    default boolean isForwardingKey(long key) {
+        return false;
+    }
+
     /** The time by which keys expire and commits are dated, as far as this member knows it. It does not jump with one clock. */
     default InstantSource logTime() {
         return InstantSource.system();

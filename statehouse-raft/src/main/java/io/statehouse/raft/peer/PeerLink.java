@@ -99,6 +99,14 @@ public final class PeerLink implements AutoCloseable {
                 .thenApply(Math::toIntExact);
     }
 
+    /** Returns a member's forwarding key, or 0 if the member runs an earlier release, which neither has nor checks one. */
+    public CompletableFuture<Long> readForwardingKey(Member member) {
+        return ask(member, PeerMethods.READ_FORWARDING_KEY)
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? CompletableFuture.completedFuture(0L)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
     private CompletableFuture<Long> ask(Member member, MethodDescriptor<byte[], byte[]> method) {
         return ask(member, method, PeerMethods.request(clusterId));
     }

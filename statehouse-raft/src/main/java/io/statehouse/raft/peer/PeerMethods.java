@@ -43,6 +43,9 @@ public final class PeerMethods {
     /** Cluster id and an {@link AddressAnnouncement} → eight bytes: 1 when the member has found the peer there, 0 when not yet. */
     static final MethodDescriptor<byte[], byte[]> ANNOUNCE = method("Announce", MethodType.UNARY);
 
+    /** Cluster id → eight bytes: the member's forwarding key. Earlier releases do not implement it. */
+    static final MethodDescriptor<byte[], byte[]> READ_FORWARDING_KEY = method("ReadForwardingKey", MethodType.UNARY);
+
     /** Whom a call is meant for. At the address where a member was, another one may answer. */
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("statehouse-member", Metadata.ASCII_STRING_MARSHALLER);
 

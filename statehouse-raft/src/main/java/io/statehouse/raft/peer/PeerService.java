@@ -49,6 +49,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      * @param forcedIndex up to where this member's log is on its disk
      * @param appliedIndex up to where this member has applied its log
      * @param currentTerm the latest that this member knows
+     * @param forwardingKey the secret with which other members authenticate to this member's API
      */
     public record Answers(
             Supplier<CompletableFuture<Long>> confirmLeadership,
@@ -60,7 +61,8 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
             LongSupplier forcedIndex,
             LongSupplier appliedIndex,
             LongSupplier currentTerm,
-            int featureLevelMax) {}
+            int featureLevelMax,
+            long forwardingKey) {}
 
     public PeerService(Self self, Answers answers, List<ServerServiceDefinition> others) {
         this.self = self;
@@ -89,6 +91,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 .addMethod(PeerMethods.READ_AGREED_TIME, number(answers.agreedTime))
                 .addMethod(PeerMethods.READ_APPLIED, number(answers.appliedIndex))
                 .addMethod(PeerMethods.READ_FEATURE_LEVEL, number(() -> answers.featureLevelMax))
+                .addMethod(PeerMethods.READ_FORWARDING_KEY, number(() -> answers.forwardingKey))
                 .addMethod(PeerMethods.READ_MEMBERSHIP, unary(this::readMembership))
                 .addMethod(PeerMethods.ANNOUNCE, unary(this::takeAnnouncement))
                 .build();

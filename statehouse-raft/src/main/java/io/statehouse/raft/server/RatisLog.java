@@ -220,6 +220,17 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public CompletableFuture<Long> readForwardingKey(Member member) {
+        return orFailed(() -> running().link.readForwardingKey(member))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RatisFailures.waiting(failure)));
+    }
+
+    @Override
+    public boolean isForwardingKey(long key) {
+        return running().forwardingKey == key;
+    }
+
+    @Override
     public InstantSource logTime() {
         return () -> running().time.now();
     }

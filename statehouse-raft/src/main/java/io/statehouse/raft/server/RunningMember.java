@@ -40,6 +40,7 @@ import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.Reply;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -85,6 +86,8 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final Readiness readiness;
     final RemovalDetector removal;
     final LeadershipTransfer transfer;
+    final PeerLink link;
+    final long forwardingKey = new SecureRandom().nextLong();
 
     private final RaftOptions options;
     private final UUID clusterId;
@@ -93,7 +96,6 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final SnapshotDirectory directory;
     private final AppenderRegistry registry;
     private final ReadBarrier barrier;
-    private final PeerLink link;
     private final ClockRounds clockRounds;
     private final SnapshotSender sender;
     private final SnapshotInstall install;
@@ -186,7 +188,8 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                                 () -> division().getRaftLog().getFlushIndex(),
                                 () -> replica.entries().reached(),
                                 () -> division().getInfo().getCurrentTerm(),
-                                options.featureLevelMax()),
+                                options.featureLevelMax(),
+                                forwardingKey),
                         List.of(guard.identityService())));
         options.tls().tell(parameters);
         return parameters;
