@@ -7,6 +7,8 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.ledger.CommitRecall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,12 +24,36 @@ final class TxnOutcomes {
         this.owners = owners;
     }
 
-    /** What this node knows of an id. */
+    /** Returns the outcome of an id as far as this node has applied the log. */
     TransactionOutcome find(CallContext caller, TxnId id) {
         List<TxnId> ids = owners.all(caller, Role.READER, id);
-        TransactionOutcome fate =
-                log.query(machine -> TransactionOutcome.strongest(ids.stream().map(owned -> fateIn(machine, owned))));
-        return shown(caller, id, fate);
+        return shown(caller, id, orIndexed(ids, inLedger(ids)));
+    }
+
+    /** Aborts an id that has no outcome yet, in each namespace where the caller could have written under it. */
+    CompletableFuture<TransactionOutcome> end(CallContext caller, TxnId id) {
+        List<TxnId> ids = owners.all(caller, Role.WRITER, id);
+        // An abort is permanent, so none is proposed for a commit that only the index remembers.
+        TransactionOutcome remembered = inLedger(ids);
+        if (saysNoCommit(remembered) && orIndexed(ids, remembered) instanceof TransactionOutcome.Committed old) {
+            return CompletableFuture.completedFuture(shown(caller, id, old));
+        }
+        List<CompletableFuture<Reply>> replies = ids.stream()
+                .map(owned -> log.propose(caller.authority().account(), new ResolveTransaction(owned)))
+                .toList();
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(
+                        all -> {
+                            TransactionOutcome decided = TransactionOutcome.strongest(
+                                    replies.stream().map(reply -> TransactionOutcome.of(id, reply.join())));
+                            // This node may have been catching up at the first look.
+                            return shown(caller, id, orIndexed(ids, decided));
+                        },
+                        caller.threads());
+    }
+
+    private TransactionOutcome inLedger(List<TxnId> ids) {
+        return log.query(machine -> TransactionOutcome.strongest(ids.stream().map(owned -> fateIn(machine, owned))));
     }
 
     private static TransactionOutcome fateIn(StateMachine machine, TxnId id) {
@@ -35,17 +61,29 @@ final class TxnOutcomes {
         return reply == null ? new TransactionOutcome.Unknown() : TransactionOutcome.of(id, reply);
     }
 
-    /** Aborts an id that stands for nothing yet, in each namespace where the caller could have written under it. */
-    CompletableFuture<TransactionOutcome> end(CallContext caller, TxnId id) {
-        List<CompletableFuture<Reply>> replies = owners.all(caller, Role.WRITER, id).stream()
-                .map(owned -> log.propose(caller.authority().account(), new ResolveTransaction(owned)))
-                .toList();
-        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-                .thenApply(all -> shown(
-                        caller,
-                        id,
-                        TransactionOutcome.strongest(
-                                replies.stream().map(reply -> TransactionOutcome.of(id, reply.join())))));
+    /** Falls back on the transaction index, which still has a commit after the ledger has dropped its reply. */
+    private TransactionOutcome orIndexed(List<TxnId> ids, TransactionOutcome fromLedger) {
+        if (!saysNoCommit(fromLedger)) {
+            return fromLedger;
+        }
+        return log.query(machine -> {
+            CommittedTransaction commit = machine.provenance()
+                    .find(
+                            ids.getFirst(),
+                            found -> ids.stream().anyMatch(id -> id.isCommon() || found.isOwnedBy(id.owner())));
+            return commit == null ? fromLedger : new TransactionOutcome.Committed(CommitRecall.replyTo(commit));
+        });
+    }
+
+    /**
+     * Returns whether an outcome only means that the ledger has no commit. Earlier releases recorded an abort when an old
+     * commit was resolved. Other refusals are definite outcomes of the latest request under the id.
+     */
+    private static boolean saysNoCommit(TransactionOutcome outcome) {
+        return outcome instanceof TransactionOutcome.Unknown
+                || outcome instanceof TransactionOutcome.Aborted
+                || (outcome instanceof TransactionOutcome.Refused refused
+                        && refused.why().kind() == ErrorKind.TXN_ID_EXPIRED);
     }
 
     /** A refusal and a delete by prefix name keys, which only readers of their namespaces may know. */

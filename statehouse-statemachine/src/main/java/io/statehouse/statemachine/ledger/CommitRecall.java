@@ -20,8 +20,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Answers a repeated transaction from the journal, which has every commit for ever, when its reply is forgotten. */
-final class CommitRecall {
+public final class CommitRecall {
     private CommitRecall() {}
+
+    /** Rebuilds the reply to a commit from its journal entry. Operations that were skipped have no version in it. */
+    public static Reply.Committed replyTo(CommittedTransaction made) {
+        return reply(made, changes(made.events()));
+    }
 
     /** The first answer again; null when nothing was ever committed under the id. */
     static @Nullable Reply answer(Command command, Rows rows) {
@@ -49,13 +54,15 @@ final class CommitRecall {
         if (command instanceof CommitTransaction commit) {
             changes = changes(commit.operations(), made.events());
         }
-        return changes == null
-                ? new Reply.IdReused()
-                : new Reply.Committed(
-                        made.commitTs(),
-                        made.wallMillis(),
-                        changes.stream().map(KeyEvent::version).toList(),
-                        true);
+        return changes == null ? new Reply.IdReused() : reply(made, changes);
+    }
+
+    private static Reply.Committed reply(CommittedTransaction made, List<KeyEvent> changes) {
+        return new Reply.Committed(
+                made.commitTs(),
+                made.wallMillis(),
+                changes.stream().map(KeyEvent::version).toList(),
+                true);
     }
 
     /** The event of each operation, an append having a second one for its item; null when the events are of other operations. */
