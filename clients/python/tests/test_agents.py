@@ -15,7 +15,9 @@ from statehouse import (
     Conflict,
     EffectFailed,
     EffectUnderWay,
+    EffectUnknown,
     Fenced,
+    OutcomeUnknown,
     Put,
     Refused,
     UnserializableValue,
@@ -80,7 +82,37 @@ def test_a_result_that_is_no_json_does_not_repeat_the_effect(db: Client) -> None
     with pytest.raises(UnserializableValue, match="the effect happened") as raised:
         db.tools("a").once("make", 1, lambda: made)
     assert raised.value.output is made
-    assert db.tools("a").once("make", 1, lambda: "twice") is None
+    with pytest.raises(UnserializableValue, match="the effect happened; result not stored"):
+        db.tools("b").once("make", 1, lambda: "twice", attempts=3, repeatable=True)
+    (call,) = db.tools("a").list("succeeded")
+    db.tools("a").reconcile(call["key"], "made")
+    assert db.tools("b").once("make", 1, lambda: "twice") == "made"
+
+
+@pytest.mark.parametrize(
+    ("raised", "reported"),
+    [(EffectUnknown("read timed out"), AmbiguousEffect), (OutcomeUnknown("read timed out"), OutcomeUnknown)],
+)
+def test_an_unknown_outcome_is_listed_and_not_retried(db: Client, raised: Exception, reported: type[Exception]) -> None:
+    def send() -> None:
+        raise raised
+
+    tools = db.tools("a")
+    with pytest.raises(reported, match="read timed out"):
+        tools.once("send", 1, send, key="mail", attempts=3)
+    with pytest.raises(AmbiguousEffect):
+        tools.once("send", 1, lambda: "twice", key="mail", attempts=3)
+    assert [(call["key"], call["status"]) for call in tools.list("unknown")] == [("mail", "ambiguous")]
+    assert tools.list("failed") == []
+
+
+def test_an_approval_records_its_timeline_and_session(db: Client) -> None:
+    db.put("ada", "plan", 1)
+    db.timelines.create("try")
+    db.with_options(timeline="try").approvals("buyer").request("there", "buy", 1, session="s-1")
+    db.approvals("buyer").request("here", "buy", 1)
+    found = [(one.id, one.timeline, one.session) for one in db.approvals("ada").pending()]
+    assert found == [("here", "main", ""), ("there", "try", "s-1")]
 
 
 def test_a_result_of_any_size_is_kept(db: Client) -> None:

@@ -25,9 +25,15 @@ export interface Approval {
   readonly digest: string;
   readonly expires: Date;
   readonly decision: Decision | undefined;
+  /** The name of the timeline on which it was requested; undefined if an earlier release stored the request. */
+  readonly timeline?: string | undefined;
+  /** The session that the requester named. */
+  readonly session?: string | undefined;
 }
 
-interface Told extends Omit<Approval, "expires" | "decision"> {
+interface Told extends Omit<Approval, "expires" | "decision" | "timeline" | "session"> {
+  readonly timeline?: string | null;
+  readonly session?: string | null;
   readonly expires_at: string;
   readonly decision: { readonly by: string; readonly token?: string; readonly reason?: string; readonly at: string } | null;
 }
@@ -50,15 +56,16 @@ export class Approvals {
    * Requests approval, or returns the status of the request that was made under this `id`.
    *
    * So an agent that was restarted asks again and goes on. After `ttlMs`, a day unless said, it can neither be decided nor used.
+   * The request records the client's timeline and `session`, the id of the session or thread that needs the approval.
    */
   request(
     id: string,
     action: string,
     args: unknown,
-    o: { reason?: string | undefined; ttlMs?: number | undefined } & RepeatableOptions = {},
+    o: { reason?: string | undefined; ttlMs?: number | undefined; session?: string | undefined } & RepeatableOptions = {},
   ): Promise<Approval> {
     const asked = { requester: this.requester, reason: o.reason ?? "", ttl_ms: Math.ceil(o.ttlMs ?? 86_400_000) };
-    return this.execute("approval.request", { id, action, arguments: args ?? null, ...asked }, o);
+    return this.execute("approval.request", { id, action, arguments: args ?? null, session: o.session, ...asked }, o);
   }
 
   /** Its status; while it is pending, this returns after `waitMs` at the latest. */
@@ -141,6 +148,8 @@ function approval({ expires_at, decision, ...told }: Told): Approval {
     action: told.action,
     arguments: told.arguments,
     digest: told.digest,
+    timeline: told.timeline ?? undefined,
+    session: told.session ?? undefined,
     expires: new Date(expires_at),
     decision:
       decision === null

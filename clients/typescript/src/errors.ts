@@ -156,12 +156,21 @@ export class EffectFailed extends ToolError {
   override name = "EffectFailed";
 }
 
-/** The caller that did it ended without saying whether it happened, so it is not repeated until `reconcile`. */
+/** The effect may or may not have happened: its worker died or reported an unknown outcome. Settle it with `reconcile`. */
 export class AmbiguousEffect extends ToolError {
   override name = "AmbiguousEffect";
 }
 
-/** Another is still doing it. */
+/**
+ * Thrown by a tool that cannot tell whether its side effect happened, for example after a timeout on a request that was sent.
+ *
+ * `once` then records the call as ambiguous instead of failed, so remaining attempts do not repeat it.
+ */
+export class EffectUnknown extends StatehouseError {
+  override name = "EffectUnknown";
+}
+
+/** Another worker is still running the effect. */
 export class EffectUnderWay extends ToolError {
   override name = "EffectUnderWay";
 }

@@ -2,6 +2,7 @@
 
 export type { Token } from "./admin.js";
 export type { Approval, Approvals, Decision } from "./approvals.js";
+export type { AsJson, ToolResult } from "./as-json.js";
 export type { Amounts, Budgets, Reservation, Settlement, Spender, Spending } from "./budgets.js";
 export type { CallOptions, RepeatableOptions } from "./calls.js";
 export {
@@ -48,7 +49,7 @@ export type {
   Sessions,
 } from "./sessions.js";
 export type { KeyOfAgent, MergeOptions, NewTimeline, Timeline, TimelineChange, Timelines } from "./timelines.js";
-export type { OnceOptions, Tools } from "./tools.js";
+export type { OnceOptions, ToolStatus, Tools } from "./tools.js";
 export type { Transaction } from "./transaction.js";
 export type {
   Activity,

@@ -1,6 +1,7 @@
-/** Effects of tools that happen once, however many callers ask for them. */
+/** Runs the side effects of tools at most once per key. */
 
 import { unlessAborted } from "./aborts.js";
+import type { ChangedByJson, ToolResult } from "./as-json.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { put } from "./changes.js";
 import { commit } from "./commit.js";
@@ -8,6 +9,7 @@ import {
   AmbiguousEffect,
   EffectFailed,
   EffectUnderWay,
+  EffectUnknown,
   LimitExceeded,
   OutcomeUnknown,
   Refused,
@@ -39,11 +41,14 @@ export interface OnceOptions extends CallOptions {
   attempts?: number | undefined;
   /** How long after the first failure it may be tried again, and twice as long after each further one; 0. */
   retryAfterMs?: number | undefined;
-  /** It is done again when the caller that did it died. */
+  /** The effect is safe to repeat: it is retried once if its worker died or its outcome is unknown. */
   repeatable?: boolean | undefined;
   /** The id of an approval that the effect needs and uses up. */
   approval?: string | undefined;
 }
+
+/** The status of a tool call. An ambiguous one may or may not have happened. */
+export type ToolStatus = "running" | "succeeded" | "failed" | "ambiguous";
 
 interface Claim {
   readonly key: string;
@@ -51,7 +56,7 @@ interface Claim {
   readonly attempt: number;
   readonly status: string;
   readonly output: unknown;
-  readonly error: string;
+  readonly error: string | null;
   readonly holder: string;
 }
 
@@ -71,12 +76,14 @@ const APART = "tool-results";
 const REFERENCE = "@result";
 /** A day longer than the server keeps the record. */
 const APART_MS = 31 * 86_400_000;
+/** Begins the error of a call that succeeded with a result that could not be stored. */
+const NOT_STORED = "result not stored: ";
 
 /**
- * Of all callers under one key one does the effect, and the others get its result.
+ * Runs a side effect at most once per key. One caller runs it, and all others get its recorded outcome.
  *
- * If the caller that ran the effect died before it recorded the outcome, it is unknown whether the effect
- * happened. Then `AmbiguousEffect` is thrown instead of doing it again, until a caller reconciles it.
+ * If the worker dies before it records the outcome, or the effect throws `EffectUnknown`, nobody knows whether the effect
+ * happened. Calls then throw `AmbiguousEffect` until the call is reconciled.
  */
 export class Tools {
   constructor(
@@ -85,12 +92,28 @@ export class Tools {
   ) {}
 
   /**
-   * Does an effect once for a tool and its input, or gives the result of when it was done; either way as JSON keeps it.
+   * Runs an effect once for a tool and its input, or returns the recorded result. The result is always decoded JSON, so a
+   * `Date` in it comes back as a string.
+   *
+   * An effect that cannot tell whether it happened, as after a timeout, throws `EffectUnknown`. The call becomes ambiguous and
+   * is not retried. The same holds if the effect throws `OutcomeUnknown`.
    *
    * A caller that aborts this before the effect begins gets the signal's reason at once. An effect that is granted after that
    * counts as failed.
    */
-  async once<T = Json>(name: string, input: unknown, effect: () => Promise<T> | T, o: OnceOptions = {}): Promise<T> {
+  once<T, _Inferred>(
+    // This form applies only if JSON changes T. The second type parameter keeps `once<T>(…)` from selecting it.
+    name: string & ChangedByJson<T>,
+    input: unknown,
+    effect: () => Promise<T> | T,
+    o?: OnceOptions,
+  ): Promise<ToolResult<T>>;
+  /**
+   * Runs an effect once for a tool and its input, or returns the recorded result. This form applies if JSON preserves `T`, or if
+   * the caller asserts that it does by naming `T` or passing on a type parameter.
+   */
+  once<T = Json>(name: string, input: unknown, effect: () => Promise<T> | T, o?: OnceOptions): Promise<T>;
+  async once(name: string, input: unknown, effect: () => unknown, o: OnceOptions = {}): Promise<unknown> {
     o.signal?.throwIfAborted();
     const waitMs = waitTime(o.waitMs ?? this.calls.options.timeoutMs);
     const claimMs = Math.ceil(o.claimMs ?? 30_000);
@@ -118,15 +141,15 @@ export class Tools {
     });
     const claim = await unlessAborted(o.signal, claimed, (late) => this.leave(late));
     if (typeof claim.token !== "number") {
-      return (await this.whole(result(name, claim))) as T;
+      return this.whole(result(name, claim));
     }
     const granted = { key: claim.key, token: claim.token };
     const stop = this.showSigns({ ...granted, ttl_ms: claimMs }, claimMs / SIGNS_PER_CLAIM);
     try {
       const delayMs = Math.min((o.retryAfterMs ?? 0) * 2 ** (claim.attempt - 1), RETRY_AFTER_MS_MAX);
-      const output = await this.do(granted, effect, delayMs);
-      // No other caller may take the effect over while the claim lasts, so the outcome is retried for that long.
-      return await new Tools(this.calls.onMain(claimMs), this.holder).tell(granted, output);
+      // No other worker can take over while the claim lasts, so recording the outcome is retried for that long.
+      const recorder = new Tools(this.calls.onMain(claimMs), this.holder);
+      return await recorder.tell(granted, await recorder.do(granted, effect, delayMs));
     } finally {
       stop();
     }
@@ -168,9 +191,14 @@ export class Tools {
     try {
       return await effect();
     } catch (error) {
-      const told = { ...claim, outcome: "failed", error: String(error), retry_after_ms: Math.floor(retryAfterMs) };
-      // If that fails the effect becomes ambiguous; what it failed with is worth more to the caller.
-      await this.calls.execute("tools.finish", told).catch(() => undefined);
+      const isUnknown = error instanceof EffectUnknown || error instanceof OutcomeUnknown;
+      const outcome = isUnknown ? { outcome: "unknown" } : { outcome: "failed", retry_after_ms: Math.floor(retryAfterMs) };
+      // If recording fails, the claim expires and the call becomes ambiguous. The tool's own error matters more to the caller.
+      await this.calls.execute("tools.finish", { ...claim, ...outcome, error: String(error) }).catch(() => undefined);
+      if (error instanceof EffectUnknown) {
+        const message = `the outcome is unknown: ${error.message}; find out and reconcile('${claim.key}', …)`;
+        throw new AmbiguousEffect(message, claim.key, { cause: error });
+      }
       throw error;
     }
   }
@@ -197,17 +225,17 @@ export class Tools {
         throw error;
       }
       // It happened, and must not happen again for the sake of its result.
-      await this.succeeded(claim);
+      await this.succeeded(claim, undefined, NOT_STORED + (error as Error).message);
       const message = `the effect happened, and its result is kept as null: ${(error as Error).message}`;
       throw isTooLarge ? new LimitExceeded(message, error.code, error.details) : new UnserializableValue(message);
     }
     return decode(kept.text);
   }
 
-  private async succeeded(claim: Granted, result?: JsonText): Promise<void> {
+  private async succeeded(claim: Granted, result?: JsonText, notStoredError?: string): Promise<void> {
     try {
       const output = result && (await this.recorded(result));
-      await this.calls.execute("tools.finish", { ...claim, outcome: "succeeded", output });
+      await this.calls.execute("tools.finish", { ...claim, outcome: "succeeded", output, error: notStoredError });
     } catch (error) {
       if (error instanceof LimitExceeded || error instanceof OutcomeUnknown) {
         throw error;
@@ -249,13 +277,34 @@ export class Tools {
     return decode(text);
   }
 
-  /** What is known of an effect. */
+  /** Returns the record of a call, with its complete output. */
   async get(key: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>> {
     const told = await this.calls.query<Record<string, Json>>("tools.get", { key }, o);
     return { ...told, output: (await this.whole(told.output)) as Json };
   }
 
-  /** Says what came of an effect that was ambiguous: it happened with this `output`, or it did not, with this `error`. */
+  /**
+   * Returns the calls of the namespace that have a `status`, in no particular order and without their outputs. `"unknown"` means
+   * `"ambiguous"`. Reads every record, page by page.
+   */
+  async list(
+    o: { status?: ToolStatus | "unknown" | "all" | undefined } & CallOptions = {},
+  ): Promise<Readonly<Record<string, Json>>[]> {
+    const calls: Record<string, Json>[] = [];
+    let after: string | null = "";
+    while (after !== null) {
+      const page: { calls: typeof calls; next: string | null } = await this.calls.query(
+        "tools.list",
+        { status: o.status, after },
+        o,
+      );
+      calls.push(...page.calls);
+      after = page.next;
+    }
+    return calls;
+  }
+
+  /** Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`. */
   async reconcile(key: string, outcome: { output: unknown } | { error: string }, o: RepeatableOptions = {}): Promise<void> {
     const told =
       "error" in outcome
@@ -273,9 +322,12 @@ function result(name: string, claim: Claim): unknown {
   const { key } = claim;
   switch (claim.status) {
     case "succeeded":
+      if (claim.output === null && claim.error?.startsWith(NOT_STORED)) {
+        throw new UnserializableValue(`the effect happened; ${claim.error}; supply one with reconcile('${key}', { output })`);
+      }
       return claim.output;
     case "failed":
-      throw new EffectFailed(claim.error, key);
+      throw new EffectFailed(claim.error ?? "", key);
     case "ambiguous":
       throw new AmbiguousEffect(`the outcome of ${name} is unknown; find out and reconcile('${key}', …)`, key);
     default:

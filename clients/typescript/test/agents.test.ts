@@ -8,6 +8,7 @@ import {
   Conflict,
   EffectFailed,
   EffectUnderWay,
+  EffectUnknown,
   Fenced,
   type Fetch,
   type Json,
@@ -169,8 +170,80 @@ test("a result that cannot be kept does not repeat the effect, and is in the err
         return error.output === result;
       },
     );
-    assert.equal(await tools.once<unknown>("make", input, () => "twice"), null);
+    await assert.rejects(
+      tools.once("make", input, () => "twice"),
+      { name: "UnserializableValue", message: /result not stored/ },
+    );
   }
+});
+
+test("an unknown outcome is listed and not retried", async () => {
+  const tools = (await client()).tools("a");
+  let sent = 0;
+  const send = (): never => {
+    sent++;
+    throw new EffectUnknown("read timed out");
+  };
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await assert.rejects(tools.once("send", 1, send, { key: "mail", attempts: 3 }), AmbiguousEffect);
+  }
+  assert.equal(sent, 1);
+  const calls = await tools.list({ status: "unknown" });
+  assert.deepEqual(
+    calls.map(({ key, status }) => [key, status]),
+    [["mail", "ambiguous"]],
+  );
+  assert.deepEqual(await tools.list({ status: "failed" }), []);
+  assert.equal((await tools.list()).length, 1);
+});
+
+test("once is typed as the JSON of its result", async () => {
+  const tools = (await client()).tools("a");
+  class Receipt {
+    readonly at = new Date(0);
+    readonly lines = [{ sent: new Date(0), pieces: 2 }];
+    print(): string {
+      return "receipt";
+    }
+  }
+  const receipt = await tools.once("buy", 1, async () => new Receipt());
+  const times: (string | undefined)[] = [receipt.at, receipt.lines[0]?.sent];
+  assert.deepEqual(times, ["1970-01-01T00:00:00.000Z", "1970-01-01T00:00:00.000Z"]);
+  // @ts-expect-error: methods are not stored
+  assert.equal(receipt.print, undefined);
+  const missing: string | null = await tools.once("find", 1, (): string | undefined => undefined);
+  assert.equal(missing, null);
+
+  // What JSON preserves keeps its type, and so does a type that the caller names or passes on.
+  interface Order {
+    readonly kind: "order";
+    readonly note?: string;
+  }
+  const order: Order = await tools.once("order", 1, () => ({ kind: "order" }));
+  const passOn = async <T>(effect: () => Promise<T>): Promise<T> => {
+    const result = await tools.once("pass", 1, effect);
+    return result;
+  };
+  assert.deepEqual(await passOn(async () => order), order);
+  const named: Receipt = await tools.once<Receipt>("buy", 1, () => new Receipt());
+  assert.deepEqual(named, receipt);
+  const nothing: Promise<void> = tools.once("rest", 1, async () => {});
+  await nothing;
+});
+
+test("an approval records its timeline and session", async () => {
+  const db = await client();
+  await db.put("ada", "plan", 1);
+  await db.timelines.create("try");
+  await db.with({ timeline: "try" }).approvals("buyer").request("there", "buy", 1, { session: "s-1" });
+  await db.approvals("buyer").request("here", "buy", 1);
+  assert.deepEqual(
+    (await db.approvals("ada").pending()).map(({ id, timeline, session }) => [id, timeline, session]),
+    [
+      ["here", "main", undefined],
+      ["there", "try", "s-1"],
+    ],
+  );
 });
 
 test("a result of any size is kept, also by the Python client", async () => {

@@ -127,7 +127,7 @@ class EffectFailed(ToolError):
 
 
 class AmbiguousEffect(ToolError):
-    """The caller that did it ended without saying whether it happened, so it is not repeated until `reconcile`."""
+    """The effect may or may not have happened: its worker died or reported an unknown outcome. Settle it with `reconcile`."""
 
     def __init__(self, message: str = "", key: str = "", output: Any = None) -> None:
         super().__init__(message, key)
@@ -136,7 +136,14 @@ class AmbiguousEffect(ToolError):
 
 
 class EffectUnderWay(ToolError):
-    """Another is still doing it."""
+    """Another worker is still running the effect."""
+
+
+class EffectUnknown(StatehouseError):
+    """Raised by a tool that cannot tell whether its side effect happened, as after a timeout on a request that was sent.
+
+    `once` then records the call as ambiguous instead of failed, so remaining attempts do not repeat it.
+    """
 
 
 # What the class Statehouse raises.

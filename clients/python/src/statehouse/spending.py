@@ -31,6 +31,10 @@ class Approval:
     digest: str
     expires_at: datetime
     decision: Decision | None
+    timeline: str = ""
+    """The name of the timeline on which it was requested; empty if an earlier release stored the request."""
+    session: str = ""
+    """The session that the requester named, or empty."""
 
     @property
     def grant(self) -> tuple[str, str]:
@@ -71,6 +75,8 @@ def approval(told: Mapping[str, Any]) -> Approval:
         told["digest"],
         _time(told["expires_at"]),
         decided and Decision(decided["by"], decided["token"] or "", decided["reason"] or "", _time(decided["at"])),
+        told.get("timeline") or "",
+        told.get("session") or "",
     )
 
 

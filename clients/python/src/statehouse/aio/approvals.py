@@ -33,13 +33,17 @@ class AsyncApprovals:
         *,
         reason: str = "",
         ttl: float = 86400.0,
+        session: str = "",
         id: str | None = None,
     ) -> Approval:
         """Requests an approval of this name, or returns the status of the request that was made for it.
 
         So an agent that was restarted asks again and goes on. After `ttl` seconds it can neither be decided nor used.
+        The request records the client's timeline and `session`, the id of the session or thread that needs the approval.
         """
         asked: Fields = {"requester": self._requester, "reason": reason, "ttl_ms": int(ttl * 1000)}
+        if session:
+            asked["session"] = session
         return await self._execute("approval.request", _action(approval, action, arguments) | asked, id)
 
     async def get(self, approval: str, *, wait: float = 0.0) -> Approval:

@@ -1,7 +1,8 @@
 # Made from aio/tools.py by tools/make_sync.py; change that one.
-"""Effects of tools that happen once, however many callers ask for them."""
+"""Runs the side effects of tools at most once per key."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -14,6 +15,8 @@ from ..exceptions import (
     AmbiguousEffect,
     EffectFailed,
     EffectUnderWay,
+    EffectUnknown,
+    OutcomeUnknown,
     StatehouseError,
     UnserializableValue,
 )
@@ -39,13 +42,15 @@ _PIECE = 250_000
 """Characters, so at most as many bytes."""
 _REFERENCE = "@result"
 """What stands in the record then: the name of the pieces under this one."""
+_NOT_STORED = "result not stored: "
+"""Begins the error of a call that succeeded with a result that could not be stored."""
 
 
 class Tools:
-    """Of all callers under one key one does the effect, and the others get its result.
+    """Runs a side effect at most once per key. One caller runs it, and all others get its recorded outcome.
 
-    If the caller that ran the effect died before it recorded the outcome, it is unknown whether the
-    effect happened. Then `AmbiguousEffect` is raised instead of doing it again, until a caller reconciles it.
+    If the worker dies before it records the outcome, or the effect raises `EffectUnknown`, nobody knows whether the effect
+    happened. Calls then raise `AmbiguousEffect` until the call is reconciled.
     """
 
     def __init__(self, calls: Calls, holder: str, commit: Callable[..., Commit]) -> None:
@@ -68,15 +73,21 @@ class Tools:
         approval: str | None = None,
         id: str | None = None,
     ) -> Any:
-        """Does an effect once for a tool and its input, or gives the result of when it was done; either way as JSON keeps it.
+        """Runs an effect once for a tool and its input, or returns the recorded result. The result is always decoded JSON.
 
-        `key` names the effect instead of tool and input. `wait` is how long to wait for another who is doing it, `claim` how
-        long after its last renewal a caller counts as dead. An effect that raised may be tried `attempts` times in
-        all, `retry_after` seconds after the first failure and twice as long after each further one. A `repeatable` one is
-        done again when the caller that did it died. An effect that needs an `approval` uses up the one of that id.
+        `key` identifies the call instead of tool and input. `wait` is how long to wait for another worker that is running it,
+        and `claim` how long after its last heartbeat a worker counts as dead. An effect that raised may be tried `attempts`
+        times in all, `retry_after` seconds after the first failure and twice as long after each further one. An `approval` is
+        used up by the claim.
 
-        `id` is that of the `OutcomeUnknown` which the same call has just ended with, and no other: who claims under it again
-        may do the effect, so one that was kept over a crash would do it twice.
+        An effect that cannot tell whether it happened, as after a timeout, raises `EffectUnknown`. The call becomes ambiguous
+        and is not retried, except once if it is `repeatable`. The same holds if the worker dies or the effect raises
+        `OutcomeUnknown`.
+
+        A result that is not JSON raises `UnserializableValue`, in later calls too, until `reconcile` supplies a result.
+
+        `id` must come from the `OutcomeUnknown` that the same call has just raised. A claim repeated under its id is granted
+        again, so an id kept across a crash would run the effect twice.
         """
         patience = self._calls.options.timeout if wait is None else min(wait, WAIT_MAX)
         asked: Fields = {
@@ -97,7 +108,7 @@ class Tools:
         delay = min(retry_after * 2 ** (told["attempt"] - 1), _RETRY_AFTER_MAX)
         renewal = granted | {"ttl_ms": int(claim * 1000)}
         with repeating(claim / SIGNS, sign(partial(self._calls.execute, "tools.renew", renewal))):
-            output = self._do(granted, effect, delay)
+            output = self._do(granted, effect, delay, claim)
             return unless_left(self._tell(granted, output, claim))
 
     def _leave(self, told: Fields) -> None:
@@ -106,35 +117,45 @@ class Tools:
             why = {"outcome": "failed", "error": "the caller left before the effect began"}
             self._calls.execute("tools.finish", {"key": told["key"], "token": told["token"]} | why)
 
-    def _do(self, claim: Fields, effect: Callable[[], Any], delay: float) -> Any:
+    def _do(self, claim: Fields, effect: Callable[[], Any], delay: float, lasts: float) -> Any:
         try:
             return answer_of(effect)
+        except EffectUnknown as error:
+            self._report(claim | {"outcome": "unknown"}, error, lasts)
+            key = claim["key"]
+            raise AmbiguousEffect(
+                f"the outcome is unknown: {error}; find out and reconcile('{key}', …)", key
+            ) from error
+        except OutcomeUnknown as error:
+            self._report(claim | {"outcome": "unknown"}, error, lasts)
+            raise
         except Exception as error:
-            failed: Fields = {"outcome": "failed", "error": f"{type(error).__name__}: {error}"}
-            try:
-                self._calls.execute("tools.finish", claim | failed | {"retry_after_ms": int(delay * 1000)})
-            except StatehouseError:
-                # The effect becomes ambiguous; what it failed with is worth more to the caller.
-                pass
+            self._report(claim | {"outcome": "failed", "retry_after_ms": int(delay * 1000)}, error, lasts)
             raise
 
+    def _report(self, outcome: Fields, error: Exception, lasts: float) -> None:
+        """Records what an effect raised. If that fails, the claim expires and the call becomes ambiguous."""
+        with suppress(StatehouseError):
+            self._recorder(lasts).execute("tools.finish", outcome | {"error": f"{type(error).__name__}: {error}"})
+
+    def _recorder(self, lasts: float) -> Calls:
+        """Retries for as long as the claim lasts, since no other worker can take over until then."""
+        return self._calls.view(timeout=max(self._calls.options.timeout, lasts))
+
     def _tell(self, claim: Fields, output: Any, lasts: float) -> Any:
-        """Says that the effect happened. It must not happen again for the sake of its result, nor may that be lost."""
-        unkept = ""
+        """Records that the effect succeeded, even if its result cannot be stored: it must not run again."""
+        finished = claim | {"outcome": "succeeded"}
         try:
             text = _json.encode(output, "the result").decode()
         except UnserializableValue as error:
-            text, unkept = "null", str(error)
-        # Retry for as long as the claim lasts: until then no other caller may take the effect over.
-        calls = self._calls.view(timeout=max(self._calls.options.timeout, lasts))
+            text, finished["error"] = "null", f"{_NOT_STORED}{error}"
         try:
-            kept = self._kept(text)
-            calls.execute("tools.finish", claim | {"outcome": "succeeded", "output": kept})
+            self._recorder(lasts).execute("tools.finish", finished | {"output": self._kept(text)})
         except StatehouseError as error:
             told = f"the effect happened, but recording it failed: {error}; reconcile('{claim['key']}', error.output)"
             raise AmbiguousEffect(told, claim["key"], output) from error
-        if unkept:
-            raise UnserializableValue(f"the effect happened, and its result is kept as None: {unkept}", output)
+        if "error" in finished:
+            raise _not_stored(claim["key"], finished["error"], output)
         return _json.decode(text)
 
     def _kept(self, text: str) -> Any:
@@ -158,6 +179,8 @@ class Tools:
     def _result(self, name: str, told: Fields) -> Any:
         key = told["key"]
         match told["status"]:
+            case "succeeded" if told["output"] is None and str(told["error"]).startswith(_NOT_STORED):
+                raise _not_stored(key, told["error"])
             case "succeeded":
                 return self._whole(told["output"])
             case "failed":
@@ -168,16 +191,33 @@ class Tools:
                 raise EffectUnderWay(f"{told['holder']} is still doing {name}", key)
 
     def get(self, key: str) -> dict[str, Any]:
-        """What is known of an effect."""
+        """Returns the record of a call, with its complete output."""
         told = _json.decode(self._calls.query("tools.get", {"key": key}))
         return dict(told) | {"output": self._whole(told["output"])}
 
+    def list(self, status: str = "all") -> Sequence[dict[str, Any]]:
+        """Returns the calls of the namespace that have a status, in no particular order and without their outputs.
+
+        `status` is running, succeeded, failed, ambiguous (or unknown), or all. Reads every record, page by page.
+        """
+        calls = []
+        after: str | None = ""
+        while after is not None:
+            page = _json.decode(self._calls.query("tools.list", {"status": status, "after": after}))
+            calls += page["calls"]
+            after = page["next"]
+        return calls
+
     def reconcile(self, key: str, output: Any = None, *, error: str | None = None, id: str | None = None) -> None:
-        """Says what came of an effect that was ambiguous: it happened with this result, or with `error` that it did not."""
+        """Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`."""
         kept = self._kept(_json.encode(output, "the result").decode())
         outcome = "succeeded" if error is None else "failed"
         told: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
         self._calls.execute("tools.reconcile", told, id)
+
+
+def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:
+    return UnserializableValue(f"the effect happened; {error}; supply a JSON result with reconcile('{key}', …)", output)
 
 
 def _is_reference(output: Any) -> bool:

@@ -47,6 +47,14 @@ function deciding({ id, digest }, decision) {
 const Decided = ({ decision }) =>
     html`<p class="soft">${decision.decision} by ${printable(decision.by)}${decision.token && decision.token !== decision.by ? ` (token ${printable(decision.token)})` : ""} <${Ago} ms=${Date.parse(decision.at)} />${decision.reason && `: ${printable(decision.reason)}`}</p>`;
 
+/**
+ * Shows where a request was made. All timelines share one queue, so a request from a timeline is marked.
+ *
+ * @param {{ timeline?: string | null, session?: string | null }} props
+ */
+const Source = ({ timeline, session }) =>
+    html`${timeline && timeline !== "main" && html`<p><span class="chip accent">on timeline ${printable(timeline)}</span></p>`}${session && html`<p class="soft">Session <span class="mono whole">${printable(session)}</span></p>`}`;
+
 /** @param {{ approval: any }} props */
 function Approval({ approval }) {
     const { id, status, action, requester, reason, decision } = approval;
@@ -59,6 +67,7 @@ function Approval({ approval }) {
     return html`<section class="card panel"><header><h2 class="mono whole">${printable(action)}</h2><span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status === "pending" ? "waits" : status}</span><span class="soft cut">${printable(id)}</span>
             <span class="grow" />${isOpen && html`<span class="soft">${left > 0 ? `ends in ${lasting(left)}` : "about to end"}</span>`}</header>
         <div class="ask"><p>${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${reason && `: ${printable(reason)}`}</p>
+            <${Source} timeline=${approval.timeline} session=${approval.session} />
             <${Box} text=${approval.arguments} name=${action} />
             ${decision && html`<${Decided} decision=${decision} />`}
             ${isOpen && html`<div class="steps">${status === "pending" && approving}<${CopyButton} text=${deciding(approval, "refuse")}>${status === "pending" ? "Copy the command that refuses" : "Copy the command that withdraws it"}<//></div>`}</div></section>`;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.statehouse.client.Commit;
+import io.statehouse.client.EffectUnknownException;
 import io.statehouse.client.Json;
 import io.statehouse.client.Lease;
 import io.statehouse.client.Leases;
@@ -304,5 +305,39 @@ class AgentClientTest {
                         .build()))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(RefusalCode.NOT_APPLICABLE));
         assertThat(client.get("ada", "notes").version()).isEqualTo(3);
+    }
+
+    @Test
+    void effectWithAnUnknownOutcomeIsListedAndNotRetried() {
+        AtomicInteger sent = new AtomicInteger();
+        Tools tools = client.agentLayer().tools("worker");
+        Callable<Json> timesOut = () -> {
+            sent.incrementAndGet();
+            throw new EffectUnknownException("read timed out");
+        };
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatExceptionOfType(ToolException.class)
+                    .isThrownBy(() ->
+                            tools.once("mail", "send", MAIL, timesOut, ToolOptions.DEFAULT.attempts(3, Duration.ZERO)))
+                    .satisfies(failure -> assertThat(failure.reason()).isEqualTo(ToolException.Reason.AMBIGUOUS));
+        }
+
+        assertThat(sent).hasValue(1);
+        assertThat(tools.list("unknown")).singleElement().asString().contains("\"key\":\"mail\"", "read timed out");
+        assertThat(tools.list("failed")).isEmpty();
+    }
+
+    @Test
+    void resultThatAnotherClientCouldNotStoreIsNotReturnedAsNull() {
+        var agents = client.agentLayer();
+        agents.execute("tools.claim", Map.of("key", "mail", "tool", "send", "input", MAIL, "holder", "python"));
+        agents.execute(
+                "tools.finish",
+                Map.of("key", "mail", "token", 1, "outcome", "succeeded", "error", "result not stored: a set"));
+
+        assertThatExceptionOfType(ToolException.class)
+                .isThrownBy(() -> agents.tools("worker").once("mail", "send", MAIL, () -> MAIL))
+                .withMessageContaining("the effect happened; result not stored: a set");
     }
 }

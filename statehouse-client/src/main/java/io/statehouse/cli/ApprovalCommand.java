@@ -55,6 +55,10 @@ final class ApprovalCommand {
         @Nullable
         String reason;
 
+        @Option(names = "--session", paramLabel = "ID", description = "The session that needs the approval.")
+        @Nullable
+        String sessionId;
+
         @Option(
                 names = "--expires-in",
                 paramLabel = "TIME",
@@ -72,6 +76,7 @@ final class ApprovalCommand {
             params.put("arguments", InputText.argument(arguments, session.in()));
             params.put("requester", requester);
             params.put("reason", reason);
+            params.put("session", sessionId);
             params.put("ttl_ms", OptionValues.age(life, "--expires-in").toMillis());
             String approval = write.execute(session, "approval.request", params);
             answer(approval, "Approval " + JsonText.text(approval, "id") + " is " + JsonText.text(approval, "status"));
@@ -94,8 +99,8 @@ final class ApprovalCommand {
                     approvals,
                     approval -> approval,
                     "No " + (isAll ? "" : "pending ") + "approvals in namespace '" + session.namespace() + "'",
-                    List.of("ID", "STATUS", "ACTION", "REQUESTER", "EXPIRES"),
-                    approval -> Stream.of("id", "status", "action", "requester", "expires_at")
+                    List.of("ID", "STATUS", "ACTION", "REQUESTER", "EXPIRES", "TIMELINE", "SESSION"),
+                    approval -> Stream.of("id", "status", "action", "requester", "expires_at", "timeline", "session")
                             .map(name -> JsonText.text(approval, name))
                             .toList());
         }
@@ -143,12 +148,20 @@ final class ApprovalCommand {
         lines.add("Requested: " + JsonText.text(approval, "requested_at")
                 + by(approval, "requester")
                 + because(approval));
+        addIfSet(lines, "Timeline: ", JsonText.text(approval, "timeline"));
+        addIfSet(lines, "Session: ", JsonText.text(approval, "session"));
         lines.add("Expires: " + JsonText.text(approval, "expires_at"));
         String decision = JsonText.field(approval, "decision");
         if (!decision.equals("null")) {
             lines.add("Decided: " + JsonText.text(decision, "at") + by(decision, "by") + because(decision));
         }
         return lines;
+    }
+
+    private static void addIfSet(List<String> lines, String label, String value) {
+        if (!value.isEmpty()) {
+            lines.add(label + value);
+        }
     }
 
     private static String by(String json, String name) {

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,8 +18,8 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
-                    + " quorum, lag, disk space, clocks, versions, settings that differ, and old timelines that"
-                    + " hold back history retention.",
+                    + " quorum, lag, disk space, clocks, versions, settings that differ, old timelines that"
+                    + " hold back history retention, and tool calls whose outcome is unknown.",
             "Exit code: 0 nothing to do, 2 something to look at, 3 something to repair."
         },
         footer = {
@@ -41,6 +42,7 @@ final class DoctorCommand extends CliCommand {
         List<NodeReport> reports = endpoint.isEmpty() ? examineAll(admin) : List.of(examine(admin, endpoint, endpoint));
         List<DoctorFinding> findings = new ArrayList<>(Doctor.findings(reports, endpoint.isEmpty()));
         findings.addAll(endpoint.isEmpty() ? forks() : List.of());
+        findings.addAll(endpoint.isEmpty() ? toolCalls() : List.of());
         findings.sort(Comparator.comparing(DoctorFinding::severity).reversed());
         if (session.isJson()) {
             findings.forEach(finding -> session.output().line(json(finding)));
@@ -59,6 +61,22 @@ final class DoctorCommand extends CliCommand {
                     namespace -> client.history().retention(namespace).policy());
         } catch (StatehouseException e) {
             // Why a cluster does not answer was found out already, and one of an older release has none.
+            return List.of();
+        }
+    }
+
+    private List<DoctorFinding> toolCalls() {
+        var client = session.client().withTimeout(patience());
+        try {
+            return ToolChecks.of(
+                    client.namespaces(),
+                    (namespace, after) -> client.inNamespace(namespace)
+                            .agentLayer()
+                            .query("tools.list", Map.of("status", "ambiguous", "after", after))
+                            .text());
+        } catch (StatehouseException e) {
+            // Other findings say why a cluster does not respond; an earlier release has no tools.list.
+            session.output().remark("tool calls were not checked: " + e.getMessage());
             return List.of();
         }
     }

@@ -36,6 +36,8 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         VERSION,
         SETTINGS,
         /** Those that keep more of the past than their namespace does. */
-        TIMELINES
+        TIMELINES,
+        /** Tool calls whose outcome is unknown. */
+        TOOLS
     }
 }

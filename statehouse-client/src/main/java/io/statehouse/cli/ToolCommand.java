@@ -3,7 +3,9 @@ package io.statehouse.cli;
 import io.statehouse.client.Json;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,9 +16,47 @@ import picocli.CommandLine.Parameters;
 /** {@code tool}: what became of the tool calls of agents. */
 @Command(
         name = "tool",
-        description = "Shows tool calls, and reconciles those whose outcome is unknown.",
-        subcommands = {ToolCommand.Show.class, ToolCommand.Reconcile.class})
+        description = "Lists and shows tool calls, and reconciles those whose outcome is unknown.",
+        subcommands = {ToolCommand.ListAll.class, ToolCommand.Show.class, ToolCommand.Reconcile.class})
 final class ToolCommand {
+    @Command(
+            name = "list",
+            description = "Lists the tool calls of the namespace.",
+            footer = {"", "Example:", "  statehousectl tool list --status unknown"})
+    static final class ListAll extends CliCommand {
+        private static final List<String> STATUSES =
+                List.of("running", "succeeded", "failed", "ambiguous", "unknown", "all");
+
+        @Option(
+                names = "--status",
+                paramLabel = "STATUS",
+                description = "running, succeeded, failed, ambiguous (or unknown), or all. Default: all.")
+        String status = "all";
+
+        @Override
+        void run() {
+            String wanted = status.toLowerCase(Locale.ROOT);
+            if (!STATUSES.contains(wanted)) {
+                throw new UsageError("--status is '" + status + "'; use one of " + String.join(", ", STATUSES));
+            }
+            List<String> calls = session.askForAll("tools.list", "calls", Map.of("status", wanted));
+            calls.sort(Comparator.comparing(call -> JsonText.text(call, "claimed_at")));
+            list(
+                    calls,
+                    call -> call,
+                    "No " + (wanted.equals("all") ? "" : wanted + " ") + "tool calls in namespace '"
+                            + session.namespace() + "'",
+                    List.of("KEY", "TOOL", "STATUS", "ATTEMPT", "HOLDER", "CLAIMED"),
+                    call -> List.of(
+                            JsonText.text(call, "key"),
+                            JsonText.text(call, "tool"),
+                            JsonText.text(call, "status"),
+                            JsonText.field(call, "attempt"),
+                            JsonText.text(call, "holder"),
+                            JsonText.text(call, "claimed_at")));
+        }
+    }
+
     @Command(
             name = "show",
             description = "Shows the status and outcome of tool calls.",
@@ -72,8 +112,8 @@ final class ToolCommand {
             name = "reconcile",
             description = {
                 "Records the outcome of an ambiguous tool call.",
-                "Its worker ended without a result, so the call is not retried until you record whether"
-                        + " it took effect."
+                "Its worker died or reported an unknown outcome, so the call is not retried until you record"
+                        + " whether it took effect."
             },
             footer = {
                 "",

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The agent layer: sessions, events, tools and leases, each call one transaction or one linearizable read. Got from {@link
  * StatehouseClient#agentLayer()}, shares its connections and ends with it.
  *
- * <p>The methods and their parameters are listed in docs/agents.md; they are those of JSON-RPC. Blocking calls throw {@link
+ * <p>The methods and their parameters are listed in docs/agent-methods.md; they are those of JSON-RPC. Blocking calls throw {@link
  * StatehouseException}; futures end with it.
  */
 public final class AgentClient {
@@ -164,7 +164,7 @@ public final class AgentClient {
 
     /** Tools whose effects happen once, claimed in a holder's name. */
     public Tools tools(String holder) {
-        return new Tools(this, new ToolResults(caller, ids), caller.options(), holder);
+        return new Tools(caller, ids, holder);
     }
 
     /** Leases with fencing tokens, taken in a holder's name. */

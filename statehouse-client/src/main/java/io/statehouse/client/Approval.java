@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param arguments the exact arguments that the action was requested with
  * @param digest stands for action and arguments; the same whatever the order of members
  * @param decision null = there is none yet
+ * @param timeline the name of the timeline on which it was requested; empty if an earlier release stored the request
+ * @param session the session that the requester named, or empty
  */
 public record Approval(
         String id,
@@ -19,9 +21,23 @@ public record Approval(
         Json arguments,
         String digest,
         Instant expiresAt,
-        @Nullable Decision decision) {
+        @Nullable Decision decision,
+        String timeline,
+        String session) {
     /** Where a namespace keeps its decisions. */
     private static final String DECISIONS = "@decisions";
+
+    /** Creates an approval without a timeline and a session. */
+    public Approval(
+            String id,
+            Status status,
+            String action,
+            Json arguments,
+            String digest,
+            Instant expiresAt,
+            @Nullable Decision decision) {
+        this(id, status, action, arguments, digest, expiresAt, decision, "", "");
+    }
 
     /** What can be done with an approval. */
     public enum Status {
@@ -59,7 +75,9 @@ public record Approval(
                                 text(decision, "token"),
                                 text(decision, "reason"),
                                 Instant.parse(text(decision, "at")))
-                        : null);
+                        : null,
+                text(told, "timeline"),
+                text(told, "session"));
     }
 
     private static String text(Map<?, ?> members, String name) {

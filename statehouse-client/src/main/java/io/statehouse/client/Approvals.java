@@ -36,9 +36,20 @@ public final class Approvals {
      * @throws StatehouseException.Refused RULE_BROKEN when the id was used for other arguments
      */
     public Approval request(String id, String action, Json arguments, String reason, Duration timeToLive) {
+        return request(id, action, arguments, reason, timeToLive, "");
+    }
+
+    /**
+     * Like {@link #request(String, String, Json, String, Duration)}, and records the session that needs the approval.
+     *
+     * @param session the id of the session or thread, shown to the person who decides; may be empty
+     */
+    public Approval request(
+            String id, String action, Json arguments, String reason, Duration timeToLive, String session) {
         Map<String, @Nullable Object> asked = action(id, action, arguments);
         asked.put("requester", requester);
         asked.put("reason", reason);
+        asked.put("session", session.isEmpty() ? null : session);
         asked.put("ttl_ms", timeToLive.toMillis());
         return Approval.of(agents.execute("approval.request", asked));
     }

@@ -2,7 +2,7 @@ package io.statehouse.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why an effect that should happen once has no outcome to give. */
+/** Thrown when {@link Tools#once} has no result to return. */
 public final class ToolException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,14 +11,14 @@ public final class ToolException extends RuntimeException {
 
     /** What is known of the effect. */
     public enum Reason {
-        /** It was tried and failed; the message is what it failed with. */
+        /** The tool failed; the message is its error. */
         FAILED,
         /**
-         * The caller ended without a result, so it is unknown whether the effect happened, and it is not repeated. Reconcile it by
-         * {@link Tools#reconcile}.
+         * No result was recorded: the worker died, the tool threw {@link EffectUnknownException}, or recording failed. The effect
+         * is not repeated; settle it with {@link Tools#reconcile}.
          */
         AMBIGUOUS,
-        /** Another is still doing it. */
+        /** Another worker is still running it. */
         UNDER_WAY
     }
 

@@ -1,96 +1,118 @@
 package io.statehouse.client;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Effects of tools that happen once, however many callers ask for them: of all callers under one key one does it, the
- * others get its outcome.
+ * Runs the side effect of a tool at most once per key. One caller runs it, and all others get its recorded outcome.
  *
- * <p>If the worker died before it recorded the outcome, it is unknown whether the effect happened. The call then fails with
- * {@link ToolException.Reason#AMBIGUOUS} instead of repeating the effect.
+ * <p>If the worker dies before it records the outcome, or the tool throws {@link EffectUnknownException}, nobody knows whether
+ * the effect happened. Calls then fail with {@link ToolException.Reason#AMBIGUOUS} until the call is {@link #reconcile
+ * reconciled}.
  */
 public final class Tools {
-    private static final int SIGNS_PER_CLAIM = 3;
+    private static final int HEARTBEATS_PER_CLAIM = 3;
 
+    /** Begins the error of a call that succeeded in another client with a result that could not be stored. */
+    private static final String RESULT_NOT_STORED = "result not stored: ";
+
+    private final CallSender caller;
+    private final UuidV7 ids;
     private final AgentClient agents;
     private final ToolResults results;
-    private final ClientOptions options;
     private final String holder;
 
-    Tools(AgentClient agents, ToolResults results, ClientOptions options, String holder) {
-        this.agents = agents;
-        this.results = results;
-        this.options = options;
+    Tools(CallSender caller, UuidV7 ids, String holder) {
+        this.caller = caller;
+        this.ids = ids;
+        this.agents = new AgentClient(caller, ids);
+        this.results = new ToolResults(caller, ids);
         this.holder = holder;
     }
 
     /**
-     * Does an effect once for a tool and an input, or gives the outcome of when it was done.
+     * Runs an effect once for a tool and an input, or returns the recorded result.
      *
-     * @param effect does it and gives what came of it
-     * @throws ToolException when there is no outcome to give
+     * @param effect performs the side effect and returns its result
+     * @throws ToolException if there is no result to return
      */
     public Json once(String tool, Json input, Callable<Json> effect) {
         return once("", tool, input, effect);
     }
 
     /**
-     * Does an effect once under a key. The same key with another tool or input is refused with RULE_BROKEN.
+     * Runs an effect once under a key. The same key with another tool or input is refused with RULE_BROKEN.
      *
-     * @param key empty = one that is made of the tool and the input
+     * @param key the idempotency key; if empty, it is derived from the tool and the input
      */
     public Json once(String key, String tool, Json input, Callable<Json> effect) {
         return once(key, tool, input, effect, ToolOptions.DEFAULT);
     }
 
     /**
-     * As {@link #once(String, String, Json, Callable)}, with options. An effect that failed and has attempts left is tried again by
-     * the next call that comes late enough; each call tries at most once.
+     * Like {@link #once(String, String, Json, Callable)}, with options. Each call makes at most one attempt: an effect that failed
+     * and has attempts left is retried by the next call after the backoff.
      */
     public Json once(String key, String tool, Json input, Callable<Json> effect, ToolOptions chosen) {
-        Map<String, @Nullable Object> ask = new HashMap<>();
-        ask.put("key", key.isEmpty() ? null : key);
-        ask.put("tool", tool);
-        // Not as a plain value of Java: null would count as absent.
-        ask.put("input", input);
-        ask.put("holder", holder);
-        ask.put("ttl_ms", chosen.claim().toMillis());
-        ask.put("attempts_max", chosen.attemptsMax());
-        ask.put("is_repeatable", chosen.isRepeatable());
-        ask.put("approval", chosen.approval());
-        ask.put("wait_ms", options.callTimeout().toMillis());
-        Map<String, @Nullable Object> told =
-                agents.executeWaiting("tools.claim", ask, options.callTimeout()).toMap();
-        String named = String.valueOf(told.get("key"));
-        if (told.get("token") instanceof Number token) {
-            // Tokens go on when a key is forgotten, attempts begin anew.
-            long attempt = told.get("attempt") instanceof Number counted ? counted.longValue() : 1;
+        Duration wait = caller.options().callTimeout();
+        Map<String, @Nullable Object> request = new HashMap<>();
+        request.put("key", key.isEmpty() ? null : key);
+        request.put("tool", tool);
+        // Passed as Json, because a Java null would count as absent.
+        request.put("input", input);
+        request.put("holder", holder);
+        request.put("ttl_ms", chosen.claim().toMillis());
+        request.put("attempts_max", chosen.attemptsMax());
+        request.put("is_repeatable", chosen.isRepeatable());
+        request.put("approval", chosen.approval());
+        request.put("wait_ms", wait.toMillis());
+        Map<String, @Nullable Object> call =
+                agents.executeWaiting("tools.claim", request, wait).toMap();
+        String named = String.valueOf(call.get("key"));
+        if (call.get("token") instanceof Number token) {
+            // Tokens keep growing after a record expires; attempts restart at 1.
+            long attempt = call.get("attempt") instanceof Number counted ? counted.longValue() : 1;
             return run(new Claim(named, token.longValue(), attempt, chosen), effect);
         }
-        return switch (String.valueOf(told.get("status"))) {
-            case "succeeded" -> results.whole(told.get("output"));
-            case "failed" ->
-                throw new ToolException(ToolException.Reason.FAILED, named, String.valueOf(told.get("error")), null);
+        return recorded(tool, named, call);
+    }
+
+    private Json recorded(String tool, String key, Map<String, @Nullable Object> call) {
+        String error = String.valueOf(call.get("error"));
+        return switch (String.valueOf(call.get("status"))) {
+            case "succeeded" -> {
+                if (call.get("output") == null && error.startsWith(RESULT_NOT_STORED)) {
+                    throw ambiguous(key, "the effect happened; " + error + "; supply the result with reconcile", null);
+                }
+                yield results.whole(call.get("output"));
+            }
+            case "failed" -> throw new ToolException(ToolException.Reason.FAILED, key, error, null);
             case "ambiguous" ->
-                throw new ToolException(
-                        ToolException.Reason.AMBIGUOUS,
-                        named,
-                        "the outcome of " + tool + " under key " + named + " is unknown; find out and reconcile",
+                throw ambiguous(
+                        key,
+                        "the outcome of " + tool + " under key " + key + " is unknown; find out and reconcile",
                         null);
             default ->
                 throw new ToolException(
-                        ToolException.Reason.UNDER_WAY, named, told.get("holder") + " is still doing " + tool, null);
+                        ToolException.Reason.UNDER_WAY, key, call.get("holder") + " is still doing " + tool, null);
         };
     }
 
+    private static ToolException ambiguous(String key, String message, @Nullable Exception cause) {
+        return new ToolException(ToolException.Reason.AMBIGUOUS, key, message, cause);
+    }
+
     /**
-     * What was granted.
+     * A claim that was granted.
      *
      * @param attempt counted from 1
      */
@@ -102,9 +124,9 @@ public final class Tools {
 
     private Json run(Claim claim, Callable<Json> effect) {
         CountDownLatch over = new CountDownLatch(1);
-        Thread signs = new Thread(() -> signal(claim, over), "statehouse-claim-" + claim.key);
-        signs.setDaemon(true);
-        signs.start();
+        Thread heartbeats = new Thread(() -> sendHeartbeats(claim, over), "statehouse-claim-" + claim.key);
+        heartbeats.setDaemon(true);
+        heartbeats.start();
         try {
             Json output = result(claim, effect);
             succeeded(claim, output);
@@ -118,39 +140,42 @@ public final class Tools {
         try {
             finish(claim, "succeeded", output, null);
         } catch (StatehouseException.Refused | StatehouseException.Unavailable e) {
-            // By themselves they would say that nothing happened.
-            throw new ToolException(
-                    ToolException.Reason.AMBIGUOUS,
-                    claim.key,
-                    "the effect happened, but recording it failed; reconcile it: " + e.getMessage(),
-                    e);
+            // Unwrapped, these would tell the caller that nothing happened.
+            throw ambiguous(
+                    claim.key, "the effect happened, but recording it failed; reconcile it: " + e.getMessage(), e);
         }
     }
 
     private Json result(Claim claim, Callable<Json> effect) {
         try {
             return effect.call();
+        } catch (EffectUnknownException | StatehouseException.OutcomeUnknown e) {
+            report(claim, "unknown", e);
+            throw ambiguous(
+                    claim.key,
+                    "the outcome under key " + claim.key + " is unknown; find out and reconcile: " + e.getMessage(),
+                    e);
         } catch (InterruptedException e) {
-            failed(claim, e);
+            report(claim, "failed", e);
             Thread.currentThread().interrupt();
             throw new ToolException(ToolException.Reason.FAILED, claim.key, e.toString(), e);
         } catch (Exception e) {
-            failed(claim, e);
+            report(claim, "failed", e);
             throw new ToolException(ToolException.Reason.FAILED, claim.key, e.toString(), e);
         }
     }
 
-    /** Where this does not come through either, the effect becomes ambiguous; what it failed with is worth more to the caller. */
-    private void failed(Claim claim, Exception why) {
+    /** If recording fails, the claim expires and the call becomes ambiguous. The tool's own exception matters more to the caller. */
+    private void report(Claim claim, String outcome, Exception why) {
         try {
-            finish(claim, "failed", null, why.toString());
+            finish(claim, outcome, null, why.toString());
         } catch (StatehouseException e) {
             why.addSuppressed(e);
         }
     }
 
-    private void signal(Claim claim, CountDownLatch over) {
-        long pauseMillis = Math.max(1, claim.lastsMillis() / SIGNS_PER_CLAIM);
+    private void sendHeartbeats(Claim claim, CountDownLatch over) {
+        long pauseMillis = Math.max(1, claim.lastsMillis() / HEARTBEATS_PER_CLAIM);
         try {
             boolean isOurs = true;
             while (isOurs && !over.await(pauseMillis, TimeUnit.MILLISECONDS)) {
@@ -161,7 +186,7 @@ public final class Tools {
         }
     }
 
-    /** Whether the claim is still ours. A sign that is lost on its way says nothing: the next may come through. */
+    /** Returns false once the claim is lost. A failed heartbeat does not mean that it was. */
     private boolean renew(Claim claim) {
         try {
             agents.execute(
@@ -173,19 +198,20 @@ public final class Tools {
     }
 
     private void finish(Claim claim, String outcome, @Nullable Json output, @Nullable String error) {
-        Map<String, @Nullable Object> told = new HashMap<>();
-        told.put("key", claim.key);
-        told.put("token", claim.token);
-        told.put("outcome", outcome);
-        told.put("error", error);
-        if (error != null) {
-            told.put("retry_after_ms", claim.chosen.waitAfter(claim.attempt).toMillis());
+        Map<String, @Nullable Object> request = new HashMap<>();
+        request.put("key", claim.key);
+        request.put("token", claim.token);
+        request.put("outcome", outcome);
+        request.put("error", error);
+        if (outcome.equals("failed")) {
+            request.put("retry_after_ms", claim.chosen.waitAfter(claim.attempt).toMillis());
         }
-        // Interrupted as it may be, as by a server that shuts down, this thread could not say so.
+        CallSender recorder = forLengthOf(claim);
+        // The outcome must be recorded even if the thread was interrupted, as by a server that shuts down.
         boolean isInterrupted = Thread.interrupted();
         try {
-            told.put("output", output == null ? null : results.recorded(output, ""));
-            agents.execute("tools.finish", told);
+            request.put("output", output == null ? null : new ToolResults(recorder, ids).recorded(output, ""));
+            new AgentClient(recorder, ids).execute("tools.finish", request);
         } finally {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
@@ -193,10 +219,18 @@ public final class Tools {
         }
     }
 
+    /** Retries for as long as the claim lasts, since no other worker can take over until then. The timeline may be gone by now. */
+    private CallSender forLengthOf(Claim claim) {
+        ClientOptions options = caller.options();
+        Duration lasts = claim.chosen.claim();
+        CallSender onMain = caller.onTimeline(0);
+        return lasts.compareTo(options.callTimeout()) > 0 ? onMain.with(options.callTimeout(lasts)) : onMain;
+    }
+
     /**
-     * What is known of an effect, as {@code tools.get} answers it, with its whole output.
+     * Returns the record of a call, as {@code tools.get} does, with its complete output.
      *
-     * @throws StatehouseException.Refused with KEY_NOT_FOUND if it was never claimed, or its outcome is not kept any more
+     * @throws StatehouseException.Refused with KEY_NOT_FOUND if it was never claimed or its record has expired
      */
     public Json get(String key) {
         Map<String, @Nullable Object> known = new LinkedHashMap<>(
@@ -205,31 +239,49 @@ public final class Tools {
         return Json.of(known);
     }
 
-    /** Says what came of an effect that was ambiguous: it succeeded, with this output. */
+    /**
+     * Returns the calls of the namespace that have a status, in no particular order and without their outputs. Reads every
+     * record of the namespace, page by page.
+     *
+     * @param status {@code running}, {@code succeeded}, {@code failed}, {@code ambiguous} (or {@code unknown}), or {@code all}
+     */
+    public List<Json> list(String status) {
+        List<Json> calls = new ArrayList<>();
+        String after = "";
+        while (after != null) {
+            Map<String, @Nullable Object> page = agents.query("tools.list", Map.of("status", status, "after", after))
+                    .toMap();
+            ((List<?>) Objects.requireNonNull(page.get("calls"))).forEach(call -> calls.add(Json.of(call)));
+            after = (String) page.get("next");
+        }
+        return calls;
+    }
+
+    /** Records that an ambiguous effect succeeded with this output. */
     public void reconcile(String key, Json output) {
         var unused = reconcile("", key, output);
     }
 
     /**
-     * The same under a transaction id: a repetition under it changes nothing twice.
+     * Like {@link #reconcile(String, Json)}, under a transaction id that makes a retry idempotent.
      *
-     * @param transactionId empty = a new one
-     * @return what is known of the effect now, with its whole output
+     * @param transactionId if empty, a new id is generated
+     * @return the record of the call, with its complete output
      */
     public Json reconcile(String transactionId, String key, Json output) {
-        Map<String, @Nullable Object> told = new HashMap<>();
-        told.put("key", key);
-        told.put("outcome", "succeeded");
-        told.put("output", results.recorded(output, transactionId));
-        Json answer = transactionId.isEmpty()
-                ? agents.execute("tools.reconcile", told)
-                : agents.execute(transactionId, "tools.reconcile", told);
-        Map<String, @Nullable Object> known = new LinkedHashMap<>(answer.toMap());
+        Map<String, @Nullable Object> request = new HashMap<>();
+        request.put("key", key);
+        request.put("outcome", "succeeded");
+        request.put("output", results.recorded(output, transactionId));
+        Json response = transactionId.isEmpty()
+                ? agents.execute("tools.reconcile", request)
+                : agents.execute(transactionId, "tools.reconcile", request);
+        Map<String, @Nullable Object> known = new LinkedHashMap<>(response.toMap());
         known.put("output", output.toJava());
         return Json.of(known);
     }
 
-    /** Says of an effect that was ambiguous that it did not happen. */
+    /** Records that an ambiguous effect did not happen. */
     public void reconcileAsFailed(String key, String error) {
         agents.execute("tools.reconcile", Map.of("key", key, "outcome", "failed", "error", error));
     }

@@ -45,10 +45,53 @@ class AgentLayerCommandsTest {
 
         assertThat(shell.run("approval", "show", "order-7").out().lines())
                 .startsWith("Approval: order-7", "Status: pending", "Action: buy {\"pieces\":2}")
-                .hasSize(5)
+                .hasSize(6)
+                .contains("Timeline: main")
                 .element(3)
                 .asString()
                 .endsWith(": stock\\u000ais low");
+    }
+
+    @Test
+    void approvalShowsTheTimelineAndSessionThatRequestedIt() {
+        shell.run("put", "ada", "plan", "1");
+        shell.run("timeline", "create", "what-if");
+        shell.run("approval", "request", "buy", "{}", "--id", "order-8", "--timeline", "what-if", "--session", "s-1");
+
+        assertThat(shell.run("approval", "show", "order-8").out()).contains("Timeline: what-if\nSession: s-1\n");
+        assertThat(shell.run("approval", "list").out()).containsPattern("order-8 .* what-if +s-1");
+        try (var client = StatehouseClient.connect(node.address())) {
+            var approval = client.agentLayer().approvals("ada").get("order-8");
+            assertThat(approval.timeline()).isEqualTo("what-if");
+            assertThat(approval.session()).isEqualTo("s-1");
+        }
+    }
+
+    @Test
+    void doctorAndToolListReportCallsWithAnUnknownOutcome() {
+        try (var client = StatehouseClient.connect(node.address())) {
+            var agents = client.inNamespace("shop").agentLayer();
+            agents.tools("worker-1").once("paid", "pay", Json.NULL, () -> Json.of(1));
+            agents.execute("tools.claim", Map.of("key", "in-doubt", "tool", "pay", "input", 1, "holder", "worker-1"));
+            agents.execute("tools.finish", Map.of("key", "in-doubt", "token", 1, "outcome", "unknown"));
+        }
+
+        assertThat(shell.run("tool", "list", "--status", "unknown", "--namespace", "shop")
+                        .out())
+                .containsPattern("in-doubt +pay +ambiguous +1 +worker-1 +20")
+                .doesNotContain("paid");
+        assertThat(shell.run("tool", "list", "--namespace", "shop", "--json")
+                        .out()
+                        .lines())
+                .hasSize(2);
+        assertThat(shell.run("tool", "list", "--status", "lost").err()).contains("use one of running, succeeded");
+        assertThat(shell.run("doctor").out())
+                .contains(
+                        "WARNING namespace shop tools: 1 tool call with an unknown outcome, such as in-doubt",
+                        "statehousectl tool list --status unknown --namespace shop");
+
+        shell.run("tool", "reconcile", "in-doubt", "--failed", "--namespace", "shop");
+        assertThat(shell.run("doctor").out()).doesNotContain("namespace shop");
     }
 
     /** As a worker does that dies before it says what came of the call. */

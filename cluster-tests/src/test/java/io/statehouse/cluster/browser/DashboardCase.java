@@ -245,6 +245,23 @@ class DashboardCase extends BrowserCase {
     }
 
     @Test
+    void approvalFromATimelineIsMarked() {
+        try (var client = connect()) {
+            var shop = client.inNamespace("marked");
+            shop.put("ada", "plan", Json.of(1));
+            shop.timelines().create("what-if");
+            shop.onTimeline("what-if")
+                    .agentLayer()
+                    .approvals("buyer")
+                    .request("order", "buy", Json.of(1), "", Duration.ofHours(8), "research-7");
+        }
+
+        open("approvals?ns=marked");
+        browser.await("on timeline what-if");
+        assertThat(browser.text()).contains("Session research-7");
+    }
+
+    @Test
     void aMomentThatCannotBeShownSaysWhyAndLeadsToOneThatCan() {
         try (var client = connect()) {
             var key = new StateKey("short", "forgetful", "k");

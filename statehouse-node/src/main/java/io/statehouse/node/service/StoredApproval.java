@@ -174,7 +174,7 @@ public record StoredApproval(
         return new StoredApproval(id, request, deadlineMillis, decision, Status.USED, atMillis);
     }
 
-    /** Whether the request is one: any writer can put something else in its place. */
+    /** Returns whether the request is well-formed. An operator, or any caller of a cluster without tokens, can put anything there. */
     public boolean isWhole() {
         return !text(request, "action").isEmpty()
                 && !digest().isEmpty()

@@ -316,4 +316,15 @@ class McpToolsTest {
                 .as("of a long name the beginning is compared")
                 .contains("did you mean recall?");
     }
+
+    @Test
+    void actionWithAnUnknownOutcomeIsNotClaimedAgain() {
+        String action = "{\"action\":\"pay\",\"key\":\"invoice-23\"}";
+        long token = client.tool("claim", action).number("token");
+        String unknown = "{\"key\":\"invoice-23\",\"token\":" + token + ",\"outcome\":\"unknown\"}";
+
+        assertThat(client.tool("finish", unknown).text("status")).isEqualTo("ambiguous");
+        assertThat(client.tool("finish", unknown).text("status")).isEqualTo("ambiguous");
+        assertThat(client.tool("claim", action).text("status")).isEqualTo("ambiguous");
+    }
 }

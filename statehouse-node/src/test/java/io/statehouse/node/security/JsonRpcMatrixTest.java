@@ -62,7 +62,8 @@ class JsonRpcMatrixTest {
             "list_tool_executions",
             "session.audit",
             "state.fetch",
-            "tools.get");
+            "tools.get",
+            "tools.list");
     private static final List<String> FOR_WRITERS = List.of(
             "approval.request",
             "approval.use",

@@ -9,7 +9,9 @@ import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.Refusals;
 import io.statehouse.node.service.StoredApproval;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.json.JsonNode;
@@ -45,7 +47,8 @@ public final class ApprovalMethods {
     /** A page ends with the approval that passes it: arguments may be large, and an answer has 4 MiB at most. */
     private static final long LIST_BYTES_MAX = 1 << 20;
 
-    private static final List<String> REQUEST = List.of("id", "action", "arguments", "requester", "reason", "ttl_ms");
+    private static final List<String> REQUEST =
+            List.of("id", "action", "arguments", "requester", "reason", "ttl_ms", "session");
     private static final List<String> DECIDE = List.of("id", "decision", "by", "reason", "digest");
     private static final List<String> USE = List.of("id", "action", "arguments");
 
@@ -76,12 +79,21 @@ public final class ApprovalMethods {
                 .with("digest", action.digest())
                 .with("requester", params.optionalText("requester"))
                 .with("reason", params.optionalText("reason"))
-                .with("ttl_ms", ttl);
+                .with("ttl_ms", ttl)
+                .with("timeline", timelineName(ask))
+                .with("session", params.optionalText("session"));
         return ask.commit(
                 view -> decideRequest(ask, view, id, request),
                 done -> shown(
                         StoredApproval.pending(id, new StoredApproval.Written(request.toNode(), done.wallMillis()))),
                 (done, present) -> shown(require(ask, present, id)));
+    }
+
+    /** All timelines share one queue of approvals, so the person who decides must see where a request was made. */
+    private static String timelineName(MethodCall ask) {
+        return ask.timeline().equals(TimelineId.MAIN)
+                ? CreateTimeline.MAIN
+                : ask.await(ask.timelineFound(), false).name();
     }
 
     private static Decisions.Step<JsonNode> decideRequest(
@@ -145,7 +157,7 @@ public final class ApprovalMethods {
                 ask,
                 id,
                 (approval, view) -> {
-                    // Any writer can put a request. What is approved is what it shows, whatever digest it names.
+                    // A request may have been put directly, with a digest that does not match the arguments it shows.
                     boolean isAsShown = ApprovedAction.of(approval).digest().equals(approval.digest());
                     if (!isAsShown || (digest != null && !digest.equals(approval.digest()))) {
                         throw approval.changed();
@@ -284,11 +296,18 @@ public final class ApprovalMethods {
                 .with("digest", approval.digest())
                 .with("requester", request.node("requester"))
                 .with("reason", request.node("reason"))
+                .with("timeline", textOrNull(request, "timeline"))
+                .with("session", textOrNull(request, "session"))
                 .with("requested_at", DocumentBuilder.time(approval.request().atMillis()))
                 .with("expires_at", DocumentBuilder.time(approval.deadlineMillis()))
                 .with("decision", shown(approval.decision()))
                 .with("used_at", approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()))
                 .toNode();
+    }
+
+    /** Requests of earlier releases have no timeline and no session. */
+    private static @Nullable String textOrNull(DocumentBuilder request, String name) {
+        return request.text(name).isEmpty() ? null : request.text(name);
     }
 
     private static @Nullable JsonNode shown(StoredApproval.@Nullable Written decision) {

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ledger of tool effects: of all callers that claim an effect under one key, one gets to perform it.
  *
- * <p>A claim lasts as long as its claimer sends heartbeats. After one that ended without a result it is unknown whether the
- * effect happened: it is ambiguous, and not tried again unless the tool was declared repeatable: then the claim
- * is granted once more. A caller that finds out reconciles it.
+ * <p>A claim lasts as long as its claimer sends heartbeats. If it ends without a result, or the claimer reports the outcome
+ * {@code unknown}, the effect is ambiguous until a caller reconciles it. An ambiguous effect is not retried, except once for a
+ * tool that was declared repeatable.
  */
 public final class ToolMethods {
     /** How long the outcome under a key is kept unless it is asked otherwise. */
@@ -44,8 +44,20 @@ public final class ToolMethods {
     /** A repeatable effect whose claimer died is granted so often more. */
     private static final long GRANTED_AGAIN_MAX = 1;
 
-    /** There is no result yet. */
-    private static final List<String> UNSETTLED = List.of("running", "ambiguous");
+    /** The status of an effect that may or may not have happened. */
+    static final String AMBIGUOUS = "ambiguous";
+
+    /** The outcome that a claimer reports when it cannot tell; the effect becomes {@link #AMBIGUOUS}. */
+    static final String UNKNOWN = "unknown";
+
+    /** Statuses without a result. */
+    static final List<String> UNSETTLED = List.of("running", AMBIGUOUS);
+
+    /** Begins the error with which clients record an effect that succeeded with a result that they could not store. */
+    private static final String RESULT_NOT_STORED = "result not stored: ";
+
+    /** A field of the record: the claimer itself reported the outcome as unknown. */
+    private static final String REPORTED_UNKNOWN = "reported_unknown";
 
     private static final List<String> CLAIM = List.of(
             "key",
@@ -69,7 +81,8 @@ public final class ToolMethods {
                 "tools.finish", new Method(true, FINISH, ToolMethods::finish),
                 "tools.reconcile",
                         new Method(true, List.of("key", "outcome", "output", "error"), ToolMethods::reconcile),
-                "tools.get", new Method(false, List.of("key"), ToolMethods::get));
+                "tools.get", new Method(false, List.of("key"), ToolMethods::get),
+                "tools.list", new Method(false, ToolListing.PARAMS, ToolListing::list));
     }
 
     /** @param isGrantable whether the timeline of the call may have effects */
@@ -167,13 +180,13 @@ public final class ToolMethods {
     }
 
     /** The effect as readers see it: one whose claimer sends no heartbeats is ambiguous before that is recorded. */
-    private static DocumentBuilder seen(MethodCall ask, DocumentBuilder effect, StateView view) {
+    static DocumentBuilder seen(MethodCall ask, DocumentBuilder effect, StateView view) {
         boolean isOver = effect.text("status").equals("running") && !isUnderWay(ask, effect, view);
         return isOver ? ambiguous(effect) : effect;
     }
 
     private static DocumentBuilder ambiguous(DocumentBuilder effect) {
-        return effect.with("status", "ambiguous")
+        return effect.with("status", AMBIGUOUS)
                 .with("error", "the claimer ended without saying whether the effect happened");
     }
 
@@ -207,6 +220,10 @@ public final class ToolMethods {
                                 && effect.number("not_before") <= ask.nowMillis(view)
                         ? grant(ask, wanted, effect, entry, view)
                         : MethodCall.answer(shown(effect));
+            case AMBIGUOUS ->
+                effect.has(REPORTED_UNKNOWN) && mayRepeat(wanted, effect)
+                        ? repeat(ask, wanted, effect, entry, view)
+                        : MethodCall.answer(shown(effect));
             default -> MethodCall.answer(shown(effect));
         };
     }
@@ -216,15 +233,24 @@ public final class ToolMethods {
         if (isUnderWay(ask, effect, view)) {
             return MethodCall.answer(shown(effect));
         }
-        if (wanted.isGrantable && wanted.isRepeatable() && effect.number("granted_again") < GRANTED_AGAIN_MAX) {
-            effect.with("granted_again", effect.number("granted_again") + 1);
-            return grant(ask, wanted, effect, entry, view);
+        if (mayRepeat(wanted, effect)) {
+            return repeat(ask, wanted, effect, entry, view);
         }
         return MethodCall.propose(
                 List.of(put(ask, wanted.key, ambiguous(effect))),
                 List.of(
                         Keys.unchanged(effect(ask, wanted.key), entry),
                         new CommitCondition.Absent(alive(ask, wanted.key))));
+    }
+
+    private static boolean mayRepeat(Wanted wanted, DocumentBuilder effect) {
+        return wanted.isGrantable && wanted.isRepeatable() && effect.number("granted_again") < GRANTED_AGAIN_MAX;
+    }
+
+    private static Decisions.Step<JsonNode> repeat(
+            MethodCall ask, Wanted wanted, DocumentBuilder effect, @Nullable StoredEntry entry, StateView view) {
+        effect.with("granted_again", effect.number("granted_again") + 1);
+        return grant(ask, wanted, effect, entry, view);
     }
 
     /** Whether its claimer still sends heartbeats. */
@@ -243,6 +269,9 @@ public final class ToolMethods {
                 .with("not_before", 0)
                 .with("output", DocumentBuilder.NULL)
                 .with("error", DocumentBuilder.NULL);
+        if (running.has(REPORTED_UNKNOWN)) {
+            running.with(REPORTED_UNKNOWN, DocumentBuilder.NULL);
+        }
         List<KeyOperation> operations = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>();
         conditions.add(Keys.unchanged(effect(ask, wanted.key), entry));
@@ -286,6 +315,15 @@ public final class ToolMethods {
                 .toNode();
     }
 
+    /** Returns a call as {@code tools.list} shows it. */
+    static DocumentBuilder summary(DocumentBuilder effect) {
+        DocumentBuilder summary = DocumentBuilder.empty();
+        for (String name : List.of("key", "tool", "status", "attempt", "holder", "claimed_at", "error")) {
+            summary.with(name, effect.node(name));
+        }
+        return summary;
+    }
+
     private static DocumentBuilder require(@Nullable StoredEntry entry, String key) {
         DocumentBuilder effect = Keys.document(entry);
         if (effect == null) {
@@ -325,21 +363,31 @@ public final class ToolMethods {
     public static JsonNode finish(MethodCall ask, Params params) {
         String key = params.name("key");
         long token = params.number("token");
-        return settle(ask, params, (effect, view) -> {
+        String outcome = params.word("outcome", List.of("succeeded", "failed", UNKNOWN), null);
+        boolean isUnknown = outcome.equals(UNKNOWN);
+        return settle(ask, params, isUnknown ? AMBIGUOUS : outcome, (effect, view) -> {
             boolean isOurs = effect.number("token") == token && UNSETTLED.contains(effect.text("status"));
             if (!isOurs) {
                 throw fenced(key);
+            }
+            if (isUnknown) {
+                effect.with(REPORTED_UNKNOWN, true);
+                return;
             }
             long retryAfter = params.whole("retry_after_ms", 0, KEEP_MAX.toMillis());
             effect.with("not_before", retryAfter == 0 ? 0 : ask.nowMillis(view) + retryAfter);
         });
     }
 
-    /** Records the result of an ambiguous effect that a caller has found out. */
+    /** Records the outcome of an ambiguous effect, or supplies the result of one whose result could not be stored. */
     public static JsonNode reconcile(MethodCall ask, Params params) {
-        return settle(ask, params, (effect, view) -> {
+        String outcome = params.word("outcome", List.of("succeeded", "failed"), null);
+        return settle(ask, params, outcome, (effect, view) -> {
             String status = effect.text("status");
-            if (!status.equals("ambiguous")) {
+            boolean suppliesResult = status.equals("succeeded")
+                    && outcome.equals(status)
+                    && effect.text("error").startsWith(RESULT_NOT_STORED);
+            if (!status.equals(AMBIGUOUS) && !suppliesResult) {
                 String advice = status.equals("running") ? "; finish it with the token of its claim" : "";
                 throw MethodCall.broken("the effect is " + status + ", not ambiguous" + advice);
             }
@@ -348,9 +396,9 @@ public final class ToolMethods {
     }
 
     /** @param check refuses an effect that cannot be settled, and notes in it what else there is to say */
-    private static JsonNode settle(MethodCall ask, Params params, BiConsumer<DocumentBuilder, StateView> check) {
+    private static JsonNode settle(
+            MethodCall ask, Params params, String status, BiConsumer<DocumentBuilder, StateView> check) {
         String key = params.name("key");
-        String outcome = params.word("outcome", List.of("succeeded", "failed"), null);
         JsonNode output = params.any("output");
         String error = params.optionalText("error");
         return ask.commit(
@@ -358,7 +406,7 @@ public final class ToolMethods {
                     StoredEntry entry = view.find(effect(ask, key));
                     DocumentBuilder effect = seen(ask, require(entry, key), view);
                     check.accept(effect, view);
-                    effect.with("status", outcome).with("output", output).with("error", error);
+                    effect.with("status", status).with("output", output).with("error", error);
                     return MethodCall.propose(
                             List.of(put(ask, key, effect), new KeyOperation.Delete(alive(ask, key))),
                             List.of(Keys.unchanged(effect(ask, key), entry)));

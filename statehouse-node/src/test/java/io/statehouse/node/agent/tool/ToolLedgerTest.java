@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.statehouse.node.agent.AgentNode;
 import io.statehouse.node.agent.Rpc;
+import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -197,5 +199,78 @@ class ToolLedgerTest {
     void aTokenMustBeGiven() {
         claim("a", "");
         assertThat(rpc.error("tools.renew", "{\"key\":\"k\"}")).isEqualTo("-32602 Invalid params | token: missing");
+    }
+
+    @Test
+    void unknownOutcomeIsNotRetriedAlthoughAttemptsAreLeft() {
+        claim("first", ",\"attempts_max\":3");
+        finish("1", "\"outcome\":\"unknown\",\"error\":\"read timed out\"");
+
+        JsonNode again = claim("second", ",\"attempts_max\":3");
+
+        assertThat(isClaimed(again)).isFalse();
+        assertThat(Rpc.text(again, "status")).isEqualTo("ambiguous");
+        assertThat(Rpc.text(again, "error")).isEqualTo("read timed out");
+        assertThat(rpc.error("tools.reconcile", "{\"key\":\"k\",\"outcome\":\"unknown\"}"))
+                .contains("not one of succeeded, failed");
+        rpc.call("tools.reconcile", "{\"key\":\"k\",\"outcome\":\"failed\"}");
+        assertThat(isClaimed(claim("third", ",\"attempts_max\":3"))).isTrue();
+    }
+
+    @Test
+    void repeatableToolIsRetriedOnceAfterAnUnknownOutcome() {
+        String repeatable = ",\"is_repeatable\":true";
+        claim("first", repeatable);
+        finish("1", "\"outcome\":\"unknown\"");
+
+        assertThat(isClaimed(claim("second", repeatable))).isTrue();
+        finish("2", "\"outcome\":\"unknown\"");
+
+        assertThat(isClaimed(claim("third", repeatable))).isFalse();
+    }
+
+    @Test
+    void reconcileSuppliesAResultThatWasNotStoredAndCannotFailTheCall() {
+        claim("first", "");
+        finish("1", "\"outcome\":\"succeeded\",\"error\":\"result not stored: it is a set\"");
+        String supply = "{\"key\":\"k\",\"outcome\":\"succeeded\",\"output\":[1]}";
+
+        assertThat(rpc.error("tools.reconcile", "{\"key\":\"k\",\"outcome\":\"failed\"}"))
+                .contains("not ambiguous");
+        assertThat(JsonWriter.text(rpc.call("tools.reconcile", supply))).contains("\"output\":[1],\"error\":null");
+        assertThat(rpc.error("tools.reconcile", supply)).contains("not ambiguous");
+    }
+
+    @Test
+    void listFiltersByStatusAcrossPages() {
+        for (String key : List.of("running", "succeeded", "failed", "unknown", "died")) {
+            String call = "{\"key\":\"" + key + "\"";
+            long ttl = key.equals("died") ? 1 : 600_000;
+            rpc.call("tools.claim", call + ",\"tool\":\"t\",\"input\":1,\"holder\":\"h\",\"ttl_ms\":" + ttl + "}");
+            if (!key.equals("running") && !key.equals("died")) {
+                rpc.call("tools.finish", call + ",\"token\":1,\"outcome\":\"" + key + "\"}");
+            }
+        }
+        rpc.put("@tools", "not-a-call", "[]");
+
+        await().untilAsserted(() -> assertThat(listed("ambiguous")).containsExactlyInAnyOrder("unknown", "died"));
+        assertThat(listed("unknown")).containsExactlyInAnyOrder("unknown", "died");
+        for (String status : List.of("running", "succeeded", "failed")) {
+            assertThat(listed(status)).containsExactly(status);
+        }
+        assertThat(listed("all")).hasSize(5).doesNotHaveDuplicates();
+    }
+
+    private List<String> listed(String status) {
+        List<String> keys = new ArrayList<>();
+        String after = "\"\"";
+        while (!after.equals("null")) {
+            var page = DocumentBuilder.of(
+                    rpc.call("tools.list", "{\"status\":\"" + status + "\",\"limit\":1,\"after\":" + after + "}"));
+            assertThat(page.items("calls")).hasSizeLessThanOrEqualTo(1);
+            page.items("calls").forEach(call -> keys.add(Rpc.text(call, "key")));
+            after = JsonWriter.text(page.node("next"));
+        }
+        return keys;
     }
 }
