@@ -8,8 +8,10 @@ import io.statehouse.proto.v1.McpServiceGrpc;
 import io.statehouse.proto.v1.ValueFormat;
 import io.statehouse.proto.v1.WatchRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -69,6 +71,8 @@ public final class McpBridge implements AutoCloseable {
             } else if (read.get("id") != null) {
                 subscribed.remove(id);
                 send(refusal(id, failure));
+            } else {
+                refuseBatch(message, failure);
             }
         });
         underWay.put(transactionId, told);
@@ -81,6 +85,25 @@ public final class McpBridge implements AutoCloseable {
             return Json.parse(message).toMap();
         } catch (IllegalArgumentException | IllegalStateException e) {
             return Map.of();
+        }
+    }
+
+    /** Sends an error for each request of a batch that no node answered. Does nothing for any other message. */
+    private void refuseBatch(String message, Throwable failure) {
+        List<?> batch;
+        try {
+            batch = Json.parse(message).toJava() instanceof List<?> list ? list : List.of();
+        } catch (IllegalArgumentException e) {
+            return;
+        }
+        var errors = new StringJoiner(",", "[", "]").setEmptyValue("");
+        for (Object item : batch) {
+            if (item instanceof Map<?, ?> request && request.get("id") != null) {
+                errors.add(refusal(Json.of(request.get("id")).text(), failure));
+            }
+        }
+        if (errors.length() > 0) {
+            send(errors.toString());
         }
     }
 

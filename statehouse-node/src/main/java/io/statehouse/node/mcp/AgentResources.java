@@ -81,7 +81,7 @@ final class AgentResources {
                 ? Optional.empty()
                 : read(asked, view -> Optional.ofNullable(text(view, asked, address)));
         if (text.isEmpty()) {
-            throw McpError.invalid(
+            throw McpError.noResource(
                     "there is no resource " + uri, DocumentBuilder.empty().with("uri", uri));
         }
         DocumentBuilder contents =

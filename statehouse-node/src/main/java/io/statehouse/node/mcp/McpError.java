@@ -17,6 +17,9 @@ final class McpError extends Exception {
     static final int HEADER_MISMATCH = -32020;
     static final int UNSUPPORTED_VERSION = -32022;
 
+    /** Revisions with a handshake have this code for a missing resource; the newest uses {@link #INVALID_PARAMS}. */
+    private static final int RESOURCE_NOT_FOUND = -32002;
+
     private static final long serialVersionUID = 1L;
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
@@ -53,6 +56,11 @@ final class McpError extends Exception {
         return new McpError(INVALID_PARAMS, false, text, data);
     }
 
+    /** A request for a resource that does not exist. */
+    static McpError noResource(String text, DocumentBuilder data) {
+        return new McpError(RESOURCE_NOT_FOUND, false, text, data);
+    }
+
     static McpError of(ServiceException refusal) {
         DocumentBuilder data =
                 DocumentBuilder.empty().with("code", refusal.kind().name());
@@ -66,8 +74,10 @@ final class McpError extends Exception {
         return code == METHOD_NOT_FOUND ? NOT_FOUND : isOfProtocol ? BAD_REQUEST : OK;
     }
 
-    JsonNode toNode() {
-        DocumentBuilder error = DocumentBuilder.empty().with("code", code).with("message", text);
+    /** @param isOlder whether the client speaks a revision with a handshake */
+    JsonNode toNode(boolean isOlder) {
+        int shown = code == RESOURCE_NOT_FOUND && !isOlder ? INVALID_PARAMS : code;
+        DocumentBuilder error = DocumentBuilder.empty().with("code", shown).with("message", text);
         return (data == null ? error : error.with("data", data)).toNode();
     }
 }

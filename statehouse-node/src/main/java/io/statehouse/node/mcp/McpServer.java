@@ -14,6 +14,7 @@ import io.statehouse.proto.text.TextInput;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonNull;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
@@ -21,7 +22,9 @@ import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonParser;
 import io.statehouse.statemachine.json.JsonSyntaxException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +36,11 @@ public final class McpServer {
 
     /** Objects around a value: message, params, arguments. */
     private static final int LEVELS_AROUND = 3;
+
+    private static final int BATCH_MAX = 100;
+
+    /** Once the responses of a batch are this long, its remaining requests are not run. */
+    private static final int BATCH_CHARS_MAX = 1 << 20;
 
     private static final int ACCEPTED = 202;
     private static final int OK = 200;
@@ -94,7 +102,13 @@ public final class McpServer {
             byte[] json,
             @Nullable TxnId txnId,
             @Nullable Headers headers,
-            long next) {}
+            long next) {
+        /** Returns the message for one request of its batch. */
+        private Message item(int index) {
+            TxnId id = txnId == null ? null : new TxnId(txnId.value() + "/" + index);
+            return new Message(timeline, namespace, json, id, headers, next);
+        }
+    }
 
     /** What HTTP's headers say of a message; empty where there is none. */
     public record Headers(String protocolVersion, String method, String name, String timelineName) {}
@@ -130,9 +144,52 @@ public final class McpServer {
 
     /** Answers a message. It may wait. Throws only what has the sender repeat the message. */
     public Answer answer(CallContext caller, Message message) {
-        JsonNode id = DocumentBuilder.NULL;
         try {
-            DocumentBuilder request = parse(message.json());
+            JsonNode parsed = parse(message.json());
+            return parsed instanceof JsonArray batch
+                    ? answerBatch(caller, message, batch.items())
+                    : answerOne(caller, message, parsed, Position.ALONE);
+        } catch (McpError e) {
+            return refuse(DocumentBuilder.NULL, e, false);
+        } catch (RuntimeException | Error e) {
+            return refuse(DocumentBuilder.NULL, McpError.of(refusal(e, message.txnId())), false);
+        }
+    }
+
+    /** Where a request is in its message. */
+    private enum Position {
+        ALONE,
+        IN_BATCH,
+        IN_FULL_BATCH
+    }
+
+    /** Runs the requests of a JSON-RPC batch in order, each under a transaction id of its own. */
+    private Answer answerBatch(CallContext caller, Message message, List<JsonNode> requests) throws McpError {
+        Revision.requireBatches(message.headers());
+        if (requests.isEmpty() || requests.size() > BATCH_MAX) {
+            throw McpError.malformed(
+                    McpError.INVALID_REQUEST, "a batch has 1 to " + BATCH_MAX + " messages, not " + requests.size());
+        }
+        var responses = new StringJoiner(",", "[", "]").setEmptyValue("");
+        for (int index = 0; index < requests.size(); index++) {
+            Position position = responses.length() > BATCH_CHARS_MAX ? Position.IN_FULL_BATCH : Position.IN_BATCH;
+            String response = answerOne(caller, message.item(index), requests.get(index), position)
+                    .json();
+            if (response != null) {
+                responses.add(response);
+            }
+        }
+        return responses.length() == 0 ? new Answer(null, ACCEPTED, null) : new Answer(responses.toString(), OK, null);
+    }
+
+    private Answer answerOne(CallContext caller, Message message, JsonNode parsed, Position position) {
+        JsonNode id = DocumentBuilder.NULL;
+        boolean isOlder = false;
+        try {
+            if (!(parsed instanceof JsonObject object)) {
+                throw McpError.malformed(McpError.INVALID_REQUEST, "a message must be a JSON object");
+            }
+            DocumentBuilder request = DocumentBuilder.of(object);
             if (!request.has("id") || !request.has("method")) {
                 return accept(request);
             }
@@ -140,6 +197,8 @@ public final class McpServer {
             DocumentBuilder params = request.object("params");
             String method = request.text("method");
             boolean isNewest = Revision.isNewest(method, params, message.headers());
+            isOlder = !isNewest;
+            requireRunnable(position, isNewest);
             Asked asked = new Asked(caller, timeline(caller, message), message.namespace(), message.txnId(), params);
             if (isNewest && method.equals(Subscription.METHOD)) {
                 String present = clusterId.get();
@@ -153,9 +212,21 @@ public final class McpServer {
             DocumentBuilder result = result(method, asked, isNewest);
             return new Answer(response(id, isNewest ? complete(method, result) : result), OK, null);
         } catch (McpError e) {
-            return refuse(id, e);
+            return refuse(id, e, isOlder);
         } catch (RuntimeException | Error e) {
-            return refuse(id, McpError.of(refusal(e, message.txnId())));
+            return refuse(id, McpError.of(refusal(e, message.txnId())), isOlder);
+        }
+    }
+
+    private static void requireRunnable(Position position, boolean isNewest) throws McpError {
+        if (position != Position.ALONE && isNewest) {
+            throw Revision.noBatches(Revision.NEWEST);
+        }
+        if (position == Position.IN_FULL_BATCH) {
+            throw McpError.malformed(
+                    McpError.INVALID_REQUEST,
+                    "not run: the earlier responses of the batch exceed " + BATCH_CHARS_MAX
+                            + " characters; send this request separately");
         }
     }
 
@@ -180,15 +251,12 @@ public final class McpServer {
         }
     }
 
-    private DocumentBuilder parse(byte[] json) throws McpError {
+    private JsonNode parse(byte[] json) throws McpError {
         try {
-            if (JsonParser.parse(TextInput.utf8(json), depthMax + LEVELS_AROUND) instanceof JsonObject object) {
-                return DocumentBuilder.of(object);
-            }
+            return JsonParser.parse(TextInput.utf8(json), depthMax + LEVELS_AROUND);
         } catch (JsonSyntaxException e) {
             throw McpError.malformed(McpError.PARSE_ERROR, "not JSON: " + e.getMessage());
         }
-        throw McpError.malformed(McpError.INVALID_REQUEST, "a message is one object; batches are not taken");
     }
 
     /** Notifications have no answer, and this server asks nothing that a client could respond to. */
@@ -264,12 +332,17 @@ public final class McpServer {
         return Subscription.message().with("id", id).with("result", result).toText();
     }
 
-    /** An error whose request could not be read names none. */
-    private static Answer refuse(JsonNode id, McpError why) {
+    /**
+     * Returns an error response, without an id if the request could not be read.
+     *
+     * @param isOlder whether the request is of a revision with a handshake. Those clients treat any other status than 200 as a
+     *     transport failure, and 404 as the end of their session.
+     */
+    private static Answer refuse(JsonNode id, McpError why, boolean isOlder) {
         DocumentBuilder response = Subscription.message();
         if (!(id instanceof JsonNull)) {
             response.with("id", id);
         }
-        return new Answer(response.with("error", why.toNode()).toText(), why.httpStatus(), null);
+        return new Answer(response.with("error", why.toNode(isOlder)).toText(), isOlder ? OK : why.httpStatus(), null);
     }
 }

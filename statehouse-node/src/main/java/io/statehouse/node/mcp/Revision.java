@@ -17,6 +17,8 @@ final class Revision {
     static final String NEWEST = "2026-07-28";
     private static final List<String> WITH_HANDSHAKE = List.of("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05");
 
+    private static final List<String> WITH_BATCHES = List.of("2025-03-26", "2024-11-05");
+
     /** What the header Mcp-Name repeats, by the method. */
     private static final Map<String, String> NAMED_BY =
             Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
@@ -69,6 +71,19 @@ final class Revision {
                     DocumentBuilder.empty().with("supported", all()).with("requested", version));
         }
         return true;
+    }
+
+    /** Rejects a batch unless its revision allows them. Clients of those revisions usually send no version header. */
+    static void requireBatches(McpServer.@Nullable Headers headers) throws McpError {
+        String version = headers == null ? "" : headers.protocolVersion();
+        if (!version.isEmpty() && !WITH_BATCHES.contains(version)) {
+            throw noBatches(version);
+        }
+    }
+
+    static McpError noBatches(String version) {
+        return McpError.malformed(
+                McpError.INVALID_REQUEST, "revision " + version + " has no batches; send one message per request");
     }
 
     private static void requireSame(String name, String header, String message) throws McpError {
