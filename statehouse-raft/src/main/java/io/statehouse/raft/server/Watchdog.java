@@ -44,6 +44,7 @@ final class Watchdog extends PeriodicTask {
     private final Standstill apply = new Standstill(APPLY_LOOKS_MAX);
     private final Standstill flush = new Standstill(FLUSH_LOOKS_MAX);
     private final Standstill reload = new Standstill(RELOAD_LOOKS_MAX);
+    private long lastActivity;
 
     Watchdog(RaftServer.Division division, Replica replica, GroupCommit proposals, RemovalDetector removal, Halt halt) {
         super(Members.name(division.getId()) + "-watchdog", EVERY, EVERY);
@@ -84,6 +85,12 @@ final class Watchdog extends PeriodicTask {
         RaftLog log = division.getRaftLog();
         long applied = replica.entries().reached();
         long committed = log.getLastCommittedIndex();
+        long activity = replica.query(StateMachine::activity);
+        if (activity != lastActivity) {
+            // An entry of an earlier release may take minutes. A restart would only begin it again.
+            apply.excuse();
+            lastActivity = activity;
+        }
         if (apply.isFound(applied, committed)) {
             String found = "apply stands at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
                     + " seconds while " + committed + " is committed";

@@ -38,10 +38,13 @@ import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.ledger.Fingerprints;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.PartUploads;
+import io.statehouse.statemachine.part.Parts;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.retention.DeletedTimelines;
+import io.statehouse.statemachine.retention.Erasure;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
@@ -67,6 +70,11 @@ final class Execution {
 
     private static final int EXPIRED_BY_TICK_MAX = 1_000;
 
+    /** Erased versions whose parts are released beside a commit, and in a tick. */
+    private static final int RELEASED_PER_COMMIT_MAX = 1;
+
+    private static final int RELEASED_BY_TICK_MAX = 8;
+
     private static final int TIMELINES_ENDED_BY_TICK_MAX = 64;
     /** Log time that is ahead by no more is not set back: else a clock that is corrected during a reset would begin it anew. */
     private static final long AHEAD_MAX_MILLIS = 10_000;
@@ -80,7 +88,9 @@ final class Execution {
     private final PendingHeads heads;
     private final Stamp stamp;
     private final Consumer<CommittedTransaction> commits;
+    private final JournalRewrites rewrites;
     private Applied applied;
+    private EntryBudget budget;
 
     /** What the executing thread remembers from batch to batch. */
     record Memory(Limits limits, ReplyLedger ledger, KeyExpirations deadlines, PartUploads parts, HeadCache cache) {
@@ -94,8 +104,19 @@ final class Execution {
         }
     }
 
-    /** @param commits is given each commit */
-    Execution(Memory memory, Stamp stamp, WriteUnit unit, Applied applied, Consumer<CommittedTransaction> commits) {
+    /**
+     * Begins an entry.
+     *
+     * @param rewrites what {@code unit} reads the store through
+     * @param commits is given each commit
+     */
+    Execution(
+            Memory memory,
+            Stamp stamp,
+            WriteUnit unit,
+            JournalRewrites rewrites,
+            Applied applied,
+            Consumer<CommittedTransaction> commits) {
         this.rules = new RequestRules(memory.limits());
         this.decider = new Decider(memory.limits());
         this.ledger = memory.ledger();
@@ -106,14 +127,16 @@ final class Execution {
         this.applied = applied.withLogTime(stamp.proposedWallMillis());
         this.stamp = stamp;
         this.commits = commits;
+        this.rewrites = rewrites;
+        this.budget = EntryBudget.at(applied.featureLevel());
     }
 
     List<Reply> execute(List<Command> commands) {
         List<Reply> replies = new ArrayList<>(commands.size());
         for (Command command : commands) {
             replies.add(execute(command));
-            applied =
-                    applied.with(ledger.sweep(applied.forgetting(), applied.commitTs(), applied.logWallMillis(), unit));
+            applied = applied.with(ledger.sweep(
+                    applied.forgetting(), applied.commitTs(), applied.logWallMillis(), budget.sweep(), unit));
         }
         return replies;
     }
@@ -141,7 +164,7 @@ final class Execution {
 
     /** Keys whose deadline log time has passed lose their values before the command, in a commit of their own. */
     private void expireDue(int rowsMax) {
-        List<Key> due = deadlines.takeDue(applied.logWallMillis(), rowsMax, heads, unit);
+        List<Key> due = deadlines.takeDue(applied.logWallMillis(), rowsMax, budget.expiry(), heads, unit);
         if (!due.isEmpty()) {
             CommitPoint point = nextPoint();
             commit(new TxnId("expiry-" + point.commitTs()), Decider.expire(due, heads), point);
@@ -161,12 +184,21 @@ final class Execution {
 
     private Reply retain() {
         deleteEndedTimelines();
-        applied = applied.with(new HistoryRetention(applied.trimming(), applied.logWallMillis(), unit).tick());
+        applied = applied.with(retention().tick());
+        Parts.dropReleased(applied.logWallMillis(), RELEASED_BY_TICK_MAX, budget.releasedParts(), unit);
         if (applied.quotas() > 0) {
-            Quotas.tick(unit);
+            Quotas.tick(budget.quotaCount(), unit);
         }
-        applied = applied.with(new DeletedTimelines(applied.trimming(), applied.logWallMillis(), unit).tick());
+        applied = applied.with(new DeletedTimelines(unit, erasure(), budget.timelineErasure()).tick());
         return new Reply.Done();
+    }
+
+    private HistoryRetention retention() {
+        return new HistoryRetention(applied, unit, erasure(), budget.retention());
+    }
+
+    private Erasure erasure() {
+        return new Erasure(applied.trimming(), applied.logWallMillis(), unit, rewrites);
     }
 
     private void deleteEndedTimelines() {
@@ -180,6 +212,9 @@ final class Execution {
     }
 
     private Reply raise(RaiseFeatureLevel raise) {
+        if (raise.level() > applied.featureLevel()) {
+            budget = EntryBudget.at(raise.level());
+        }
         applied = applied.withFeatureLevel(raise.level());
         return new Reply.Done();
     }
@@ -346,6 +381,9 @@ final class Execution {
             Quotas.follow(committed.events(), unit);
         }
         StateDigest digest = Projector.project(committed, unit, applied.digest(), ValueHome.at(applied.featureLevel()));
+        if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+            Projector.recordValueSizes(committed, unit);
+        }
         byte[] salt = HashChain.salt(stamp.salt(), point.commitTs());
         byte[] chain = Journal.append(committed, salt, new CommitHashes(applied.chainHash(), digest), unit);
         parts.committed(committed.events(), unit);
@@ -357,8 +395,8 @@ final class Execution {
             ledger.onReset(point.wallMillis());
         }
         if (applied.trimming().namespaces() > 0) {
-            applied = applied.with(
-                    new HistoryRetention(applied.trimming(), applied.logWallMillis(), unit).follow(committed));
+            applied = applied.with(retention().follow(committed));
+            Parts.dropReleased(applied.logWallMillis(), RELEASED_PER_COMMIT_MAX, budget.releasedParts(), unit);
         }
     }
 }

@@ -30,6 +30,7 @@ import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.rebuild.Backfill;
 import io.statehouse.statemachine.retention.DeletedTimelines;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
@@ -66,6 +67,10 @@ public final class StateMachine implements AutoCloseable {
     private final Execution.Memory memory;
     private final Journal journal;
     private final Provenance provenance;
+    private final CountedRows counted;
+
+    /** Held while an entry is written in several units, so that no copy or verification begins between them. */
+    private final Object wholeEntry = new Object();
 
     /** Written by the executing thread after the rows it speaks of. */
     private volatile Applied applied;
@@ -75,6 +80,7 @@ public final class StateMachine implements AutoCloseable {
 
     private StateMachine(Store store, Limits limits, Applied applied) {
         this.store = store;
+        this.counted = new CountedRows(store);
         this.rules = new RequestRules(limits);
         this.memory = new Execution.Memory(limits, store);
         this.journal = new Journal(store, () -> progress().commitTs());
@@ -130,13 +136,27 @@ public final class StateMachine implements AutoCloseable {
         }
         begin();
         List<Reply> replies;
-        try (WriteUnit unit = new WriteUnit(store)) {
-            Execution execution = new Execution(memory, batch.stamp(), unit, before, commits);
+        JournalRewrites rewrites = new JournalRewrites(counted, before.commitTs());
+        try (WriteUnit unit = new WriteUnit(rewrites)) {
+            Execution execution = new Execution(memory, batch.stamp(), unit, rewrites, before, commits);
             replies = execution.execute(batch.commands());
-            publish(execution.applied().at(position), unit);
+            Applied after = execution.applied().at(position);
+            if (rewrites.hasDeferred()) {
+                synchronized (wholeEntry) {
+                    publish(after, unit);
+                    JournalRewrites.complete(counted, store);
+                }
+            } else {
+                publish(after, unit);
+            }
         }
         isUnderway = false;
         return replies;
+    }
+
+    /** Returns a number that keeps rising while an entry is being applied, however long the entry takes. */
+    public long activity() {
+        return counted.lookups();
     }
 
     /** Passes over a log entry that carries no commands; its position is stored as a batch's would be. */
@@ -217,7 +237,9 @@ public final class StateMachine implements AutoCloseable {
      * object goes on.
      */
     public Verification verify(CommitTs from) {
-        return Verification.begin(store.snapshot(), from);
+        synchronized (wholeEntry) {
+            return Verification.begin(store.snapshot(), from);
+        }
     }
 
     /** The reply kept under a transaction id; null when there is none. */
@@ -315,7 +337,7 @@ public final class StateMachine implements AutoCloseable {
     public boolean isRetentionDue(long wallMillis) {
         Applied now = applied;
         long logWallMillis = Math.max(wallMillis, now.logWallMillis());
-        return (now.trimming().namespaces() > 0 && HistoryRetention.isDue(store, logWallMillis))
+        return (now.trimming().namespaces() > 0 && HistoryRetention.isDue(store, now.featureLevel(), logWallMillis))
                 || Parts.isReleaseDue(store, logWallMillis)
                 || (now.quotas() > 0 && Quotas.isDue(store))
                 || DeletedTimelines.isDue(store)
@@ -349,7 +371,9 @@ public final class StateMachine implements AutoCloseable {
 
     /** Writes a consistent copy of the durable state into a directory that does not exist yet, by hard links where it can. */
     public void checkpoint(Path directory) {
-        store.checkpoint(directory);
+        synchronized (wholeEntry) {
+            store.checkpoint(directory);
+        }
     }
 
     /** Flushes and closes the store. Nothing may read meanwhile or afterwards. */

@@ -34,6 +34,16 @@ public final class HeadCodec {
         return parse(bytes).getJournalValue();
     }
 
+    /** Returns the row with the size of its value; 0 removes the size. */
+    public static byte[] withValueBytes(byte[] bytes, long valueBytes) {
+        return parse(bytes).toBuilder().setValueBytes(valueBytes).build().toByteArray();
+    }
+
+    /** Returns the size of the value; 0 if the row does not record it. */
+    public static long decodeValueBytes(byte[] bytes) {
+        return parse(bytes).getValueBytes();
+    }
+
     private static HeadRow parse(byte[] bytes) {
         return Stored.parse(HeadRow.parser(), bytes, "the head of a key");
     }

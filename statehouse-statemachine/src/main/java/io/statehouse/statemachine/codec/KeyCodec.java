@@ -124,7 +124,12 @@ public final class KeyCodec {
     }
 
     public static Key keyOfDeadline(byte[] row) {
-        ByteBuffer parts = ByteBuffer.wrap(row, Long.BYTES, row.length - Long.BYTES);
+        return keyAt(row, Long.BYTES);
+    }
+
+    /** Decodes what {@link #ofKey} made, from an offset of a row's key. */
+    public static Key keyAt(byte[] row, int offset) {
+        ByteBuffer parts = ByteBuffer.wrap(row, offset, row.length - offset);
         TimelineId timeline = new TimelineId(parts.getInt());
         Agent agent = new Agent(timeline, nextText(parts), nextText(parts));
         return agent.key(nextText(parts));

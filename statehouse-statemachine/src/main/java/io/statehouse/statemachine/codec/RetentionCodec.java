@@ -17,6 +17,7 @@ public final class RetentionCodec {
                 .setFloor(retained.floor().value())
                 .setCut(toStored(retained.cut()))
                 .setSeen(toStored(retained.seen()))
+                .setAwaitsTick(retained.awaitsTick())
                 .build()
                 .toByteArray();
     }
@@ -24,7 +25,11 @@ public final class RetentionCodec {
     public static Retained decode(byte[] bytes) {
         RetentionRow row = Stored.parse(RetentionRow.parser(), bytes, "the retention state of a namespace");
         return new Retained(
-                toPolicy(row.getRules()), new CommitTs(row.getFloor()), toMark(row.getCut()), toMark(row.getSeen()));
+                toPolicy(row.getRules()),
+                new CommitTs(row.getFloor()),
+                toMark(row.getCut()),
+                toMark(row.getSeen()),
+                row.getAwaitsTick());
     }
 
     private static RetentionMark toStored(Retained.Mark mark) {
@@ -32,11 +37,13 @@ public final class RetentionCodec {
                 .setCommitTs(mark.at().value())
                 .setCommits(mark.commits())
                 .setNextWallMs(mark.nextWallMillis())
+                .setNextOperations(mark.nextOperations())
                 .build();
     }
 
     private static Retained.Mark toMark(RetentionMark mark) {
-        return new Retained.Mark(new CommitTs(mark.getCommitTs()), mark.getCommits(), mark.getNextWallMs());
+        return new Retained.Mark(
+                new CommitTs(mark.getCommitTs()), mark.getCommits(), mark.getNextWallMs(), mark.getNextOperations());
     }
 
     static RetentionRules toStored(RetentionLimits policy) {

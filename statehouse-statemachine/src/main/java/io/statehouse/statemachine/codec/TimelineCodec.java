@@ -86,13 +86,35 @@ public final class TimelineCodec {
         return KeyRange.ofPrefix(KeyCodec.concat(BY_FORK, parent));
     }
 
+    /** Returns the forks of a parent from a commit on. */
+    public static KeyRange forksFrom(byte[] parent, CommitTs from) {
+        return forks(parent).startingAt(KeyCodec.ofListed(KeyCodec.concat(BY_FORK, parent), from));
+    }
+
     public static byte[] forkKey(LivingTimeline child) {
-        Lineage.Span parent = child.parent();
+        return forkKey(child.parent(), child.namespace(), child.timeline());
+    }
+
+    public static byte[] forkKey(Lineage.Span parent, String namespace, TimelineId child) {
         return KeyCodec.concat(
                 BY_FORK,
-                KeyCodec.ofNamespace(parent.timeline(), child.namespace()),
+                KeyCodec.ofNamespace(parent.timeline(), namespace),
                 KeyCodec.ofNumber(parent.upTo().value()),
-                KeyCodec.ofTimeline(child.timeline()));
+                KeyCodec.ofTimeline(child));
+    }
+
+    /**
+     * Encodes the value of a fork's row.
+     *
+     * @param floor the oldest commit of the parent that the child can read; it counts once the parent's floor has passed the fork
+     */
+    public static byte[] encodeFork(TimelineId child, CommitTs floor) {
+        byte[] number = KeyCodec.ofTimeline(child);
+        return floor.equals(CommitTs.ZERO) ? number : KeyCodec.ofListed(number, floor);
+    }
+
+    public static CommitTs floorOfFork(byte[] value) {
+        return value.length == Integer.BYTES ? CommitTs.ZERO : KeyCodec.commitTsOfListed(value);
     }
 
     public static CommitTs commitOfFork(byte[] key) {

@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.ledger;
 
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Limits;
@@ -174,17 +175,22 @@ public final class ReplyLedger {
         return new Forgetting(number, forgetting.refusalsSwept(), forgetting.commitsSwept());
     }
 
-    /** Deletes a few rows that log time has passed. */
-    public Forgetting sweep(Forgetting before, CommitTs latest, long logWallMillis, WriteUnit unit) {
+    /**
+     * Deletes a few rows that log time has passed.
+     *
+     * @param bytes bounds the journal rows that are read for the ids of their commits
+     */
+    public Forgetting sweep(Forgetting before, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
         Forgetting forgetting = before;
         for (int swept = 0; swept < SWEPT_PER_COMMAND; swept++) {
-            forgetting = sweepRefusal(sweepCommit(forgetting, latest, logWallMillis, unit), logWallMillis, unit);
+            forgetting = sweepRefusal(sweepCommit(forgetting, latest, logWallMillis, bytes, unit), logWallMillis, unit);
         }
         return forgetting;
     }
 
-    private Forgetting sweepCommit(Forgetting forgetting, CommitTs latest, long logWallMillis, WriteUnit unit) {
-        if (!latest.isAfter(forgetting.commitsSwept()) || !isDue(nextCommitDue, logWallMillis)) {
+    private Forgetting sweepCommit(
+            Forgetting forgetting, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
+        if (!bytes.hasRoom() || !latest.isAfter(forgetting.commitsSwept()) || !isDue(nextCommitDue, logWallMillis)) {
             return forgetting;
         }
         CommitTs at = forgetting.commitsSwept().next();
@@ -194,6 +200,8 @@ public final class ReplyLedger {
             return forgetting;
         }
         nextCommitDue = Long.MIN_VALUE;
+        // Spent only now: whether a row that is not due gets read depends on what this replica remembers.
+        bytes.spend(row.length);
         TxnId id = JournalCodec.decodeOwnedTxnId(row);
         if (!deleteIfForgotten(KeyCodec.ofTxn(id.common()), logWallMillis, unit)) {
             boolean unused = deleteIfForgotten(KeyCodec.ofTxn(id), logWallMillis, unit);

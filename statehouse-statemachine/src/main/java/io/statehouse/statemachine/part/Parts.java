@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.part;
 
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.PartId;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -87,8 +88,8 @@ public final class Parts {
     }
 
     /** Lets go of the parts of a few versions that are gone, but for those that others have. */
-    public static void dropReleased(long logWallMillis, int versionsMax, WriteUnit unit) {
-        for (int versions = 0; versions < versionsMax; versions++) {
+    public static void dropReleased(long logWallMillis, int versionsMax, Allowance parts, WriteUnit unit) {
+        for (int versions = 0; versions < versionsMax && parts.hasRoom(); versions++) {
             Row next = nextReleased(unit, logWallMillis);
             if (next == null) {
                 return;
@@ -97,6 +98,7 @@ public final class Parts {
             Set<Place> places = of(PartCodec.namespaceOf(version), JsonBytes.ofTrusted(next.value()));
             places.forEach(place -> unit.delete(Table.READERS, place.ofUse(version)));
             unit.delete(Table.READERS, next.key());
+            parts.spend(places.size());
             dropUnused(places, unit);
         }
     }

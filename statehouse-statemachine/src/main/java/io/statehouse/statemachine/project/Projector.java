@@ -14,10 +14,14 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
+import java.util.Objects;
 
 /** Turns events into rows. The only class that writes state tables; it believes what events say. */
 public final class Projector {
     private static final byte[] NO_VALUE = new byte[0];
+
+    /** Reading a smaller value costs little more than finding its row. */
+    private static final int SIZED_VALUE_BYTES_MIN = 16 << 10;
 
     private Projector() {}
 
@@ -57,6 +61,25 @@ public final class Projector {
                 byte[] version = unit.get(Table.VERSIONS, KeyCodec.ofVersion(key, commit.commitTs(), event.version()));
                 int journalValue = version == null ? JournalValues.NONE : EntryCodec.decodeJournalValue(version);
                 unit.put(Table.HEADS, key, HeadCodec.encode(KeyHead.of(event, commit.commitTs()), journalValue));
+            }
+        }
+    }
+
+    /**
+     * Adds the sizes of large values to the heads that {@link #project} has put. A short command can delete or expire thousands of
+     * keys, and quotas would otherwise read all their values. The sizes only save time, so a rebuilt store may lack them.
+     */
+    public static void recordValueSizes(CommittedTransaction commit, WriteUnit unit) {
+        for (KeyEvent event : commit.events()) {
+            if (event instanceof KeyEvent.EntryPut put && put.value().length() >= SIZED_VALUE_BYTES_MIN) {
+                byte[] key = KeyCodec.ofKey(put.key());
+                byte[] head = Objects.requireNonNull(unit.get(Table.HEADS, key));
+                if (HeadCodec.decode(head).version() == put.version()) {
+                    unit.put(
+                            Table.HEADS,
+                            key,
+                            HeadCodec.withValueBytes(head, put.value().size()));
+                }
             }
         }
     }

@@ -26,9 +26,22 @@ public final class WholeRows {
     public static byte[] valueOf(Table table, Row row, Rows rows) {
         return switch (table) {
             case VERSIONS -> EntryCodec.withValue(row, rows);
-            case HEADS -> ofHead(row, rows);
+            case HEADS -> ofHead(withoutSize(row, rows), rows);
             default -> row.value();
         };
+    }
+
+    /** Removes the size that a head records, if it is right. A head with a wrong size then differs from every expected one. */
+    private static Row withoutSize(Row row, Rows rows) {
+        long valueBytes = HeadCodec.decodeValueBytes(row.value());
+        if (valueBytes == 0) {
+            return row;
+        }
+        KeyHead head = HeadCodec.decode(row.value());
+        byte[] place = KeyCodec.ofVersion(row.key(), head.commitTs(), head.version());
+        byte[] version = rows.get(Table.VERSIONS, place);
+        boolean isRight = version != null && EntryCodec.decodeValueBytes(new Row(place, version)) == valueBytes;
+        return isRight ? new Row(row.key(), HeadCodec.withValueBytes(row.value(), 0)) : row;
     }
 
     /**

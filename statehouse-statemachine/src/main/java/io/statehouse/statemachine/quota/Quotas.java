@@ -1,16 +1,20 @@
 package io.statehouse.statemachine.quota;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.Quota;
+import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.EntryCodec;
+import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.QuotaCodec;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.state.Usage;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -42,6 +46,12 @@ public final class Quotas {
     private static final byte[] PREFIX = "quota ".getBytes(StandardCharsets.UTF_8);
 
     private static final int KEYS_BY_TICK_MAX = 1_000;
+
+    /** What counting a key costs in addition to its value. */
+    private static final long BYTES_PER_KEY = 1 << 10;
+
+    /** Of a larger value only the list of its parts is read. */
+    private static final long VALUE_READ_BYTES_MAX = 1 << 20;
 
     private Quotas() {}
 
@@ -191,19 +201,33 @@ public final class Quotas {
     }
 
     private static long sizeNow(Rows rows, byte[] key) {
-        Row newest = rows.first(Table.VERSIONS, KeyRange.ofPrefix(key));
-        long value = newest == null ? -1 : EntryCodec.decodeValueBytes(newest);
-        return value < 0 ? 0 : key.length + value;
+        byte[] row = rows.get(Table.HEADS, key);
+        KeyHead head = row == null ? KeyHead.NEVER : HeadCodec.decode(row);
+        if (row == null || !head.hasValue()) {
+            return 0;
+        }
+        long recorded = HeadCodec.decodeValueBytes(row);
+        return key.length + (recorded > 0 ? recorded : valueBytes(rows, key, head));
+    }
+
+    private static long valueBytes(Rows rows, byte[] key, KeyHead head) {
+        byte[] place = KeyCodec.ofVersion(key, head.commitTs(), head.version());
+        byte[] version = rows.get(Table.VERSIONS, place);
+        if (version == null) {
+            throw new StoreFailedException(
+                    "version " + head.version() + " of a key is its head and missing; this replica must stop");
+        }
+        return EntryCodec.decodeValueBytes(new Row(place, version));
     }
 
     /** Counts some more of the namespaces that are not counted: one after the other, and no more keys than its bound in all. */
-    public static void tick(WriteUnit unit) {
+    public static void tick(Allowance bytes, WriteUnit unit) {
         int left = KEYS_BY_TICK_MAX;
         for (Row row : all(unit)) {
             Usage usage = QuotaCodec.decode(row.value());
-            if (!usage.isCounted() && left > 0) {
+            if (!usage.isCounted() && left > 0 && bytes.hasRoom()) {
                 byte[] namespace = Arrays.copyOfRange(row.key(), PREFIX.length, row.key().length);
-                Counted counted = countOn(namespace, usage, left, unit);
+                Counted counted = countOn(namespace, usage, left, bytes, unit);
                 // Finding that there is nothing takes time, too.
                 left -= Math.max(1, counted.keys);
                 unit.put(Table.META, row.key(), QuotaCodec.encode(counted.usage));
@@ -213,22 +237,24 @@ public final class Quotas {
 
     private record Counted(Usage usage, int keys) {}
 
-    private static Counted countOn(byte[] namespace, Usage before, int keysMax, Rows rows) {
+    private static Counted countOn(byte[] namespace, Usage before, int keysMax, Allowance bytes, Rows rows) {
         KeyRange keys = KeyRange.ofPrefix(namespace);
         byte[] last = before.countedTo();
         KeyRange rest = last.length == 0 ? keys : keys.startingBehind(last);
         Usage usage = before;
         int read = 0;
         try (Cursor cursor = rows.ascending(Table.KEYS, rest)) {
-            for (; read < keysMax && cursor.advance(); read++) {
+            for (; read < keysMax && bytes.hasRoom() && cursor.advance(); read++) {
                 byte[] key = cursor.key();
                 boolean isNewAgent =
                         !KeyRange.ofPrefix(KeyCodec.agentOfKey(key)).holds(last);
-                usage = usage.plus(sizeNow(rows, key), isNewAgent ? 1 : 0);
+                long size = sizeNow(rows, key);
+                bytes.spend(BYTES_PER_KEY + Math.min(size, VALUE_READ_BYTES_MAX));
+                usage = usage.plus(size, isNewAgent ? 1 : 0);
                 last = key;
             }
         }
-        return new Counted(usage.countedTo(last, read < keysMax), read);
+        return new Counted(usage.countedTo(last, read < keysMax && bytes.hasRoom()), read);
     }
 
     /** Whether some namespace is still to be counted. */

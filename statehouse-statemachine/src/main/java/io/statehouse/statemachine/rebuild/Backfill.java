@@ -8,6 +8,7 @@ import io.statehouse.statemachine.codec.ListCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.JournalIndex;
 import io.statehouse.statemachine.project.Projector;
+import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
@@ -31,8 +32,12 @@ public final class Backfill {
 
     private Backfill() {}
 
-    /** Whether an earlier release was the last to write a store, so that {@link #run} has something to do. */
+    /** Whether {@link #run} has something to do. */
     public static boolean isNeeded(Rows rows) {
+        return lacksIndexes(rows) || JournalRewrites.isIncomplete(rows);
+    }
+
+    private static boolean lacksIndexes(Rows rows) {
         byte[] applied = rows.get(Table.META, AppliedCodec.key());
         return applied != null && !AppliedCodec.hasIndexes(applied);
     }
@@ -41,7 +46,8 @@ public final class Backfill {
     public static void run(Store store) {
         // Before anything is written: a store of a later release is refused here.
         Applied now = AppliedCodec.read(store);
-        if (!isNeeded(store)) {
+        JournalRewrites.complete(store, store);
+        if (!lacksIndexes(store)) {
             return;
         }
         TableWalk walk = new TableWalk(store, store, ROWS_PER_UNIT);

@@ -5,6 +5,7 @@ import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
+import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalValues;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -71,6 +72,7 @@ public final class Rebuild {
         for (Table table : List.of(Table.LEDGER, Table.REFUSALS, Table.DEADLINES, Table.RETENTION, Table.TOKENS)) {
             copy(table, KeyRange.all(), ROWS_PER_UNIT);
         }
+        copy(Table.META, HoldCodec.all(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allContents(), PARTS_PER_UNIT);
         copy(Table.READERS, PartCodec.allUploads(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allReleased(), PARTS_PER_UNIT);
@@ -93,7 +95,7 @@ public final class Rebuild {
             unit.put(table, row.key(), row.value());
             if (table == Table.JOURNAL) {
                 project(JournalCodec.decode(row.value()), row.key(), unit);
-            } else if (PartCodec.allReleased().holds(row.key())) {
+            } else if (table == Table.READERS && PartCodec.allReleased().holds(row.key())) {
                 Parts.useReleased(row, unit);
             }
         });

@@ -7,6 +7,7 @@ import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
+import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
@@ -89,18 +90,41 @@ public final class Rewind {
                     throw new IllegalArgumentException("a namespace is kept since commit " + retained.floor()
                             + ", so commit " + point.commitTs() + " can no longer be restored");
                 }
-                Retained then = new Retained(
-                        retained.policy(), retained.floor(), takenBack(retained.cut()), takenBack(retained.seen()));
-                unit.put(Table.RETENTION, row.key(), RetentionCodec.encode(then));
+                unit.put(Table.RETENTION, row.key(), RetentionCodec.encode(takenBack(row.key(), retained)));
             }
             store.write(unit);
         }
+        store.all(Table.RETENTION, KeyRange.all()).forEach(row -> takeBackHolds(row.key()));
     }
 
-    private Retained.Mark takenBack(Retained.Mark mark) {
-        return mark.at().isAfter(point.commitTs())
-                ? new Retained.Mark(CommitTs.ZERO, 0, 0)
-                : new Retained.Mark(mark.at(), mark.commits(), 0);
+    /** A hold of one pass replaces that of the other, so both start again when holds may be lost. */
+    private Retained takenBack(byte[] namespace, Retained retained) {
+        boolean isRestarted = (isBeyond(retained.cut()) || isBeyond(retained.seen()))
+                && store.first(Table.META, HoldCodec.of(namespace)) != null;
+        return new Retained(
+                retained.policy(),
+                retained.floor(),
+                takenBack(retained.cut(), isRestarted),
+                takenBack(retained.seen(), isRestarted),
+                false);
+    }
+
+    private Retained.Mark takenBack(Retained.Mark mark, boolean isRestarted) {
+        return isRestarted || isBeyond(mark) ? Retained.Mark.START : new Retained.Mark(mark.at(), mark.commits(), 0, 0);
+    }
+
+    /** A mark that is inside a commit does not say which, so that one counts as later. */
+    private boolean isBeyond(Retained.Mark mark) {
+        return mark.at().isAfter(point.commitTs()) || mark.nextOperations() > 0;
+    }
+
+    /** Versions that a later commit made due are not due any more, and may be the newest again. */
+    private void takeBackHolds(byte[] namespace) {
+        new TableWalk(store, store, ROWS_PER_UNIT).forEach(Table.META, HoldCodec.of(namespace), (row, unit) -> {
+            if (HoldCodec.decode(namespace, row).cause().isAfter(point.commitTs())) {
+                unit.delete(Table.META, row.key());
+            }
+        });
     }
 
     private Applied run(Applied now, JournalRecord last) {

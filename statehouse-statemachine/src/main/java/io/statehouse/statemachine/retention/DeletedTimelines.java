@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.retention;
 
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.HeadCodec;
@@ -29,15 +30,26 @@ public final class DeletedTimelines {
     private static final long BYTES_BY_TICK_MAX = 8 << 20;
 
     private final WriteUnit unit;
-    private final Trimming before;
     private final Erasure erasure;
-    private int operations;
-    private long bytes;
+    private final Allowance operations;
+    private final Allowance bytes;
 
-    public DeletedTimelines(Trimming before, long logWallMillis, WriteUnit unit) {
+    /** The work that all ticks of a log entry may do together. */
+    public record Budget(Allowance operations, Allowance bytes) {
+        public static Budget ofEntry() {
+            return new Budget(Allowance.of(OPERATIONS_BY_TICK_MAX), Allowance.of(BYTES_BY_TICK_MAX));
+        }
+
+        public static Budget unlimited() {
+            return new Budget(Allowance.unlimited(), Allowance.unlimited());
+        }
+    }
+
+    public DeletedTimelines(WriteUnit unit, Erasure erasure, Budget entry) {
         this.unit = unit;
-        this.before = before;
-        this.erasure = new Erasure(unit, before.trimmed(), logWallMillis);
+        this.erasure = erasure;
+        this.operations = entry.operations().share(OPERATIONS_BY_TICK_MAX);
+        this.bytes = entry.bytes().share(BYTES_BY_TICK_MAX);
     }
 
     /** Whether some deleted timeline still has values. */
@@ -59,11 +71,11 @@ public final class DeletedTimelines {
             }
             next = unit.first(Table.META, TimelineCodec.deleted());
         }
-        return new Trimming(before.namespaces(), erasure.finish());
+        return erasure.finish();
     }
 
     private boolean hasRoom() {
-        return operations < OPERATIONS_BY_TICK_MAX && bytes < BYTES_BY_TICK_MAX;
+        return operations.hasRoom() && bytes.hasRoom();
     }
 
     /** Returns the last commit whose values are gone; null when that was the last of all. */
@@ -75,7 +87,7 @@ public final class DeletedTimelines {
         try (Cursor commits = unit.ascending(Table.NAMESPACE_EVENTS, rest)) {
             while (hasRoom()) {
                 // To find that there is nothing takes time, too.
-                operations++;
+                operations.spend(1);
                 if (!commits.advance()) {
                     return null;
                 }
@@ -89,11 +101,11 @@ public final class DeletedTimelines {
     /** What a commit has written on the timeline; it may have written on others too. */
     private void erase(CommitTs at, TimelineId timeline) {
         byte[] row = JournalCodec.rowOf(at, unit);
-        bytes += row.length;
+        bytes.spend(row.length);
         for (MadeVersion made : JournalCodec.decodeVersions(row)) {
             if (made.key().agent().timeline().equals(timeline)) {
-                operations++;
-                boolean unused = erasure.takeOlder(made.key(), at.next());
+                operations.spend(1);
+                boolean unused = erasure.eraseOlder(made.key(), at.next());
                 byte[] key = KeyCodec.ofKey(made.key());
                 byte[] head = unit.get(Table.HEADS, key);
                 if (head != null && HeadCodec.decode(head).commitTs().equals(at)) {

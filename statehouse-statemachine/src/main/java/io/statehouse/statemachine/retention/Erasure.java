@@ -1,13 +1,14 @@
 package io.statehouse.statemachine.retention;
 
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.codec.EntryCodec;
-import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.MadeVersion;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.state.Applied.Trimming;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Table;
@@ -17,44 +18,62 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Takes superseded versions away: their rows at once, and their values in the journal once per commit that made them. */
-final class Erasure {
+/** Erases versions: their rows at once, and their values in the journal with one rewrite for each commit that made them. */
+public final class Erasure {
     private final WriteUnit unit;
+    private final JournalRewrites rewrites;
+    private final Trimming before;
     private final long nowMillis;
     private final TreeMap<CommitTs, Set<MadeVersion>> gone = new TreeMap<>();
     private StateDigest trimmed;
 
-    Erasure(WriteUnit unit, StateDigest trimmed, long logWallMillis) {
+    public Erasure(Trimming before, long logWallMillis, WriteUnit unit, JournalRewrites rewrites) {
         this.unit = unit;
+        this.rewrites = rewrites;
+        this.before = before;
         this.nowMillis = logWallMillis;
-        this.trimmed = trimmed;
+        this.trimmed = before.trimmed();
     }
 
-    /** Takes away the versions of a key that were made before a commit; whether there were any. */
-    boolean takeOlder(Key key, CommitTs at) {
+    /** Returns the range of the versions of a key that were made before a commit, newest first. */
+    static KeyRange olderThan(Key key, CommitTs at) {
         byte[] versions = KeyCodec.ofKey(key);
-        byte[] newest = KeyCodec.ofVersionsUpTo(versions, new CommitTs(at.value() - 1));
-        List<Row> older = unit.all(Table.VERSIONS, KeyRange.ofPrefix(versions).startingAt(newest));
+        return KeyRange.ofPrefix(versions).startingAt(KeyCodec.ofVersionsUpTo(versions, new CommitTs(at.value() - 1)));
+    }
+
+    /** Erases all versions of a key that were made before a commit, and returns whether there were any. */
+    boolean eraseOlder(Key key, CommitTs at) {
+        List<Row> older = unit.all(Table.VERSIONS, olderThan(key, at));
         for (Row row : older) {
-            unit.delete(Table.VERSIONS, row.key());
-            EntryCodec.Sum sum = EntryCodec.add(trimmed, row, unit);
-            trimmed = sum.digest();
-            if (sum.value() != null) {
-                Parts.release(row.key(), sum.value(), nowMillis, unit);
-            }
-            gone.computeIfAbsent(KeyCodec.commitTsOfVersion(row.key()), made -> new LinkedHashSet<>())
-                    .add(new MadeVersion(key, KeyCodec.versionOfVersion(row.key())));
+            long unused = erase(key, row);
         }
         return !older.isEmpty();
     }
 
-    /** Blanks in the journal what was taken away, and returns the digest of all that ever was. */
-    StateDigest finish() {
-        gone.forEach((at, versions) -> {
-            byte[] left = JournalCodec.erase(JournalCodec.rowOf(at, unit), versions);
-            unit.put(Table.JOURNAL, KeyCodec.ofNumber(at.value()), left);
-        });
+    /** Erases one version and returns the stored size of its value. */
+    long erase(Key key, Row version) {
+        unit.delete(Table.VERSIONS, version.key());
+        EntryCodec.Sum sum = EntryCodec.add(trimmed, version, unit);
+        trimmed = sum.digest();
+        gone.computeIfAbsent(KeyCodec.commitTsOfVersion(version.key()), made -> new LinkedHashSet<>())
+                .add(new MadeVersion(key, KeyCodec.versionOfVersion(version.key())));
+        JsonBytes value = sum.value();
+        if (value == null) {
+            return 0;
+        }
+        Parts.release(version.key(), value, nowMillis, unit);
+        return value.length();
+    }
+
+    /** Whether {@link #finish} will rewrite the journal row of a commit. */
+    boolean rewrites(CommitTs at) {
+        return gone.containsKey(at);
+    }
+
+    /** Removes the erased values from the journal, and returns the totals of everything erased so far. */
+    Trimming finish() {
+        gone.forEach((at, versions) -> rewrites.erase(at, versions, unit));
         gone.clear();
-        return trimmed;
+        return new Trimming(before.namespaces(), trimmed);
     }
 }

@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.retention;
 
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
@@ -23,6 +24,9 @@ import java.util.List;
 public final class KeyExpirations {
     private static final byte[] EMPTY = new byte[0];
 
+    /** What an expired key costs in addition to its name. */
+    private static final long BYTES_PER_KEY = 256;
+
     /** No row is due before; so that nothing is read before it is. Derived, never stored. */
     private long nextMillis = Long.MIN_VALUE;
 
@@ -37,9 +41,9 @@ public final class KeyExpirations {
     }
 
     /** Takes the next due rows away and returns the keys that still hold the value with that deadline, in order. */
-    public List<Key> takeDue(long logWallMillis, int rowsMax, KeyHeads heads, WriteUnit unit) {
+    public List<Key> takeDue(long logWallMillis, int rowsMax, Allowance bytes, KeyHeads heads, WriteUnit unit) {
         List<Key> due = new ArrayList<>();
-        for (byte[] row : nextDue(logWallMillis, rowsMax, unit)) {
+        for (byte[] row : nextDue(logWallMillis, rowsMax, bytes, unit)) {
             unit.delete(Table.DEADLINES, row);
             Key key = KeyCodec.keyOfDeadline(row);
             // A timeline that was deleted has deadlines, and nothing that could end.
@@ -51,16 +55,19 @@ public final class KeyExpirations {
         return due;
     }
 
-    private List<byte[]> nextDue(long logWallMillis, int rowsMax, WriteUnit unit) {
+    private List<byte[]> nextDue(long logWallMillis, int rowsMax, Allowance bytes, WriteUnit unit) {
         List<byte[]> due = new ArrayList<>();
-        if (nextMillis > logWallMillis) {
+        if (nextMillis > logWallMillis || !bytes.hasRoom()) {
             return due;
         }
-        try (Cursor cursor = unit.ascending(Table.DEADLINES, KeyRange.all())) {
+        // Starts after the tombstones of the rows that were taken earlier.
+        KeyRange rest = KeyRange.all().startingAt(KeyCodec.ofNumber(Math.max(0, nextMillis)));
+        try (Cursor cursor = unit.ascending(Table.DEADLINES, rest)) {
             nextMillis = Long.MAX_VALUE;
             while (nextMillis == Long.MAX_VALUE && cursor.advance()) {
-                if (due.size() < rowsMax && KeyCodec.number(cursor.key()) <= logWallMillis) {
+                if (due.size() < rowsMax && bytes.hasRoom() && KeyCodec.number(cursor.key()) <= logWallMillis) {
                     due.add(cursor.key());
+                    bytes.spend(BYTES_PER_KEY + cursor.key().length);
                 } else {
                     nextMillis = KeyCodec.number(cursor.key());
                 }

@@ -10,38 +10,49 @@ import io.statehouse.statemachine.RetentionLimits;
  * @param floor the oldest commit as of which the namespace can be read; 0 = all of them
  * @param cut up to where whatever a later commit has superseded is gone, by age or by count
  * @param seen up to where commits were looked at, to be counted and for the versions that they push out
+ * @param awaitsTick a step beside a commit met very large journal rows, so commits do no more until the next tick
  */
-public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark seen) {
+public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark seen, boolean awaitsTick) {
     /** A namespace that never had a policy. */
-    public static final Retained ALL = new Retained(RetentionLimits.NONE, CommitTs.ZERO, Mark.START, Mark.START);
+    public static final Retained ALL = new Retained(RetentionLimits.NONE, CommitTs.ZERO, Mark.START, Mark.START, false);
 
     /**
      * A commit of the namespace, or a later one of others before its next.
      *
      * @param commits how many the namespace has up to there
      * @param nextWallMillis wall time of the next one; 0 = not known
+     * @param nextOperations how many operations of the next one are already processed
      */
-    public record Mark(CommitTs at, long commits, long nextWallMillis) {
-        static final Mark START = new Mark(CommitTs.ZERO, 0, 0);
+    public record Mark(CommitTs at, long commits, long nextWallMillis, int nextOperations) {
+        public static final Mark START = new Mark(CommitTs.ZERO, 0, 0, 0);
 
         public Mark next(CommitTs next) {
-            return new Mark(next, commits + 1, 0);
+            return new Mark(next, commits + 1, 0, 0);
+        }
+
+        /** A step ended inside the next commit, after so many of its operations. */
+        public Mark within(int operations) {
+            return new Mark(at, commits, nextWallMillis, operations);
         }
 
         /** The next commit was made at a wall time. */
         public Mark before(long wallMillis) {
-            return new Mark(at, commits, wallMillis);
+            return new Mark(at, commits, wallMillis, nextOperations);
         }
 
         /** Passes over commits of other namespaces. */
         public Mark upTo(CommitTs later) {
-            return later.isAfter(at) ? new Mark(later, commits, 0) : this;
+            return later.isAfter(at) ? new Mark(later, commits, 0, 0) : this;
         }
     }
 
     /** Under another policy all commits are looked at anew; the floor stays where it is. */
     public Retained under(RetentionLimits other) {
-        return other.equals(policy) ? this : new Retained(other, floor, cut, Mark.START);
+        return other.equals(policy) ? this : new Retained(other, floor, cut, Mark.START, awaitsTick);
+    }
+
+    public Retained awaitingTick(boolean awaits) {
+        return new Retained(policy, floor, cut, seen, awaits);
     }
 
     /** What goes along the commits of a namespace, one after the other. */
@@ -58,7 +69,9 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
     }
 
     public Retained with(Pass pass, Mark mark) {
-        return pass == Pass.LOOK ? new Retained(policy, floor, cut, mark) : new Retained(policy, floor, mark, seen);
+        return pass == Pass.LOOK
+                ? new Retained(policy, floor, cut, mark, awaitsTick)
+                : new Retained(policy, floor, mark, seen, awaitsTick);
     }
 
     /** Whether a pass may go by now to the next commit, which was made at a wall time. */
@@ -68,7 +81,7 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
 
     /** The floor never falls. */
     public Retained from(CommitTs oldest) {
-        return oldest.isAfter(floor) ? new Retained(policy, oldest, cut, seen) : this;
+        return oldest.isAfter(floor) ? new Retained(policy, oldest, cut, seen, awaitsTick) : this;
     }
 
     /** Whether a commit that was made at a wall time may be looked at by now. */

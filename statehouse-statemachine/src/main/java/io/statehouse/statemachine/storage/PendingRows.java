@@ -19,6 +19,9 @@ final class PendingRows {
     private static final byte[] NOTHING = new byte[0];
     private static final int FIRST_ROWS = 16;
 
+    /** So few new rows are inserted one by one: a sort compares all rows, which is quadratic when reads and writes alternate. */
+    private static final int INSERTED_ROWS_MAX = 32;
+
     /** The first {@link #ordered} in the order of their keys, those after them as they came. */
     private Pending[] rows = new Pending[FIRST_ROWS];
 
@@ -133,9 +136,15 @@ final class PendingRows {
 
     /** Puts the rows in the order of their keys. What is in order already is one run to the sort, and costs a glance. */
     private void order() {
-        if (ordered < size) {
+        if (size - ordered > INSERTED_ROWS_MAX) {
             Arrays.sort(rows, 0, size);
             ordered = size;
+        }
+        for (; ordered < size; ordered++) {
+            Pending row = rows[ordered];
+            int place = ~Arrays.binarySearch(rows, 0, ordered, row);
+            System.arraycopy(rows, place, rows, place + 1, ordered - place);
+            rows[place] = row;
         }
     }
 }

@@ -4,6 +4,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.command.CommitOrigin;
@@ -91,7 +92,7 @@ public final class TimelineChanges {
                 point,
                 earlierEnd(end, origin),
                 isWithoutEffects(create));
-        put(made);
+        put(made, inheritedFloor(create, made));
         put(new TimelineCodec.Count(number.id(), count.living() + 1), unit);
         Quotas.fork(made.parent().timeline(), number, create.namespace(), unit);
         return new Outcome(
@@ -158,11 +159,20 @@ public final class TimelineChanges {
         return row == null ? new TimelineCodec.Count(0, 0) : TimelineCodec.decodeCount(row);
     }
 
-    private void put(LivingTimeline made) {
+    /** A fork below its parent's floor is made through a timeline that still reads that past, and inherits its floor. */
+    private CommitTs inheritedFloor(CreateTimeline create, LivingTimeline made) {
+        CommitTs floor =
+                Floors.find(unit, made.parent().timeline(), made.namespace()).floor();
+        return floor.isAfter(made.parent().upTo())
+                ? Floors.oldest(unit, create.from().parent(), made.namespace())
+                : CommitTs.ZERO;
+    }
+
+    private void put(LivingTimeline made, CommitTs floor) {
         byte[] number = KeyCodec.ofTimeline(made.timeline());
         unit.put(Table.META, TimelineCodec.key(made.timeline()), TimelineCodec.encode(made));
         unit.put(Table.META, TimelineCodec.nameKey(made.namespace(), made.name()), number);
-        unit.put(Table.META, TimelineCodec.forkKey(made), number);
+        unit.put(Table.META, TimelineCodec.forkKey(made), TimelineCodec.encodeFork(made.timeline(), floor));
         if (made.endsMillis() != 0) {
             unit.put(Table.META, TimelineCodec.endKey(made), number);
         }
@@ -248,12 +258,22 @@ public final class TimelineChanges {
         unit.delete(Table.META, TimelineCodec.key(gone.timeline()));
         unit.delete(Table.META, TimelineCodec.nameKey(gone.namespace(), gone.name()));
         unit.delete(Table.META, TimelineCodec.forkKey(gone));
+        releaseHolds(gone, unit);
         if (gone.endsMillis() != 0) {
             unit.delete(Table.META, TimelineCodec.endKey(gone));
         }
         Quotas.delete(gone.timeline(), gone.namespace(), unit);
         TimelineCodec.Count count = count(unit);
         put(new TimelineCodec.Count(count.last(), count.living() - 1), unit);
+    }
+
+    /** Has retention erase the versions that it kept for the timeline. */
+    private static void releaseHolds(LivingTimeline gone, WriteUnit unit) {
+        byte[] parent = KeyCodec.ofNamespace(gone.parent().timeline(), gone.namespace());
+        CommitTs fork = gone.parent().upTo();
+        if (unit.first(Table.META, HoldCodec.of(parent, fork)) != null) {
+            unit.put(Table.META, HoldCodec.releaseKey(parent, fork), new byte[0]);
+        }
     }
 
     private static void put(TimelineCodec.Count count, WriteUnit unit) {

@@ -2,46 +2,57 @@ package io.statehouse.statemachine.view;
 
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
+import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.RetentionCodec;
+import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.state.Lineage;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
+import java.util.List;
 
-/** How far back namespaces can be read. */
+/** How far back namespaces and their timelines can be read. */
 public final class Floors {
     private Floors() {}
 
-    /** What retention has come to in a namespace. A timeline beside main keeps all that was written on it. */
+    /** Returns the retention state of a namespace. A timeline other than main keeps everything that was written on it. */
     public static Retained find(Rows rows, TimelineId timeline, String namespace) {
         byte[] row = rows.get(Table.RETENTION, KeyCodec.ofNamespace(timeline, namespace));
         return row == null ? Retained.ALL : RetentionCodec.decode(row);
     }
 
     /**
-     * Throws a {@link CompactedException} when a point lies below the floor, and what {@link Timelines} throws of a timeline that is gone.
+     * Checks that a timeline can be read as of a commit.
      *
-     * <p>To be asked after reading: a floor goes up together with the rows that go, so a reader that still finds it at or below
-     * the point has missed none.
+     * <p>Call it after reading: a floor rises in the same write that erases rows, so a reader that still finds the floor at or below
+     * its commit has missed nothing.
+     *
+     * @throws CompactedException if the commit is below the floor
+     * @throws NoTimelineException if the timeline was deleted
      */
     public static void require(Rows rows, TimelineId timeline, String namespace, CommitTs at) {
-        for (Lineage.Span span : Timelines.lineage(rows, timeline, namespace).spans()) {
-            CommitTs floor = find(rows, span.timeline(), namespace).floor();
-            if (floor.isAfter(span.asOf(at).upTo())) {
-                throw new CompactedException(namespace, floor);
-            }
+        CommitTs floor = oldest(rows, timeline, namespace);
+        if (floor.isAfter(at)) {
+            throw new CompactedException(namespace, floor);
         }
     }
 
-    /** The oldest commit as of which a timeline can be read; 0 = all of them. */
+    /** Returns the oldest commit as of which a timeline can be read; 0 = all of them. */
     public static CommitTs oldest(Rows rows, TimelineId timeline, String namespace) {
-        CommitTs oldest = CommitTs.ZERO;
-        for (Lineage.Span span : Timelines.lineage(rows, timeline, namespace).spans()) {
-            CommitTs floor = find(rows, span.timeline(), namespace).floor();
-            oldest = floor.isAfter(oldest) ? floor : oldest;
+        List<Lineage.Span> spans = Timelines.lineage(rows, timeline, namespace).spans();
+        Lineage.Span main = spans.getLast();
+        CommitTs floor = find(rows, main.timeline(), namespace).floor();
+        if (!floor.isAfter(main.upTo())) {
+            return floor;
         }
-        return oldest;
+        // Main's floor has passed the fork, which has a floor of its own since then.
+        TimelineId child = spans.get(spans.size() - 2).timeline();
+        byte[] fork = rows.get(Table.META, TimelineCodec.forkKey(main, namespace, child));
+        if (fork == null) {
+            throw new NoTimelineException(timeline, namespace);
+        }
+        return TimelineCodec.floorOfFork(fork);
     }
 }

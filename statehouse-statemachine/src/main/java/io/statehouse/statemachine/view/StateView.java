@@ -144,7 +144,7 @@ public final class StateView {
         try (LineVersions versions = versions(key.agent())) {
             long bytes = 0;
             Row row = versions.newestUpToVersion(KeyCodec.ofKey(key), newest);
-            while (row != null && found.size() < itemsMax && bytes <= bytesMax) {
+            while (row != null && found.size() < itemsMax && bytes <= bytesMax && continues(found, row)) {
                 StoredEntry entry = EntryCodec.decode(row, store);
                 bytes += row.value().length;
                 if (entry != null) {
@@ -156,6 +156,12 @@ public final class StateView {
         }
         requireKept(key.agent());
         return found;
+    }
+
+    /** Whether a version follows the listed ones without a gap. Below a gap lie versions that only timelines still read. */
+    private static boolean continues(List<StoredEntry> listed, Row next) {
+        return listed.isEmpty()
+                || KeyCodec.versionOfVersion(next.key()) == listed.getLast().version() - 1;
     }
 
     /** The agent's entries that hold a value, in byte order of the UTF-8 key unless the request has another order. */

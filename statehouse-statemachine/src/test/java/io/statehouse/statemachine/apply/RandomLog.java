@@ -152,7 +152,8 @@ public final class RandomLog {
     private Command unasked() {
         return switch (random.nextInt(15)) {
             case 10, 11, 12, 13, 14 -> timelines.command(made.size());
-            case 9 -> new RaiseFeatureLevel(random.nextInt(FeatureLevel.LATEST + 1));
+            case 9 ->
+                new RaiseFeatureLevel(random.nextBoolean() ? FeatureLevel.LATEST : random.nextInt(FeatureLevel.LATEST));
             case 0 -> new CheckDigest(CommitTs.ZERO, StateDigest.EMPTY);
             case 1 -> new ExpireDue();
             case 2 -> new RetainDue();

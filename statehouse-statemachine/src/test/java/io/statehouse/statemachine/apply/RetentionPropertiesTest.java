@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.RandomSeed;
@@ -11,7 +13,10 @@ import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.LoggedBatch;
+import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.command.Stamp;
@@ -20,9 +25,11 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.proof.Verification.Verdict;
 import io.statehouse.statemachine.rebuild.Rebuild;
+import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.storage.TreeStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -47,6 +54,11 @@ class RetentionPropertiesTest {
             Map<String, RetentionLimits> policies = new TreeMap<>();
             long wallMillis = 0;
             long index = 0;
+            boolean isLatest = log % 3 != 0;
+            if (isLatest) {
+                execute(new RaiseFeatureLevel(FeatureLevel.LATEST), wallMillis, model, state);
+                index++;
+            }
             for (int batches = 0; batches < BATCHES; batches++) {
                 LoggedBatch batch = withoutPolicies(source.batch(1 + random.nextInt(COMMANDS_MAX)));
                 wallMillis = Math.max(wallMillis, batch.stamp().proposedWallMillis());
@@ -56,31 +68,49 @@ class RetentionPropertiesTest {
                     index = setPolicies(model, state, policies, index);
                 }
             }
-            while (state.isRetentionDue(wallMillis)) {
-                LoggedBatch tick = new LoggedBatch(new Stamp(wallMillis, new byte[16]), 1, 1, List.of(new RetainDue()));
-                model.execute(tick);
-                state.execute(new LogPosition(1, index++), tick);
+            finish(wallMillis, model, state);
+            new ModelComparison(model, state, random).compareAll(source.ids());
+            assertIntact(state);
+            for (LivingTimeline timeline : state.timelines().reversed()) {
+                assertThat(state.retention(timeline.timeline(), timeline.namespace())
+                                .floor())
+                        .isLessThanOrEqualTo(timeline.ancestors().getLast().upTo());
+                TxnId id = new TxnId("last-" + timeline.timeline().id());
+                execute(
+                        new DeleteTimeline(id, timeline.namespace(), timeline.timeline(), CommitOrigin.NONE),
+                        wallMillis,
+                        model,
+                        state);
+                finish(wallMillis, model, state);
             }
 
             for (String namespace : policies.keySet()) {
                 RetentionLimits policy = policies.getOrDefault(namespace, RetentionLimits.NONE);
                 CommitTs floor = state.retention(TimelineId.MAIN, namespace).floor();
-                CommitTs wanted = new NaiveFloor(model, namespace, wallMillis).of(policy);
-                if (state.timelines(namespace).isEmpty()) {
-                    assertThat(floor).as("%s of %s", policy, namespace).isEqualTo(wanted);
-                } else {
-                    // What a timeline still reads is kept.
-                    assertThat(floor).isLessThanOrEqualTo(wanted);
-                    assertThat(state.timelines(namespace))
-                            .allSatisfy(made -> assertThat(floor)
-                                    .isLessThanOrEqualTo(
-                                            made.ancestors().getLast().upTo()));
-                }
+                NaiveFloor wanted = new NaiveFloor(model, namespace, wallMillis);
+                assertThat(floor).as("%s of %s", policy, namespace).isEqualTo(wanted.of(policy));
+                wanted.keptSince.forEach((key, since) -> model.histories
+                        .getOrDefault(key, List.of())
+                        .forEach(entry -> assertThat(state.view().isErased(key, entry.version()))
+                                .as("version %d of %s", entry.version(), key)
+                                .isEqualTo(since.isAfter(entry.commitTs()))));
             }
             new ModelComparison(model, state, random).compareAll(source.ids());
             assertIntact(state);
             assertThat(Rebuild.run(store, new TreeStore()).isSame()).isTrue();
         }
+    }
+
+    private static void finish(long wallMillis, NaiveState model, StateMachine state) {
+        while (state.isRetentionDue(wallMillis)) {
+            execute(new RetainDue(), wallMillis, model, state);
+        }
+    }
+
+    private static void execute(Command command, long wallMillis, NaiveState model, StateMachine state) {
+        LoggedBatch batch = new LoggedBatch(new Stamp(wallMillis, new byte[16]), 1, 1, List.of(command));
+        model.execute(batch);
+        state.execute(new LogPosition(1, state.applied().index() + 1), batch);
     }
 
     private static LoggedBatch withoutPolicies(LoggedBatch batch) {
@@ -112,7 +142,7 @@ class RetentionPropertiesTest {
         return random.nextBoolean() ? 0 : 1 + random.nextInt(max);
     }
 
-    private static void assertIntact(StateMachine state) {
+    static void assertIntact(StateMachine state) {
         try (Verification verification = state.verify(CommitTs.ZERO)) {
             Verdict verdict = verification.next(100).verdict();
             while (verdict == null) {
@@ -128,6 +158,7 @@ class RetentionPropertiesTest {
         private final String namespace;
         private final long wallMillis;
         private final List<CommittedTransaction> old = new ArrayList<>();
+        private final Map<Key, CommitTs> keptSince = new HashMap<>();
 
         NaiveFloor(NaiveState model, String namespace, long wallMillis) {
             this.model = model;
@@ -157,12 +188,15 @@ class RetentionPropertiesTest {
                         commit.events().stream().filter(this::isHere).toList()) {
                     List<StoredEntry> history = model.histories.getOrDefault(event.key(), List.of());
                     if (isTooOld || isTooMany) {
-                        floor = raised(floor, history, commit.commitTs());
+                        floor = raised(floor, event.key(), history, commit.commitTs());
                     }
                     long oldest = event.version() - policy.keepVersions() + 1;
                     if (policy.keepVersions() > 0 && oldest > 1) {
                         floor = raised(
-                                floor, history, history.get((int) oldest - 1).commitTs());
+                                floor,
+                                event.key(),
+                                history,
+                                history.get((int) oldest - 1).commitTs());
                     }
                 }
             }
@@ -170,7 +204,8 @@ class RetentionPropertiesTest {
         }
 
         /** A commit that superseded nothing leaves the floor where it is. */
-        private static CommitTs raised(CommitTs floor, List<StoredEntry> history, CommitTs to) {
+        private CommitTs raised(CommitTs floor, Key key, List<StoredEntry> history, CommitTs to) {
+            keptSince.merge(key, to, (one, other) -> one.isAfter(other) ? one : other);
             boolean hasOlder = history.stream().anyMatch(entry -> to.isAfter(entry.commitTs()));
             return hasOlder && to.isAfter(floor) ? to : floor;
         }
