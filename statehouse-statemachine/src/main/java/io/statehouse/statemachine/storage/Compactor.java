@@ -122,7 +122,7 @@ public final class Compactor {
     }
 
     private synchronized void reclaim(Table table) {
-        if (!isInheritedCounted && GarbageMeter.holdsValues(table)) {
+        if (!isInheritedCounted) {
             Garbage inherited = files(table).inheritedGarbage();
             add(inherited == null ? Map.of() : Map.of(table, inherited));
         }

@@ -15,6 +15,12 @@ final class GarbageMeter implements WriteUnit.Writer {
     /** Bounds the extra reads of one unit. Further rows are assumed to have the average size of those already read. */
     private static final long READ_BYTES_MAX = 8L << 20;
 
+    /**
+     * The weight of a tombstone in a table that is scanned. Each scan steps over it, so a few thousand must trigger a compaction
+     * although they occupy little space.
+     */
+    static final long SCANNED_TOMBSTONE_BYTES = 1L << 10;
+
     private final StoredRows stored;
     private final Map<Table, Tally> tallies = new EnumMap<>(Table.class);
 
@@ -47,6 +53,11 @@ final class GarbageMeter implements WriteUnit.Writer {
     /** Whether rows of the table can hold user values or parts of them. Other rows are counted by their keys. */
     static boolean holdsValues(Table table) {
         return table == Table.JOURNAL || table == Table.VERSIONS || table == Table.READERS;
+    }
+
+    /** Whether requests scan ranges of the table in which rows are deleted all the time. */
+    static boolean isScanned(Table table) {
+        return table == Table.META || table == Table.DEADLINES;
     }
 
     /** Returns the garbage that writing the unit will create, by table. */
@@ -84,6 +95,9 @@ final class GarbageMeter implements WriteUnit.Writer {
     private void count(Table table, byte[] key) {
         Tally tally = tallies.computeIfAbsent(table, unused -> new Tally(key));
         long bytes = key.length + (holdsValues(table) ? valueBytes(table, key, tally) : 0);
+        if (isScanned(table)) {
+            bytes = Math.max(bytes, SCANNED_TOMBSTONE_BYTES);
+        }
         tally.garbage = tally.garbage.plus(new Garbage(bytes, key, key));
     }
 

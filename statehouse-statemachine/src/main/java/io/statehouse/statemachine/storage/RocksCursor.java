@@ -1,13 +1,18 @@
 package io.statehouse.statemachine.storage;
 
 import io.statehouse.statemachine.StoreFailedException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /** A cursor on a RocksDB iterator; sees the table as it was when the cursor was opened. */
 final class RocksCursor implements Cursor {
     private final Table table;
+    private final ReadOptions options;
+    private final @Nullable Slice bound;
     private final RocksIterator iterator;
     private final KeyRange range;
     private final boolean isDescending;
@@ -18,9 +23,27 @@ final class RocksCursor implements Cursor {
     private boolean isPlaced;
     private byte @Nullable [] key;
 
-    RocksCursor(Table table, RocksIterator iterator, KeyRange range, boolean isDescending) {
+    /**
+     * @param options owned by this cursor from now on
+     * @param open creates the iterator
+     */
+    RocksCursor(
+            Table table,
+            ReadOptions options,
+            Function<ReadOptions, RocksIterator> open,
+            KeyRange range,
+            boolean isDescending) {
         this.table = table;
-        this.iterator = iterator;
+        this.options = options;
+        // Without a bound, the step past the last row would walk over every tombstone that follows the range.
+        byte[] end = isDescending ? range.from() : range.to();
+        this.bound = end == null || end.length == 0 ? null : new Slice(end);
+        if (bound != null && isDescending) {
+            options.setIterateLowerBound(bound);
+        } else if (bound != null) {
+            options.setIterateUpperBound(bound);
+        }
+        this.iterator = open.apply(options);
         this.range = range;
         this.isDescending = isDescending;
     }
@@ -78,6 +101,10 @@ final class RocksCursor implements Cursor {
     @Override
     public void close() {
         iterator.close();
+        options.close();
+        if (bound != null) {
+            bound.close();
+        }
     }
 
     private void move() {

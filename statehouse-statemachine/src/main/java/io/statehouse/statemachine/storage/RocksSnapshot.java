@@ -47,7 +47,9 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
 
     @Override
     public Cursor ascending(Table table, KeyRange range) {
-        return new RocksCursor(table, database.newIterator(handle(table), options), range, false);
+        ColumnFamilyHandle handle = handle(table);
+        return new RocksCursor(
+                table, new ReadOptions(options), bounded -> database.newIterator(handle, bounded), range, false);
     }
 
     @Override

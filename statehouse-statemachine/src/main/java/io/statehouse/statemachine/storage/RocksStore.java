@@ -18,6 +18,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -176,12 +177,18 @@ public final class RocksStore implements Store {
 
     @Override
     public Cursor ascending(Table table, KeyRange range) {
-        return new RocksCursor(table, database().newIterator(handle(table)), range, false);
+        return cursor(table, range, false);
     }
 
     @Override
     public Cursor descending(Table table, KeyRange range) {
-        return new RocksCursor(table, database().newIterator(handle(table)), range, true);
+        return cursor(table, range, true);
+    }
+
+    private Cursor cursor(Table table, KeyRange range, boolean isDescending) {
+        RocksDB open = database();
+        return new RocksCursor(
+                table, new ReadOptions(), options -> open.newIterator(handle(table), options), range, isDescending);
     }
 
     @Override

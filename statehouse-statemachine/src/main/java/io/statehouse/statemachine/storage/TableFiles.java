@@ -70,13 +70,22 @@ final class TableFiles {
      */
     @Nullable
     Garbage inheritedGarbage() {
-        long rowBytes = metadata.size() <= SMALL_TABLE_BYTES ? LARGE_ROW_BYTES : averageRowBytes();
+        long rowBytes = hiddenRowBytes();
         Stream<Garbage> found = table == Table.JOURNAL
                 ? overwriting().stream().map(file -> garbage(file, rowBytes * Math.max(1, file.numEntries())))
                 : all().stream()
                         .filter(file -> file.numDeletions() > 0)
                         .map(file -> garbage(file, rowBytes * file.numDeletions()));
         return found.reduce(Garbage::plus).orElse(null);
+    }
+
+    private long hiddenRowBytes() {
+        if (GarbageMeter.isScanned(table)) {
+            return GarbageMeter.SCANNED_TOMBSTONE_BYTES;
+        }
+        return GarbageMeter.holdsValues(table) && metadata.size() <= SMALL_TABLE_BYTES
+                ? LARGE_ROW_BYTES
+                : averageRowBytes();
     }
 
     private static Garbage garbage(SstFileMetaData file, long bytes) {

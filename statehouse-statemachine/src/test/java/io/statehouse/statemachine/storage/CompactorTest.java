@@ -92,6 +92,17 @@ class CompactorTest {
     }
 
     @Test
+    void manyTombstonesInAScannedTableAreCompactedAway() {
+        write(unit -> IntStream.range(0, 5_000).forEach(row -> unit.put(Table.META, key(row), SMALL)));
+        store.flush();
+        write(unit -> IntStream.range(0, 5_000).forEach(row -> unit.delete(Table.META, key(row))));
+
+        runRounds();
+
+        assertThat(store.figures().files()).isZero();
+    }
+
+    @Test
     void aLittleGarbageCausesNoCompaction() {
         putLargeRows(Table.VERSIONS);
         runRounds();
