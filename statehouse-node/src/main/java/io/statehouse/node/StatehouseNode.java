@@ -224,7 +224,11 @@ public final class StatehouseNode implements AutoCloseable {
         RaftOptions options = RaftOptions.of(
                         config.self(), config.members(), config.dataDirectory(), config.firstStart())
                 .with(new LogRetention(
-                        config.logSegmentBytes(), usual.purgeBytes(), config.snapshotInterval(), usual.entriesKept()));
+                        config.logSegmentBytes(),
+                        usual.purgeBytes(),
+                        config.snapshotInterval(),
+                        usual.entriesKept(),
+                        config.limits().diskReserveBytes()));
         return new RaftOptions(
                 options.self(),
                 options.members(),

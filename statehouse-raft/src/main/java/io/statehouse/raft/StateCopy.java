@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateCopy.class);
+    private static final int SKIP_BYTES = 1 << 16;
 
     private final Path directory;
     private final Applied holds;
@@ -33,10 +37,17 @@ public final class StateCopy implements AutoCloseable {
     private final Iterator<Path> rest;
     private final Consumer<Path> proof;
     private final List<FileSum> sums = new ArrayList<>();
+
+    /** The open copies that share the files. */
+    private final AtomicInteger readers;
+
+    private boolean isClosed;
+    private Map<String, FileSum> offered = Map.of();
     private @Nullable FileOnItsWay open;
 
-    private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> proof) {
+    private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> proof, AtomicInteger readers) {
         this.directory = directory;
+        this.readers = readers;
         this.holds = holds;
         this.files = files;
         this.rest = files.iterator();
@@ -44,10 +55,23 @@ public final class StateCopy implements AutoCloseable {
     }
 
     /** What a file was when all of it had been read: a plain name, never a path. */
-    public record FileSum(String name, long bytes, String sha256) {}
+    public record FileSum(String name, long bytes, String sha256) {
+        /** Describes the bytes that a digest has seen so far. The digest can be continued afterwards. */
+        public static FileSum of(String name, long bytes, MessageDigest sha256) {
+            try {
+                return new FileSum(name, bytes, HexFormat.of().formatHex(((MessageDigest) sha256.clone()).digest()));
+            } catch (CloneNotSupportedException e) {
+                throw new IllegalStateException("the SHA-256 of this JDK cannot be cloned", e);
+            }
+        }
+    }
 
-    /** The next bytes of a file. The pieces of a file come one after another and in order; an empty file is a piece too. */
-    public record Piece(String file, ByteBuffer bytes) {}
+    /**
+     * The next bytes of a file. The pieces of a file come one after another and in order; an empty file is a piece too.
+     *
+     * @param skippedBytes if positive, the piece is empty and stands for the start of the file, which the receiver already has
+     */
+    public record Piece(String file, ByteBuffer bytes, long skippedBytes) {}
 
     /**
      * Takes over a directory of plain files.
@@ -56,7 +80,7 @@ public final class StateCopy implements AutoCloseable {
      */
     public static StateCopy of(Path directory, Applied holds, Consumer<Path> proof) throws IOException {
         try (var files = Files.list(directory)) {
-            return new StateCopy(directory, holds, files.sorted().toList(), proof);
+            return new StateCopy(directory, holds, files.sorted().toList(), proof, new AtomicInteger(1));
         }
     }
 
@@ -71,6 +95,29 @@ public final class StateCopy implements AutoCloseable {
             this.name = path.getFileName().toString();
             this.in = Files.newInputStream(path);
         }
+
+        /** Reads the start of the file and returns whether it has the given checksum. */
+        private boolean skipIfEqual(FileSum prefix) throws IOException {
+            while (bytes < prefix.bytes()) {
+                byte[] read = in.readNBytes((int) Math.min(SKIP_BYTES, prefix.bytes() - bytes));
+                if (read.length == 0) {
+                    return false;
+                }
+                sha256.update(read);
+                bytes += read.length;
+            }
+            return FileSum.of(name, bytes, sha256).equals(prefix);
+        }
+    }
+
+    /** Returns another reader of the same files, from their start. The files are deleted when the last reader is closed. */
+    public StateCopy share() {
+        readers.incrementAndGet();
+        return new StateCopy(directory, holds, files, proof, readers);
+    }
+
+    public boolean hasSameFiles(StateCopy other) {
+        return directory.equals(other.directory);
     }
 
     /** How far the state had come. */
@@ -91,20 +138,29 @@ public final class StateCopy implements AutoCloseable {
         }
     }
 
+    /** Names the files, or starts of files, that the receiver has. Those whose checksums match are skipped. */
+    public void skip(List<FileSum> received) {
+        offered = received.stream().collect(Collectors.toMap(FileSum::name, file -> file, (first, second) -> first));
+    }
+
     /** Reads the next piece; null when there is none, and {@link #files} is complete. */
     public @Nullable Piece next(int bytesMax) throws IOException {
         while (open != null || rest.hasNext()) {
             FileOnItsWay file = open == null ? begin(rest.next()) : open;
             open = file;
+            if (!file.isBegun && file.bytes > 0) {
+                file.isBegun = true;
+                return new Piece(file.name, ByteBuffer.allocate(0), file.bytes);
+            }
             byte[] piece = file.in.readNBytes(bytesMax);
             if (piece.length > 0 || !file.isBegun) {
                 file.isBegun = true;
                 file.bytes += piece.length;
                 file.sha256.update(piece);
-                return new Piece(file.name, ByteBuffer.wrap(piece));
+                return new Piece(file.name, ByteBuffer.wrap(piece), 0);
             }
             file.in.close();
-            sums.add(new FileSum(file.name, file.bytes, HexFormat.of().formatHex(file.sha256.digest())));
+            sums.add(FileSum.of(file.name, file.bytes, file.sha256));
             open = null;
         }
         return null;
@@ -112,6 +168,16 @@ public final class StateCopy implements AutoCloseable {
 
     private FileOnItsWay begin(Path path) throws IOException {
         proof.accept(path);
+        FileSum prefix = offered.get(path.getFileName().toString());
+        if (prefix != null && prefix.bytes() <= Files.size(path)) {
+            var file = new FileOnItsWay(path);
+            // So that close() finds it if reading fails.
+            open = file;
+            if (file.skipIfEqual(prefix)) {
+                return file;
+            }
+            file.in.close();
+        }
         return new FileOnItsWay(path);
     }
 
@@ -122,9 +188,17 @@ public final class StateCopy implements AutoCloseable {
 
     @Override
     public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        boolean isLast = readers.decrementAndGet() == 0;
         try {
             if (open != null) {
                 open.in.close();
+            }
+            if (!isLast) {
+                return;
             }
             for (Path file : files) {
                 Files.deleteIfExists(file);

@@ -1,59 +1,76 @@
 package io.statehouse.raft.apply;
 
 import io.statehouse.raft.LogRetention;
-import java.util.function.LongPredicate;
+import io.statehouse.raft.disk.LogSegments;
 
 /**
- * Decides when the Raft log is purged: when enough has gathered since the last time.
+ * Decides when and how far the Raft log is purged, from the size that it has on disk.
  *
- * <p>A follower that answers and lacks what would go is waited for. One that copies the state would otherwise find the log
- * behind that copy purged, and copy again, for as long as much is written. The wait is bounded, because the log takes disk space.
+ * <p>The log is held for a lagging follower as long as disk and heap allow. Otherwise a follower that copies the state would find
+ * the entries after its copy purged, and would have to copy again.
  */
 final class PurgeRule {
-    /** A follower is waited for until so many times as much has gathered. */
-    static final int TIMES_HELD = 8;
+    /** The result when no segment can be purged. */
+    static final long NOTHING = -1;
 
-    /** What Ratis keeps on the heap of each entry of the log, and makes anew at a start. */
+    /** However small the state is, the log may be held up to this multiple of its usual size. */
+    private static final int TIMES_HELD = 8;
+
+    /** Heap that Ratis keeps for each entry of the log, and allocates again at a start. */
     private static final long HEAP_BYTES_PER_ENTRY = 150;
 
-    /** One in so many bytes of the heap may go to that while a follower is waited for. */
+    /** A held log may take this fraction of the heap. */
     private static final long HEAP_PARTS = 8;
 
     private final LogRetention retention;
-    private final LongPredicate isLacked;
-    private long purgedIndex;
-    private long purgedBytes;
 
-    /** @param isLacked whether a follower that answers lacks entries up to a log index */
-    PurgeRule(LogRetention retention, LongPredicate isLacked) {
+    /** The resources of this member that limit the log. */
+    record Room(long freeBytes, long heapBytes, long stateBytes) {}
+
+    PurgeRule(LogRetention retention) {
         this.retention = retention;
-        this.isLacked = isLacked;
     }
 
-    /** Counts from here on. */
-    void purged(long index, long bytesApplied) {
-        purgedIndex = index;
-        purgedBytes = bytesApplied;
+    /** Returns whether the log has reached its usual size, or the disk is nearly full. */
+    boolean isDue(LogSegments log, long freeBytes) {
+        return log.entries() >= retention.purgeEntries() || log.bytes() >= retention.purgeBytes() || isTight(freeBytes);
     }
 
-    boolean isPossible(long index) {
-        return index > purgedIndex;
+    /**
+     * Returns the last index of the newest segment that can be purged, or {@link #NOTHING}.
+     *
+     * @param durable the last entry in the flushed state
+     * @param held the oldest entry that followers need, or {@link Long#MAX_VALUE}
+     */
+    long purgeIndex(LogSegments log, long durable, long held, Room room) {
+        long limit = canHold(log, room) ? Math.min(durable, held - 1) : durable;
+        long bytesLeft = log.bytes();
+        long index = NOTHING;
+        for (LogSegments.Segment segment : log.files()) {
+            bytesLeft -= segment.bytes();
+            long entriesLeft = log.lastIndex() - segment.last();
+            boolean leavesEnough =
+                    entriesLeft >= retention.entriesKept() || (entriesLeft > 0 && bytesLeft >= retention.bytesKept());
+            if (segment.last() > limit || !leavesEnough) {
+                break;
+            }
+            index = segment.last();
+        }
+        return index;
     }
 
-    boolean isDue(long index, long bytesApplied) {
-        // Under load followers are a little behind all the time. A purge leaves more than that.
-        long needed = index - retention.entriesKept() / 2;
-        return hasGathered(1, index, bytesApplied)
-                && (hasGathered(TIMES_HELD, index, bytesApplied) || !isLacked.test(needed));
+    /**
+     * A held log takes at most half of the free space. Beyond twice the state, a new copy is faster than the log, and a follower
+     * that makes no progress must not hold it for ever.
+     */
+    private boolean canHold(LogSegments log, Room room) {
+        return !isTight(room.freeBytes())
+                && log.bytes() <= room.freeBytes() - retention.reserveBytes()
+                && log.bytes() / 2 <= Math.max(TIMES_HELD / 2 * retention.purgeBytes(), room.stateBytes())
+                && log.entries() < room.heapBytes() / HEAP_PARTS / HEAP_BYTES_PER_ENTRY;
     }
 
-    /** Whether a heap has room for a log of so many entries. */
-    static boolean isBorne(long entries, long heapBytes) {
-        return entries < heapBytes / HEAP_PARTS / HEAP_BYTES_PER_ENTRY;
-    }
-
-    private boolean hasGathered(int times, long index, long bytesApplied) {
-        return (index - purgedIndex) / times >= retention.purgeEntries()
-                || (bytesApplied - purgedBytes) / times >= retention.purgeBytes();
+    private boolean isTight(long freeBytes) {
+        return freeBytes - retention.reserveBytes() < 2 * retention.purgeBytes();
     }
 }

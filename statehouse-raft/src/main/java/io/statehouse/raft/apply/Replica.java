@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,7 +42,6 @@ public final class Replica {
     private final AppliedWaiters commits;
     private final ScopeWaiters scopes;
     private final AppliedWaiters entries;
-    private final AtomicLong bytesApplied = new AtomicLong();
     private final AtomicReference<Durable> forced = new AtomicReference<>(Durable.NOTHING);
     private final AtomicReference<Durable> published = new AtomicReference<>(Durable.NOTHING);
 
@@ -156,7 +154,6 @@ public final class Replica {
             if (applied == null) {
                 return false;
             }
-            bytesApplied.addAndGet(bytes);
             entries.advance(position.index());
             scopes.advance(applied);
             stage.commands = batch.commands().size();
@@ -318,11 +315,6 @@ public final class Replica {
 
     public AppliedWaiters entries() {
         return entries;
-    }
-
-    /** Bytes of entries applied since this process started. */
-    long bytesApplied() {
-        return bytesApplied.get();
     }
 
     public void close(LogException reason) {

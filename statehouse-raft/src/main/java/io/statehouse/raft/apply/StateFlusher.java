@@ -5,54 +5,56 @@ import io.statehouse.raft.Halt;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.SnapshotTaken;
 import io.statehouse.raft.disk.DiskGuard;
+import io.statehouse.raft.disk.LogSegments;
 import io.statehouse.raft.settings.RaftOptions;
-import java.time.Duration;
+import io.statehouse.statemachine.apply.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongPredicate;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
+import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forces applied state to the disk at intervals, and has the Raft log purged behind it when enough has gathered.
+ * Flushes the applied state at intervals and purges the Raft log up to it.
  *
- * <p>Apply never waits for it: Ratis's own snapshot would run in the apply thread and only reports what is forced here.
+ * <p>Apply never waits for it. Ratis's own snapshots are not used: they run in the apply thread, purge by entry count only, and do
+ * nothing on an idle member.
  */
 public final class StateFlusher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateFlusher.class);
-    private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
     private static final long PURGE_WAIT_SECONDS = 30;
 
     private final RaftOptions options;
     private final Replica replica;
     private final DiskGuard guard;
     private final Halt halt;
-    private final RaftServer.Division division;
+    private final Raft raft;
     private final ScheduledExecutorService thread;
     private final PurgeRule purges;
 
     /**
-     * What the flusher needs of Ratis.
+     * The log and who still needs it. Both suppliers return {@link Long#MAX_VALUE} when nobody does.
      *
-     * @param isLacked whether a follower that answers lacks entries up to a log index
+     * @param followerIndex the last entry of the slowest follower that responds
+     * @param copyIndex the last entry of the oldest snapshot in flight
      */
-    public record Raft(RaftServer.Division division, LongPredicate isLacked) {}
+    public record Raft(RaftServer.Division division, LongSupplier followerIndex, LongSupplier copyIndex) {}
 
     public StateFlusher(RaftOptions options, Replica replica, DiskGuard guard, Halt halt, Raft raft) {
         this.options = options;
         this.replica = replica;
         this.guard = guard;
         this.halt = halt;
-        this.division = raft.division;
-        this.purges = new PurgeRule(options.retention(), needed -> hasRoom() && raft.isLacked.test(needed));
+        this.raft = raft;
+        this.purges = new PurgeRule(options.retention());
         this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform()
                 .name(options.self().id() + "-flusher")
                 .daemon()
@@ -60,18 +62,17 @@ public final class StateFlusher implements AutoCloseable {
     }
 
     public void start() {
-        purges.purged(replica.durable().position().index(), replica.bytesApplied());
         long millis = options.flushInterval().toMillis();
         var unused = thread.scheduleWithFixedDelay(() -> flushOrHalt(false), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Does now what it else does at intervals, and purges whatever it may. */
+    /** Flushes now, and purges the log even if it has not reached its usual size. */
     public CompletableFuture<SnapshotTaken> flushNow() {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    long first = division.getRaftLog().getStartIndex();
+                    long first = log().getStartIndex();
                     flushOrHalt(true);
-                    RaftLog now = division.getRaftLog();
+                    RaftLog now = log();
                     return new SnapshotTaken(
                             replica.durable().commitTs(),
                             Math.max(0, now.getStartIndex() - first),
@@ -96,54 +97,50 @@ public final class StateFlusher implements AutoCloseable {
     }
 
     private void flush(boolean isPurgeWanted) throws InterruptedException {
-        if (replica.entries().reached() <= replica.durable().position().index() && !isPurgeWanted) {
-            return;
+        if (replica.entries().reached() > replica.durable().position().index() || isPurgeWanted) {
+            var forced = replica.makeDurable();
+            // A follower may have applied what is committed by others and not yet in its own log; that proves nothing.
+            if (log().getFlushIndex() >= forced.position().index()) {
+                guard.recordCommitted(forced.position());
+            }
+            replica.publish();
         }
-        var forced = replica.makeDurable();
-        // A follower may have applied what is committed by others and not yet in its own log; that proves nothing.
-        if (division.getRaftLog().getFlushIndex() >= forced.position().index()) {
-            guard.recordCommitted(forced.position());
-        }
-        if (isPurgeDue(forced.position().index(), isPurgeWanted)) {
-            purge(forced.position().index());
-        }
-        replica.publish();
-    }
-
-    private boolean isPurgeDue(long index, boolean isPurgeWanted) {
-        if (replica.isReloadExpected()) {
-            return false;
-        }
-        return (isPurgeWanted && purges.isPossible(index)) || purges.isDue(index, replica.bytesApplied());
-    }
-
-    /** Whether the disk and the heap bear more of the log than usual. */
-    private boolean hasRoom() {
-        long entries = replica.entries().reached() - division.getRaftLog().getStartIndex();
-        long bytesHeld = PurgeRule.TIMES_HELD * options.retention().purgeBytes();
-        return PurgeRule.isBorne(entries, Runtime.getRuntime().maxMemory())
-                && options.dataDirectory().toFile().getUsableSpace() > 2 * bytesHeld;
-    }
-
-    /** Before the new position is published: Ratis refuses a snapshot at a position it knows already. */
-    private void purge(long index) throws InterruptedException {
-        long bytes = replica.bytesApplied();
         try {
-            division.getRaftServer().snapshotManagementAsync(purgeRequest()).get(PURGE_WAIT_SECONDS, TimeUnit.SECONDS);
-            purges.purged(index, bytes);
-        } catch (ExecutionException | TimeoutException e) {
+            purge(isPurgeWanted);
+        } catch (IOException | UncheckedIOException | ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "the Raft log was not purged, trying again later member={} index={}",
+                    "the Raft log was not purged, retrying later member={}",
                     options.self().id(),
-                    index,
                     e);
         }
     }
 
-    private SnapshotManagementRequest purgeRequest() {
-        var member = division.getMemberId();
-        return SnapshotManagementRequest.newCreate(
-                ClientId.randomId(), member.getPeerId(), member.getGroupId(), 1, PURGE_TIMEOUT.toMillis(), 1);
+    private void purge(boolean isWanted)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        // Read first: a snapshot that is installed after the next check is at least this far.
+        long durable = replica.durable().position().index();
+        if (replica.isReloadExpected()) {
+            // A crash now would start from the snapshot and need the log from there on.
+            return;
+        }
+        var segments = LogSegments.read(
+                options.dataDirectory(), guard.identity(), log().getStartIndex(), log().getNextIndex() - 1);
+        long freeBytes = options.dataDirectory().toFile().getUsableSpace();
+        if (!isWanted && !purges.isDue(segments, freeBytes)) {
+            return;
+        }
+        // An operator's request does not wait for slow followers, but it does not spoil a copy either.
+        long held = Math.min(raft.copyIndex.getAsLong(), isWanted ? Long.MAX_VALUE : raft.followerIndex.getAsLong());
+        long stateBytes = replica.query(StateMachine::storeFigures).fileBytes();
+        var room = new PurgeRule.Room(freeBytes, Runtime.getRuntime().maxMemory(), stateBytes);
+        long index = purges.purgeIndex(segments, durable, held, room);
+        if (index != PurgeRule.NOTHING) {
+            log().purge(index).get(PURGE_WAIT_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private RaftLog log() {
+        return raft.division.getRaftLog();
     }
 
     @Override

@@ -28,14 +28,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directories of the live database and of its candidates, and the pointer file that names the live one.
  *
- * <p>The directory holds {@code CURRENT}, {@code db-N} which it names, and for a while {@code staging-N}, a copy on its
- * way from the leader, and {@code checkpoint-N}, a copy on its way to a follower or a backup. A crash between any two steps leaves a
- * pointer to a complete database; everything it does not name is removed at the next start.
+ * <p>The directory holds {@code CURRENT} and the {@code db-N} that it names. For a while it may also hold {@code staging-incoming}, a copy
+ * from the leader, {@code staging-N}, a backup being restored, and {@code checkpoint-N}, a copy for a follower or a backup. A crash
+ * between any two steps leaves a pointer to a complete database. The next start removes the rest, except the copy from
+ * the leader, which is resumed.
  */
 public final class SnapshotDirectory {
     private static final String POINTER = "CURRENT";
     private static final String DATABASE = "db-";
     private static final String STAGING = "staging-";
+    private static final String INCOMING = STAGING + "incoming";
     private static final String CHECKPOINT = "checkpoint-";
     private static final Pattern DATABASE_NAME = Pattern.compile("db-[0-9]{1,18}");
 
@@ -149,7 +151,17 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** A new empty directory for a copy from the leader. */
+    /** Returns the directory for a copy from the leader, with whatever earlier attempts left in it. */
+    public Path incoming() throws IOException {
+        return Files.createDirectories(root.resolve(INCOMING), OwnerOnly.directory(root));
+    }
+
+    /** Deletes the unfinished copy from the leader, if there is one. */
+    public void removeIncoming() throws IOException {
+        remove(root.resolve(INCOMING));
+    }
+
+    /** Creates an empty directory for a backup that is being restored. */
     public Path newStaging() throws IOException {
         return Files.createDirectory(root.resolve(STAGING + nextNumber()), OwnerOnly.directory(root));
     }
@@ -170,7 +182,8 @@ public final class SnapshotDirectory {
 
     /** Makes a finished, forced copy the current database. Durable when it returns. */
     public synchronized void switchTo(Path staging) throws IOException {
-        String name = staging.getFileName().toString().replace(STAGING, DATABASE);
+        String from = staging.getFileName().toString();
+        String name = from.equals(INCOMING) ? DATABASE + nextNumber() : from.replace(STAGING, DATABASE);
         DurableFile.rename(staging, root.resolve(name));
         point(name);
     }
@@ -220,11 +233,12 @@ public final class SnapshotDirectory {
         DurableFile.forceDirectory(directory);
     }
 
-    /** Removes everything that the pointer does not name; at the start, when nothing else is at work here. */
+    /** Removes what a crash left behind. Runs at the start, when nothing else uses the directory. */
     private void removeOthers() throws IOException {
         Path kept = current();
         for (Path path : list()) {
-            if (!path.equals(kept) && !path.getFileName().toString().equals(POINTER)) {
+            String name = path.getFileName().toString();
+            if (!path.equals(kept) && !name.equals(POINTER) && !name.equals(INCOMING)) {
                 remove(path);
             }
         }

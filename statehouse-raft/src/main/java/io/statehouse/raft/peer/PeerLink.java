@@ -8,7 +8,6 @@ import io.statehouse.raft.snapshot.FrameTimeout;
 import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.FeatureLevel;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -170,10 +169,14 @@ public final class PeerLink implements AutoCloseable {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The frames of the leader's checkpoint, fetched one by one as they are taken; blocks the taker. */
-    public Iterator<byte[]> fetchSnapshot(Member leader) {
+    /**
+     * Returns a blocking iterator over the frames of the leader's checkpoint.
+     *
+     * @param offer the encoded list of the files that this member already has
+     */
+    public FrameTimeout fetchSnapshot(Member leader, byte[] offer) {
         var call = channel(addresses.current(leader)).newCall(PeerMethods.FETCH_SNAPSHOT, CallOptions.DEFAULT);
-        var frames = ClientCalls.blockingServerStreamingCall(call, PeerMethods.request(clusterId));
+        var frames = ClientCalls.blockingServerStreamingCall(call, PeerMethods.request(clusterId, offer));
         return new FrameTimeout(frames, call, STALL_MAX);
     }
 

@@ -4,6 +4,7 @@ import io.statehouse.raft.MemberCalls;
 import io.statehouse.raft.snapshot.SnapshotFrame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -22,7 +23,10 @@ public final class PeerMethods {
     /** Cluster id → eight bytes: a log index that the leader has just confirmed. */
     public static final MethodDescriptor<byte[], byte[]> READ_INDEX = method("ReadIndex", MethodType.UNARY);
 
-    /** Cluster id → the frames of a checkpoint, as {@link SnapshotFrame} has them. */
+    /**
+     * Cluster id and a manifest of the files that the caller already has → the {@link SnapshotFrame}s of a checkpoint. Earlier
+     * releases send no manifest and ignore one.
+     */
     static final MethodDescriptor<byte[], byte[]> FETCH_SNAPSHOT = method("FetchSnapshot", MethodType.SERVER_STREAMING);
 
     /** Cluster id → eight bytes: the member's own clock, in milliseconds since 1970. */
@@ -66,7 +70,10 @@ public final class PeerMethods {
 
     /** @param text what the method wants to know besides */
     static byte[] request(UUID clusterId, String text) {
-        byte[] more = text.getBytes(StandardCharsets.UTF_8);
+        return request(clusterId, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static byte[] request(UUID clusterId, byte[] more) {
         return ByteBuffer.allocate(CLUSTER_ID_BYTES + more.length)
                 .putLong(clusterId.getMostSignificantBits())
                 .putLong(clusterId.getLeastSignificantBits())
@@ -79,8 +86,13 @@ public final class PeerMethods {
                 && ByteBuffer.wrap(request, 0, CLUSTER_ID_BYTES).equals(ByteBuffer.wrap(request(clusterId)));
     }
 
+    /** Returns the bytes after the cluster id. */
+    static byte[] payload(byte[] request) {
+        return Arrays.copyOfRange(request, CLUSTER_ID_BYTES, request.length);
+    }
+
     static String text(byte[] request) {
-        return new String(request, CLUSTER_ID_BYTES, request.length - CLUSTER_ID_BYTES, StandardCharsets.UTF_8);
+        return new String(payload(request), StandardCharsets.UTF_8);
     }
 
     static byte[] number(long number) {

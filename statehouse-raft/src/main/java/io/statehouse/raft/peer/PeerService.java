@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -53,7 +53,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      */
     public record Answers(
             Supplier<CompletableFuture<Long>> confirmLeadership,
-            Consumer<ServerCallStreamObserver<byte[]>> sendSnapshot,
+            BiConsumer<byte[], ServerCallStreamObserver<byte[]>> sendSnapshot,
             LongSupplier clock,
             LongSupplier agreedTime,
             Predicate<String> isMember,
@@ -146,7 +146,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private void fetchSnapshot(byte[] request, StreamObserver<byte[]> reply) {
         if (!isStranger(request, reply)) {
-            answers.sendSnapshot.accept((ServerCallStreamObserver<byte[]>) reply);
+            answers.sendSnapshot.accept(PeerMethods.payload(request), (ServerCallStreamObserver<byte[]>) reply);
         }
     }
 

@@ -93,12 +93,17 @@ public final class AppenderRegistry {
                 && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < silentMax.toMillis();
     }
 
-    /** Whether a follower that answers lacks entries up to a log index. One that copies the state answers all the while. */
-    public boolean isBehind(long index) {
+    /**
+     * Returns the last entry of the slowest follower that responds, or {@link Long#MAX_VALUE} if none does. A follower that copies
+     * the state keeps responding.
+     */
+    public long slowestIndex() {
         return appenders().values().stream()
-                .map(BarrierAppender::getFollower)
-                .anyMatch(follower -> follower.getMatchIndex() < index
-                        && follower.getLastRpcResponseTime().elapsedTimeMs() < AWAY_AFTER.toMillis());
+                .filter(appender ->
+                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < AWAY_AFTER.toMillis())
+                .mapToLong(BarrierAppender::heldIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     public synchronized Map<RaftPeerId, BarrierAppender> appenders() {

@@ -59,6 +59,20 @@ public final class BarrierAppender extends GrpcLogAppender {
         return Math.max(getFollower().getMatchIndex(), getFollower().getCommitIndex());
     }
 
+    /**
+     * Ratis asks for a snapshot when the log starts exactly at the follower's next entry, because the term before it is purged. The
+     * follower answers that it needs none, and Ratis asks again for ever. After that answer it can append without the term.
+     */
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        FollowerInfo follower = getFollower();
+        long next = follower.getNextIndex();
+        boolean isAdjacent = follower.hasAttemptedToInstallSnapshot()
+                && next == follower.getSnapshotIndex() + 1
+                && next == getRaftLog().getStartIndex();
+        return !isAdjacent && super.shouldInstallSnapshot(hasSnapshot);
+    }
+
     /** Sends a request now. */
     void sendFresh() {
         wantedCall.accumulateAndGet(getCallId(), Math::max);

@@ -131,14 +131,19 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.proposals = new GroupCommit(
                 new GroupCommit.Wiring(options, stamps, surroundings, repliesThread), this::submit, this);
         replica.onApplied(proposals::applied);
-        this.sender = new SnapshotSender(id, replica, directory);
+        this.sender = new SnapshotSender(
+                id, replica, directory, () -> division().getRaftLog().getStartIndex());
         this.install = new SnapshotInstall(id, link::fetchSnapshot, replica, directory, guard);
         this.server = buildServer(new RatisStateMachine(this, replica, directory, halt), surroundings.change());
         this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
         this.view =
                 new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
-        this.flusher =
-                new StateFlusher(options, replica, guard, halt, new StateFlusher.Raft(division, registry::isBehind));
+        this.flusher = new StateFlusher(
+                options,
+                replica,
+                guard,
+                halt,
+                new StateFlusher.Raft(division, registry::slowestIndex, sender::oldestIndex));
         this.timedCommands = new TimedCommands(id, time.logTime(), this, this::proposeUnasked);
         this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
         this.features = new FeatureLevels(options, link, this, view, this::proposeUnasked);

@@ -62,7 +62,7 @@ public final class RaftSettings {
         setNetwork(properties, HostPort.parse(options.self().raftAddress()));
         setElection(properties, options);
         setLog(properties, options.retention());
-        setReplication(properties, options.retention());
+        setReplication(properties);
         setSnapshots(properties);
         return properties;
     }
@@ -105,14 +105,15 @@ public final class RaftSettings {
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(QUEUE_BYTES_MAX));
     }
 
-    private static void setReplication(RaftProperties properties, LogRetention retention) {
+    private static void setReplication(RaftProperties properties) {
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
         Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         Log.Appender.setInstallSnapshotEnabled(properties, false);
         Log.Appender.setRetryPolicy(properties, APPENDER_RETRY);
         Log.setPurgeUptoSnapshotIndex(properties, true);
-        Log.setPurgePreservationLogNum(properties, retention.entriesKept());
+        // PurgeRule decides how much is kept, because Ratis counts entries whatever their size.
+        Log.setPurgePreservationLogNum(properties, 1);
         Log.setPurgeGap(properties, 1);
     }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 
 /** Ends a stream of frames when the next one does not come in time. */
-public final class FrameTimeout implements Iterator<byte[]> {
+public final class FrameTimeout implements Iterator<byte[]>, AutoCloseable {
     private final Iterator<byte[]> frames;
     private final ClientCall<byte[], byte[]> call;
     private final Duration stallMax;
@@ -36,5 +36,11 @@ public final class FrameTimeout implements Iterator<byte[]> {
     @Override
     public byte[] next() {
         return frames.next();
+    }
+
+    /** Cancels an unfinished stream, so that the sender releases its checkpoint at once. */
+    @Override
+    public void close() {
+        call.cancel("the receiver stopped reading", null);
     }
 }

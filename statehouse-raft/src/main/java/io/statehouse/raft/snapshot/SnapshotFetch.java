@@ -9,45 +9,59 @@ import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the frames of a snapshot into a staging directory and verifies that it is complete and unchanged. */
+/** Writes the frames of a snapshot into a directory, reusing what it already holds, and verifies the result. */
 public final class SnapshotFetch {
-    /** A snapshot that fills the disk would end the process; one that is given up is asked for again. */
+    /** A snapshot that fills the disk would end the process; one that is abandoned is requested again. */
     static final long FREE_BYTES_MIN = 2 * RaftOptions.FREE_BYTES_MIN;
 
     private final Path staging;
     private final LongSupplier freeBytes;
+    private final PartialCopy leftovers;
     private final List<FileSum> written = new ArrayList<>();
     private @Nullable FileInArrival open;
 
-    SnapshotFetch(Path staging) {
+    SnapshotFetch(Path staging) throws IOException {
         this(staging, () -> staging.toFile().getUsableSpace());
     }
 
-    /** @param freeBytes what the disk has left */
-    SnapshotFetch(Path staging, LongSupplier freeBytes) {
+    /** @param freeBytes returns the free space of the disk */
+    SnapshotFetch(Path staging, LongSupplier freeBytes) throws IOException {
         this.staging = staging;
         this.freeBytes = freeBytes;
+        this.leftovers = PartialCopy.read(staging);
+    }
+
+    /** The disk is too full for the snapshot. */
+    static final class NoRoomException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private NoRoomException(long free) {
+            super("there is no room for the snapshot: " + free + " bytes are free, and " + FREE_BYTES_MIN
+                    + " must be left; free space on the disk");
+        }
     }
 
     private static final class FileInArrival {
         private final String name;
         private final FileChannel out;
-        private final MessageDigest sha256 = Checksums.sha256();
+        private final MessageDigest sha256;
         private long bytes;
 
-        private FileInArrival(String name, FileChannel out) {
+        private FileInArrival(String name, FileChannel out, MessageDigest sha256, long bytes) {
             this.name = name;
             this.out = out;
+            this.sha256 = sha256;
+            this.bytes = bytes;
         }
 
         private void write(ByteBuffer piece) throws IOException {
@@ -60,19 +74,28 @@ public final class SnapshotFetch {
 
         private FileSum finish() throws IOException {
             out.close();
-            return new FileSum(name, bytes, HexFormat.of().formatHex(sha256.digest()));
+            return FileSum.of(name, bytes, sha256);
         }
     }
 
-    /** Everything on the disk, forced, and equal to what the manifest says; or an exception. */
+    /** Returns the encoded list of the files that need not be sent again. */
+    byte[] offer() throws IOException {
+        return new SnapshotManifest(leftovers.offer()).encode();
+    }
+
+    /** Returns when the directory holds exactly the files of the manifest. After a failure it keeps what has arrived. */
     void receive(Iterator<byte[]> frames) throws IOException {
         try {
             while (frames.hasNext()) {
                 switch (SnapshotFrame.decode(frames.next())) {
                     case SnapshotFrame.Piece piece -> write(piece);
+                    case SnapshotFrame.Keep keep -> keep(keep.file());
                     case SnapshotFrame.End end -> {
                         finishFile();
                         requireComplete(end.manifest(), frames);
+                        for (String unused : leftovers.unused()) {
+                            Files.delete(staging.resolve(unused));
+                        }
                         return;
                     }
                 }
@@ -88,21 +111,35 @@ public final class SnapshotFetch {
     private void write(SnapshotFrame.Piece piece) throws IOException {
         if (open == null || !open.name.equals(piece.file())) {
             finishFile();
+            Path file = staging.resolve(piece.file());
+            if (leftovers.take(piece.file()) != null) {
+                // Never truncated: it may be a hard link to a file of the live database.
+                Files.delete(file);
+            }
             requireRoom();
             // CREATE_NEW: a second file of one name, or pieces out of order, are refused.
-            open = new FileInArrival(
-                    piece.file(),
-                    FileChannel.open(
-                            staging.resolve(piece.file()), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+            var out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            open = new FileInArrival(piece.file(), out, Checksums.sha256(), 0);
+        } else {
+            requireRoom();
         }
         open.write(piece.bytes());
+    }
+
+    private void keep(String name) throws IOException {
+        finishFile();
+        PartialCopy.Prefix prefix = leftovers.take(name);
+        if (prefix == null) {
+            throw new IOException("the sender skipped the file " + name + ", which was not offered");
+        }
+        var out = FileChannel.open(staging.resolve(name), StandardOpenOption.APPEND);
+        open = new FileInArrival(name, out, prefix.sha256(), prefix.sum().bytes());
     }
 
     private void requireRoom() throws IOException {
         long free = freeBytes.getAsLong();
         if (free < FREE_BYTES_MIN) {
-            throw new IOException("there is no room for the snapshot: " + free + " bytes are free, and "
-                    + FREE_BYTES_MIN + " must be left; free space on the disk");
+            throw new NoRoomException(free);
         }
     }
 
@@ -123,7 +160,7 @@ public final class SnapshotFetch {
         }
     }
 
-    /** Reads all of the copy, learns from itself where in the log it is, and forces it to the disk. */
+    /** Verifies every block of the copy, fsyncs it, and returns the log position that it holds. */
     public static LogPosition prove(SnapshotDirectory directory, Path staging) throws IOException {
         RocksStore.verify(staging);
         LogPosition position = directory.positionOf(staging);

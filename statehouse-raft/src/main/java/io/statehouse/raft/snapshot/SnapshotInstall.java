@@ -8,12 +8,14 @@ import io.statehouse.raft.disk.SnapshotDirectory;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.StoreFailedException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Function;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
@@ -23,22 +25,31 @@ import org.slf4j.LoggerFactory;
 /**
  * Installs a checkpoint of the leader on this member, when the leader's log no longer has the entries that it lacks.
  *
- * <p>Pull into staging → verify → force to the disk → switch the pointer → tell Ratis, which then has the state
+ * <p>Pull → verify → fsync → switch the pointer → tell Ratis, which then has the state
  * reopened. The pointer is switched before Ratis hears of it, because Ratis drops its log at once: a crash in between
  * must find the new state, not the old one with its log gone.
+ *
+ * <p>An interrupted copy stays on disk, and the next attempt fetches only what is missing.
  */
 public final class SnapshotInstall implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstall.class);
+    private static final long CLEANUP_SECONDS = 2;
 
-    private final Function<Member, Iterator<byte[]>> source;
+    private final BiFunction<Member, byte[], FrameTimeout> source;
     private final Replica replica;
     private final SnapshotDirectory directory;
     private final DiskGuard guard;
-    private final ExecutorService thread;
+    private final ScheduledExecutorService thread;
+
+    /** Used by the thread only: the applied index when the last attempt ended, or when this member started. */
+    private long appliedAtAttempt;
+
+    /** Used by the thread only: whether the live database came from a leader, so that they may still share files. */
+    private boolean isCopied;
 
     public SnapshotInstall(
             String memberId,
-            Function<Member, Iterator<byte[]>> source,
+            BiFunction<Member, byte[], FrameTimeout> source,
             Replica replica,
             SnapshotDirectory directory,
             DiskGuard guard) {
@@ -46,10 +57,13 @@ public final class SnapshotInstall implements AutoCloseable {
         this.replica = replica;
         this.directory = directory;
         this.guard = guard;
-        this.thread = Executors.newSingleThreadExecutor(Thread.ofPlatform()
+        this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform()
                 .name(memberId + "-snapshot-install")
                 .daemon()
                 .factory());
+        this.appliedAtAttempt = replica.entries().reached();
+        var unused = thread.scheduleWithFixedDelay(
+                this::removeIfObsolete, CLEANUP_SECONDS, CLEANUP_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Returns at once. Ratis asks again when the future fails, and goes on by log when it gives null. */
@@ -79,20 +93,66 @@ public final class SnapshotInstall implements AutoCloseable {
     private TermIndex install(Member leader, TermIndex firstInLog) {
         try {
             LOG.info("snapshot install begins leader={} first_index={}", leader.id(), firstInLog.getIndex());
-            Path staging = directory.newStaging();
-            LogPosition installed;
-            try {
-                new SnapshotFetch(staging).receive(source.apply(leader));
-                installed = SnapshotFetch.prove(directory, staging);
-                switchTo(staging, installed, firstInLog);
-            } finally {
-                // Gone after the switch; anything else is a copy that was not proven.
-                SnapshotDirectory.remove(staging);
-            }
+            Path incoming = directory.incoming();
+            fetch(leader, incoming);
+            LogPosition installed = verify(incoming);
+            switchTo(incoming, installed, firstInLog);
+            isCopied = true;
             LOG.info("snapshot installed leader={} term={} index={}", leader.id(), installed.term(), installed.index());
             return TermIndex.valueOf(installed.term(), installed.index());
         } catch (IOException | StoreFailedException e) {
             throw new LogException.Unavailable("cannot install a snapshot of " + leader.id(), e);
+        } finally {
+            appliedAtAttempt = replica.entries().reached();
+        }
+    }
+
+    private void fetch(Member leader, Path incoming) throws IOException {
+        if (isCopied) {
+            linkLiveFiles(incoming);
+        }
+        var fetch = new SnapshotFetch(incoming);
+        try (FrameTimeout frames = source.apply(leader, fetch.offer())) {
+            fetch.receive(frames);
+        } catch (SnapshotFetch.NoRoomException e) {
+            directory.removeIncoming();
+            throw e;
+        }
+    }
+
+    /**
+     * The leader's log may be purged past a copy before this member catches up. The next copy is then only the difference, so the
+     * rounds get shorter. SST files are immutable and can be shared.
+     */
+    private void linkLiveFiles(Path incoming) throws IOException {
+        try (var files = Files.newDirectoryStream(directory.requireCurrent(), "*.sst")) {
+            for (Path file : files) {
+                try {
+                    Files.createLink(incoming.resolve(file.getFileName()), file);
+                } catch (FileSystemException | UnsupportedOperationException e) {
+                    LOG.debug("file is not reused: it exists, was compacted, or cannot be linked file={}", file, e);
+                }
+            }
+        }
+    }
+
+    private LogPosition verify(Path incoming) throws IOException {
+        try {
+            return SnapshotFetch.prove(directory, incoming);
+        } catch (StoreFailedException e) {
+            directory.removeIncoming();
+            throw e;
+        }
+    }
+
+    /** A member that applies entries again is catching up from the log, and no longer needs an unfinished copy. */
+    private void removeIfObsolete() {
+        try {
+            if (replica.entries().reached() > appliedAtAttempt) {
+                directory.removeIncoming();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete an unfinished snapshot", e);
         }
     }
 

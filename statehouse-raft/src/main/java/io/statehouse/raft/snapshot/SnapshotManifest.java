@@ -21,8 +21,12 @@ record SnapshotManifest(List<FileSum> files) {
         files.forEach(file -> requirePlainName(file.name()));
     }
 
+    static boolean isPlainName(String name) {
+        return !name.isEmpty() && !name.startsWith(".") && !name.contains("/") && !name.contains("\\");
+    }
+
     static void requirePlainName(String name) {
-        if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\\")) {
+        if (!isPlainName(name)) {
             throw new IllegalArgumentException("'" + name + "' is no plain file name");
         }
     }

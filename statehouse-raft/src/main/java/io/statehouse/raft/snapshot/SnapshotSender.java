@@ -5,6 +5,9 @@ import io.statehouse.raft.apply.Replica;
 import io.statehouse.raft.disk.SnapshotDirectory;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -12,6 +15,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.slf4j.Logger;
@@ -26,14 +30,20 @@ public final class SnapshotSender implements AutoCloseable {
 
     private static final int PIECE_BYTES = 1 << 20;
     private static final Duration STALL_MAX = Duration.ofSeconds(60);
+    private static final Duration RESUME_WAIT = Duration.ofSeconds(60);
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
     private final Replica replica;
     private final SnapshotDirectory directory;
+    private final LongSupplier logStartIndex;
+    private final KeptCheckpoint kept = new KeptCheckpoint(RESUME_WAIT);
     private final ExecutorService threads;
 
     /** Bytes of all transfers since the last time without one. */
     private final AtomicReference<Sending> sending = new AtomicReference<>(Sending.NONE);
+
+    /** The last log index in each checkpoint that is being sent. */
+    private final Queue<Long> indexes = new ConcurrentLinkedQueue<>();
 
     /** How much is being sent at the moment. */
     public record Sending(int transfers, long sentBytes, long allBytes) {
@@ -52,7 +62,8 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    public SnapshotSender(String memberId, Replica replica, SnapshotDirectory directory) {
+    public SnapshotSender(String memberId, Replica replica, SnapshotDirectory directory, LongSupplier logStartIndex) {
+        this.logStartIndex = logStartIndex;
         this.replica = replica;
         this.directory = directory;
         this.threads = new ThreadPoolExecutor(
@@ -71,12 +82,22 @@ public final class SnapshotSender implements AutoCloseable {
         return sending.get();
     }
 
-    public void send(ServerCallStreamObserver<byte[]> follower) {
+    /** Returns the last log index of the oldest checkpoint in flight or kept, or {@link Long#MAX_VALUE} if there is none. */
+    public long oldestIndex() {
+        return indexes.stream().reduce(kept.index(), Math::min);
+    }
+
+    /**
+     * Starts a transfer and returns at once.
+     *
+     * @param offer the files that the follower already has, as an encoded manifest; empty from an earlier release
+     */
+    public void send(byte[] offer, ServerCallStreamObserver<byte[]> follower) {
         var ready = new Semaphore(0);
         follower.setOnReadyHandler(ready::release);
         follower.setOnCancelHandler(ready::release);
         try {
-            threads.execute(() -> sendCheckpoint(follower, ready));
+            threads.execute(() -> sendCheckpoint(offer, follower, ready));
         } catch (RejectedExecutionException e) {
             follower.onError(Status.RESOURCE_EXHAUSTED
                     .withDescription(TRANSFERS_MAX + " snapshots are being sent already")
@@ -85,17 +106,17 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
-    private void sendCheckpoint(ServerCallStreamObserver<byte[]> follower, Semaphore ready) {
+    private void sendCheckpoint(byte[] offer, ServerCallStreamObserver<byte[]> follower, Semaphore ready) {
         try {
-            // The follower gives up when nothing comes for a while, and proving all files takes longer than that.
-            try (StateCopy copy = replica.copyFileByFile(directory)) {
-                long bytes = copy.bytes();
-                sending.updateAndGet(now -> now.begun(bytes));
-                try {
-                    sendFiles(copy, follower, ready);
-                } finally {
-                    sending.updateAndGet(Sending::ended);
-                }
+            List<StateCopy.FileSum> offered = offer.length == 0
+                    ? List.of()
+                    : SnapshotManifest.decode(offer).files();
+            StateCopy resumed = offered.isEmpty() ? null : kept.resume(logStartIndex.getAsLong());
+            // The follower times out when nothing comes for a while, and verifying all files first takes longer than
+            // that.
+            try (StateCopy copy = resumed == null ? replica.copyFileByFile(directory) : resumed) {
+                copy.skip(offered);
+                transfer(copy, follower, ready);
                 follower.onCompleted();
             }
         } catch (IOException | RuntimeException e) {
@@ -108,18 +129,38 @@ public final class SnapshotSender implements AutoCloseable {
         }
     }
 
+    private void transfer(StateCopy copy, ServerCallStreamObserver<byte[]> follower, Semaphore ready)
+            throws IOException, InterruptedException {
+        long bytes = copy.bytes();
+        Long index = copy.holds().position().index();
+        boolean isComplete = false;
+        indexes.add(index);
+        kept.begin(copy);
+        sending.updateAndGet(now -> now.begun(bytes));
+        try {
+            sendFiles(copy, follower, ready);
+            isComplete = true;
+        } finally {
+            sending.updateAndGet(Sending::ended);
+            kept.end(copy, isComplete);
+            indexes.remove(index);
+        }
+    }
+
     private void sendFiles(StateCopy copy, ServerCallStreamObserver<byte[]> follower, Semaphore ready)
             throws IOException, InterruptedException {
+        long skipped = 0;
         for (var piece = copy.next(PIECE_BYTES); piece != null; piece = copy.next(PIECE_BYTES)) {
             awaitReady(follower, ready);
-            long bytes = piece.bytes().remaining();
-            follower.onNext(new SnapshotFrame.Piece(piece.file(), piece.bytes()).encode());
+            long bytes = piece.skippedBytes() + piece.bytes().remaining();
+            follower.onNext(SnapshotFrame.of(piece).encode());
+            skipped += piece.skippedBytes();
             sending.updateAndGet(now -> now.sent(bytes));
         }
         awaitReady(follower, ready);
         var sent = copy.files();
         follower.onNext(new SnapshotFrame.End(new SnapshotManifest(sent)).encode());
-        LOG.info("snapshot sent files={}", sent.size());
+        LOG.info("snapshot sent files={} skipped_bytes={}", sent.size(), skipped);
     }
 
     private static void awaitReady(ServerCallStreamObserver<byte[]> follower, Semaphore ready)
@@ -137,5 +178,6 @@ public final class SnapshotSender implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        kept.close();
     }
 }

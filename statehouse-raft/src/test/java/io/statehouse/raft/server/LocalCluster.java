@@ -2,6 +2,7 @@ package io.statehouse.raft.server;
 
 import static org.awaitility.Awaitility.await;
 
+import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.FirstStart;
 import io.statehouse.raft.FreePorts;
 import io.statehouse.raft.LogCommands;
@@ -35,6 +36,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,22 @@ public final class LocalCluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
+        return cluster;
+    }
+
+    /**
+     * Starts n1 as the only founder, listening on another port than the one it advertises. A second member, n2, can join.
+     */
+    static LocalCluster startAlone(Path root, UnaryOperator<RaftOptions> change, int listenPort) {
+        List<Member> members = newMembers(2);
+        int advertised = HostPort.parse(members.getFirst().raftAddress()).port();
+        Consumer<RaftProperties> settings = properties -> {
+            if (GrpcConfigKeys.Server.port(properties) == advertised) {
+                GrpcConfigKeys.Server.setPort(properties, listenPort);
+            }
+        };
+        var cluster = new LocalCluster(root, members, new World(change, settings, id -> Clock.systemUTC()));
+        cluster.running.put("n1", cluster.startLog(members.getFirst(), List.of(members.getFirst()), FirstStart.FOUND));
         return cluster;
     }
 
@@ -155,7 +173,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a member whose data directory is empty; it waits to be let in. */
     void startJoining(String id) {
-        running.put(id, startLog(member(id), FirstStart.JOIN));
+        running.put(id, startLog(member(id), members, FirstStart.JOIN));
     }
 
     /** Loses the disk of a member that does not run. */
@@ -164,11 +182,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private RatisLog startLog(Member member) {
-        return startLog(member, FirstStart.FOUND);
+        return startLog(member, members, FirstStart.FOUND);
     }
 
-    private RatisLog startLog(Member member, FirstStart first) {
-        var options = RaftOptions.of(member, members, root.resolve(member.id()), first);
+    private RatisLog startLog(Member member, List<Member> known, FirstStart first) {
+        var options = RaftOptions.of(member, known, root.resolve(member.id()), first);
         var log = RatisLog.open(
                 change.apply(options),
                 new Surroundings(

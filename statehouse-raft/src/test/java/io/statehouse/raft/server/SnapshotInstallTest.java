@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.statehouse.raft.LogCommands;
+import io.statehouse.raft.LogRetention;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,8 +64,8 @@ class SnapshotInstallTest {
             follower.replica().expectReload();
             long start = follower.division().getRaftLog().getStartIndex();
             var followers = cluster.log(leader).running().registry();
-            await().atMost(LocalCluster.SOON).until(() -> !followers.isBehind(start));
-            assertThat(followers.isBehind(Long.MAX_VALUE)).isTrue();
+            await().atMost(LocalCluster.SOON).until(() -> followers.slowestIndex() >= start);
+            assertThat(followers.slowestIndex()).isLessThan(Long.MAX_VALUE);
             putUntilPurged(cluster, leader);
 
             assertThat(follower.division().getRaftLog().getStartIndex()).isEqualTo(start);
@@ -73,6 +75,53 @@ class SnapshotInstallTest {
                 cluster.commit(LogCommands.put("wake", "wake", "2"));
                 return follower.division().getRaftLog().getStartIndex() > start;
             });
+        }
+    }
+
+    @Test
+    void aRequestedSnapshotPurgesLargeEntriesOnAnIdleMember() {
+        var retention = new LogRetention(1 << 16, 1 << 20, 100_000, 1_000);
+        try (var cluster = LocalCluster.start(directory, 1, options -> options.with(retention))) {
+            for (int i = 0; i < 12; i++) {
+                cluster.commit(LogCommands.put("t" + i, "key", '"' + "x".repeat(50_000) + '"'));
+            }
+            var replica = cluster.log("n1").running().replica();
+            replica.makeDurable();
+            replica.publish();
+
+            var taken = cluster.log("n1").takeSnapshot().join();
+
+            assertThat(taken.entriesPurged()).isGreaterThanOrEqualTo(9);
+            restartAndCompare(cluster, "n1");
+        }
+    }
+
+    /** The leader has the entry that the follower needs next, but not the term of the one before it. */
+    @Test
+    @Tag("cluster")
+    void aFollowerWhoseLogEndsExactlyWhereTheLeadersBeginsCatchesUp() {
+        try (var cluster = LocalCluster.start(directory, 3, LocalCluster::eager)) {
+            String leader = cluster.awaitLeader();
+            String away = cluster.anyFollower();
+            var log = cluster.log(leader).running().division().getRaftLog();
+            // Two of these do not fit into one segment, so each starts a new one.
+            String large = '"' + "x".repeat(3_000) + '"';
+            cluster.commit(LogCommands.put("a", "key", large));
+            cluster.awaitEqual();
+            long last = log.getNextIndex() - 1;
+            cluster.stop(away);
+            for (String id : List.of("b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l")) {
+                cluster.commit(LogCommands.put(id, "key", large));
+            }
+            cluster.log(leader).running().replica().makeDurable();
+            cluster.log(leader).running().replica().publish();
+            log.purge(last).join();
+            assertThat(log.getStartIndex()).isEqualTo(last + 1);
+
+            cluster.start(away);
+
+            cluster.awaitEqual();
+            assertThat(cluster.halts()).isEmpty();
         }
     }
 
