@@ -27,6 +27,7 @@ from statehouse import (
     Touch,
     Unchanged,
     VersionIs,
+    _requests,
     item_key,
     new_id,
 )
@@ -143,6 +144,17 @@ def test_a_listing_has_an_order_a_limit_and_conditions(db: Client) -> None:
     assert list(db.scan("ada", limit=0)) == []
     with pytest.raises(ValueError, match="'~' is no comparison; use =="):
         next(db.scan("ada", where=[("number", "~", 1)]))  # type: ignore[list-item]
+
+
+@pytest.mark.parametrize("is_old_node", [False, True])
+def test_scan_starts_after_a_key(db: Client, monkeypatch: pytest.MonkeyPatch, is_old_node: bool) -> None:
+    if is_old_node:
+        listing = _requests.listing
+        monkeypatch.setattr(_requests, "listing", lambda *options: listing(*options[:3]))
+    db.commit(*(Put("ada", f"k{number}", number) for number in range(5)))
+    assert [entry.value for entry in db.scan("ada", "k", after="k1", limit=2)] == [2, 3]
+    assert [entry.value for entry in db.scan("ada", "k", after="k25", order="last_key")] == [2, 1, 0]
+    assert list(db.scan("ada", "k", after="k4")) == []
 
 
 def test_the_same_id_is_applied_once(db: Client) -> None:

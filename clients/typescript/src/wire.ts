@@ -549,6 +549,7 @@ export interface ListOptions {
   limit: Long;
   where: FieldCondition[];
   startBytes?: number;
+  after?: string;
 }
 
 export type ListOrder =
@@ -849,6 +850,7 @@ export interface TimelineDifference {
   deleted: boolean;
   appended: number;
   conflict: boolean;
+  parentKey: string;
 }
 
 export interface TimelineInfo {

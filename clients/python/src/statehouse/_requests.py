@@ -88,7 +88,7 @@ def read(at: Moment = None, fresh: Fresh = "linearizable") -> Fields:
     return how
 
 
-def listing(order: Order, limit: int | None, where: Where) -> Fields:
+def listing(order: Order, limit: int | None, where: Where, after: str | None = None) -> Fields:
     """Which entries are listed, and in which order."""
     conditions = []
     for field, sign, value in where:
@@ -96,7 +96,7 @@ def listing(order: Order, limit: int | None, where: Where) -> Fields:
             raise ValueError(f"{sign!r} is no comparison; use {', '.join(_COMPARISONS)}")
         comparison = f"COMPARISON_{_COMPARISONS[sign]}"
         conditions.append({"field": field, "comparison": comparison, "json": _json.encode(value, field)})
-    return {"order": f"LIST_ORDER_{order.upper()}", "limit": limit or 0, "where": conditions}
+    return {"order": f"LIST_ORDER_{order.upper()}", "limit": limit or 0, "where": conditions, "after": after}
 
 
 def transaction(

@@ -190,18 +190,36 @@ class Client(History):
         order: Order = "first_key",
         limit: int | None = None,
         where: Where = (),
+        after: str | None = None,
     ) -> Iterator[Entry]:
-        """The keys of an agent that begin so, with what they hold, all as of one moment; `limit` of them or all.
+        """Yields the agent's entries whose keys have the prefix, all from one snapshot; at most `limit` of them.
 
-        `where` chooses objects by their fields, such as `[("stars", ">=", 4)]`.
+        `where` selects objects by their fields, such as `[("stars", ">=", 4)]`. `after` starts after that key, which must have
+        the prefix; it requires an order by key.
         """
         if limit == 0:
             # For the server that would mean all.
             return
-        is_plain = order == "first_key" and limit is None and not where
-        listing = None if is_plain else _requests.listing(order, limit, where)
-        for entry in _reads.scan(self._calls, self.options.namespace, agent, prefix, at, fresh, listing):
+        home = self.options.namespace
+        is_plain = order == "first_key" and limit is None and not where and not after
+        listing = None if is_plain else _requests.listing(order, limit, where, after)
+
+        def is_wanted(entry: Entry) -> bool:
+            return not after or (entry.key < after if order == "last_key" else entry.key > after)
+
+        for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, listing):
+            if not is_wanted(entry):
+                break
             yield entry
+        else:
+            return
+        # A node of 0.1 ignores `after`, so the keys before it are skipped here.
+        for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, _requests.listing(order, None, where)):
+            if limit == 0:
+                return
+            if is_wanted(entry):
+                yield entry
+                limit = None if limit is None else limit - 1
 
     def keys(self, agent: str, prefix: str = "", *, at: Moment = None) -> Iterator[str]:
         """The same without what they hold."""

@@ -51,6 +51,28 @@ class ChosenReadsTest extends NativeSession {
     }
 
     @Test
+    void listingStartsAfterAKeyInEitherOrder() {
+        commit(put("a", "0"), put("b/1", "1"), put("b/2", "2"), put("b/3", "3"), put("b/4", "4"), put("c", "5"));
+        ListOptions.Builder forward = order(ListOrder.LIST_ORDER_FIRST_KEY);
+        ListOptions.Builder backward = order(ListOrder.LIST_ORDER_LAST_KEY);
+
+        assertThat(pages(scan("b/").setPageSize(1).setList(forward.setAfter("b/2"))))
+                .containsExactly("b/3", "b/4");
+        assertThat(pages(scan("b/").setPageSize(1).setList(backward.setAfter("b/3"))))
+                .containsExactly("b/2", "b/1");
+        assertThat(pages(scan("b/").setList(backward.setAfter("b/35").setLimit(2))))
+                .containsExactly("b/3", "b/2");
+        assertThat(pages(scan("b/").setList(backward.setAfter("b/")))).isEmpty();
+        for (ListOptions.Builder invalid : List.of(backward.setAfter("d"), newest().setAfter("b/2"))) {
+            assertThat(refused(
+                            Status.Code.INVALID_ARGUMENT,
+                            ErrorCode.INVALID_REQUEST,
+                            () -> pages(scan("b/").setList(invalid))))
+                    .hasMessageContaining("list.after");
+        }
+    }
+
+    @Test
     void allOfItIsOfTheMomentThatIsAskedFor() {
         CommitResponse before = commit(put("a", "1"), put("b", "1"));
         commit(put("a", "2"), delete("b"));

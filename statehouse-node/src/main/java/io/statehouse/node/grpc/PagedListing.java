@@ -62,7 +62,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
     }
 
     PageRequest request() {
-        return request(from == null ? null : from.after(), 0);
+        return request(from == null ? selection.after(prefix) : from.after(), 0);
     }
 
     private PageRequest request(@Nullable String after, int found) {

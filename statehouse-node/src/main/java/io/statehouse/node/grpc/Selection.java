@@ -57,6 +57,21 @@ final class Selection {
         };
     }
 
+    /** Returns the key that the first page starts after, or null to start at the beginning. */
+    @Nullable
+    String after(String prefix) {
+        if (options.getAfter().isEmpty()) {
+            return null;
+        }
+        if (order() == PageRequest.Order.NEWEST) {
+            throw Refusals.invalid("list.after", "requires an order by key");
+        }
+        if (!options.getAfter().startsWith(prefix)) {
+            throw Refusals.invalid("list.after", "must start with the prefix of the listing");
+        }
+        return options.getAfter();
+    }
+
     long limit() {
         return options.getLimit() == 0 ? NO_LIMIT : ApiMapper.unsigned(options.getLimit());
     }
