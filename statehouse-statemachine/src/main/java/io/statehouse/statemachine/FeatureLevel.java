@@ -55,6 +55,9 @@ public final class FeatureLevel {
     /** Steps of apply that are bounded by bytes as well as by count. */
     public static final int BOUNDED_STEPS = 10;
 
+    /** Deletes by prefix that do not visit deleted keys. */
+    public static final int LIVE_PREFIX_DELETES = 10;
+
     /** Transactions that are too large for a log entry. */
     public static final int BULK_COMMITS = 10;
 

@@ -39,6 +39,7 @@ import io.statehouse.statemachine.ledger.Fingerprints;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.PartUploads;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.retention.DeletedTimelines;
@@ -123,7 +124,7 @@ final class Execution {
         this.deadlines = memory.deadlines();
         this.parts = memory.parts();
         this.unit = unit;
-        this.heads = new PendingHeads(unit, memory.cache());
+        this.heads = new PendingHeads(unit, memory.cache(), applied.featureLevel());
         this.applied = applied.withLogTime(stamp.proposedWallMillis());
         this.stamp = stamp;
         this.commits = commits;
@@ -214,6 +215,7 @@ final class Execution {
     private Reply raise(RaiseFeatureLevel raise) {
         if (raise.level() > applied.featureLevel()) {
             budget = EntryBudget.at(raise.level());
+            heads.learnFeatureLevel(raise.level());
         }
         applied = applied.withFeatureLevel(raise.level());
         return new Reply.Done();
@@ -380,6 +382,7 @@ final class Execution {
         if (applied.quotas() > 0) {
             Quotas.follow(committed.events(), unit);
         }
+        KeyIndexer.follow(committed, heads, unit);
         StateDigest digest = Projector.project(committed, unit, applied.digest(), ValueHome.at(applied.featureLevel()));
         if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
             Projector.recordValueSizes(committed, unit);

@@ -88,6 +88,7 @@ public final class AppliedCodec {
                 .setCommitsSwept(forgetting.commitsSwept().value())
                 .setIndexesNow(INDEXES)
                 .setIndexesComplete(true)
+                .setKeyIndexComplete(true)
                 .setRetainedNamespaces(applied.trimming().namespaces())
                 .setTrimmed(toStored(applied.trimming().trimmed()))
                 .setQuotas(applied.quotas())
@@ -100,6 +101,11 @@ public final class AppliedCodec {
     public static boolean hasIndexes(byte[] bytes) {
         AppliedRow row = parse(bytes);
         return row.getIndexesComplete() && row.getIndexesNow() == INDEXES;
+    }
+
+    /** Whether the release that wrote the store last maintained the key index. */
+    public static boolean hasKeyIndex(byte[] bytes) {
+        return parse(bytes).getKeyIndexComplete();
     }
 
     private static AppliedRow parse(byte[] bytes) {

@@ -137,11 +137,16 @@ public final class KeyCodec {
 
     /** The part of a key's row that is its agent's. */
     public static byte[] agentOfKey(byte[] key) {
-        ByteBuffer parts = ByteBuffer.wrap(key);
-        parts.getInt();
-        String unused = nextText(parts);
-        unused = nextText(parts);
-        return Arrays.copyOf(key, parts.position());
+        return Arrays.copyOf(key, textEnd(key, textEnd(key, Integer.BYTES)));
+    }
+
+    /** Returns the offset after the text that begins at an offset. */
+    static int textEnd(byte[] row, int from) {
+        int end = from;
+        while (row[end] != ESCAPE || row[end + 1] != END) {
+            end += row[end] == ESCAPE ? END_BYTES : 1;
+        }
+        return end + END_BYTES;
     }
 
     private static String nextText(ByteBuffer parts) {

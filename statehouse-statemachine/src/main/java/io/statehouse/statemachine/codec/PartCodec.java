@@ -25,7 +25,6 @@ public final class PartCodec {
     private static final byte BEHIND_VERSIONS = (byte) 0xFF;
 
     private static final int KIND_BYTES = Integer.BYTES + 1;
-    private static final int TEXT_END_BYTES = 2;
 
     private PartCodec() {}
 
@@ -104,21 +103,13 @@ public final class PartCodec {
     }
 
     public static Place placeOf(byte[] row) {
-        int hashAt = textEnd(row, KIND_BYTES);
+        int hashAt = KeyCodec.textEnd(row, KIND_BYTES);
         String namespace = KeyCodec.lastText(Arrays.copyOf(row, hashAt), KIND_BYTES);
         return new Place(namespace, PartId.ofHash(Arrays.copyOfRange(row, hashAt, hashAt + Sha256.BYTES)));
     }
 
     /** The namespace of a row of the version table. */
     public static String namespaceOf(byte[] version) {
-        return KeyCodec.lastText(Arrays.copyOf(version, textEnd(version, Integer.BYTES)), Integer.BYTES);
-    }
-
-    private static int textEnd(byte[] row, int from) {
-        int end = from;
-        while (row[end] != 0 || row[end + 1] != 1) {
-            end += row[end] == 0 ? TEXT_END_BYTES : 1;
-        }
-        return end + TEXT_END_BYTES;
+        return KeyCodec.lastText(Arrays.copyOf(version, KeyCodec.textEnd(version, Integer.BYTES)), Integer.BYTES);
     }
 }

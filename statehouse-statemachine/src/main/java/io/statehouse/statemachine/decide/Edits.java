@@ -16,9 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes new values of old ones, within the bounds of the work for one transaction and for one log entry. */
 final class Edits {
+    /** Once deletes by prefix take this much of the heap, further ones wait for the next log entry. */
+    private static final long ENTRY_DELETED_BYTES_MAX = 16L << 20;
+
     private final Limits limits;
     private long workBytes;
     private long entryWorkBytes;
+    private long deletedBytes;
+    private long deletedBytesBefore;
 
     /** The last one: a transaction often adds the same amounts to several sums. */
     private @Nullable Argument last;
@@ -32,6 +37,7 @@ final class Edits {
     /** The next transaction of the entry. */
     void begin() {
         workBytes = 0;
+        deletedBytesBefore = deletedBytes;
     }
 
     /** A bound was passed. */
@@ -91,6 +97,18 @@ final class Edits {
                     Limits.ENTRY_EDIT_WORK, Limits.ENTRY_EDIT_WORK_BYTES_MAX, entryWorkBytes + bytes));
         }
         entryWorkBytes += bytes;
+    }
+
+    void countDelete(long heapBytes) {
+        deletedBytes += heapBytes;
+    }
+
+    /** Has the transaction retried in a later entry if the ones before it have deleted too much by prefix. */
+    void requireRoomForDeletes() throws TooLargeException {
+        if (deletedBytesBefore > ENTRY_DELETED_BYTES_MAX) {
+            throw new TooLargeException(
+                    new Reply.LimitExceeded(Limits.ENTRY_EDIT_WORK, ENTRY_DELETED_BYTES_MAX, deletedBytesBefore));
+        }
     }
 
     /** How much work the entry has left. */

@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.decide;
 
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
@@ -24,6 +25,11 @@ final class PrefixDeletes {
     /** The same of an event that the transaction has made. */
     private static final int WORK_BYTES_PER_EVENT = 32;
 
+    /** About what the event and the rows of a deleted key take in the heap until the entry is written. */
+    private static final long HEAP_BYTES_PER_DELETE = 2 << 10;
+
+    private static final long NAME_COPIES = 8;
+
     private final Limits limits;
     private final Edits work;
     private final List<Reply.DeletedKey> deleted = new ArrayList<>();
@@ -43,6 +49,9 @@ final class PrefixDeletes {
      * has made.
      */
     Set<Key> keys(KeyOperation.DeletePrefix all, KeyHeads heads, List<KeyEvent> made) throws Edits.TooLargeException {
+        if (heads.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+            work.requireRoomForDeletes();
+        }
         int perKey = all.agent().timeline().equals(TimelineId.MAIN) ? WORK_BYTES_PER_KEY : WORK_BYTES_PER_INHERITED_KEY;
         // What no transaction can pay for must not look like an entry without room: callers would try again.
         int max = (int) Math.min(limits.prefixKeysMax(), Limits.EDIT_WORK_BYTES_MAX / perKey - 1);
@@ -64,6 +73,7 @@ final class PrefixDeletes {
     void add(Reply.DeletedKey key) throws Edits.TooLargeException {
         deleted.add(key);
         nameBytes += Sizes.of(key.key());
+        work.countDelete(HEAP_BYTES_PER_DELETE + NAME_COPIES * Sizes.of(key.key()));
         atMost("prefixDeletesMax", limits.prefixDeletesMax(), deleted.size());
         atMost("prefixDeleteBytesMax", limits.prefixDeleteBytesMax(), nameBytes);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Proof that a store holds what its journal says: every event against the hash chain, every value against its commitment,
  * every row against the event it was made of, all rows, with what retention has let go of, against the digest that apply
- * kept, and every part of a large value against its hash.
+ * kept, every part of a large value against its hash, and the key index against the heads.
  *
  * <p>It looks at one moment of the store while that goes on, page by page and with memory for one page. For one thread at a
  * time. It must be closed. The store may be closed between two pages, never during one; after that it throws an
@@ -20,6 +20,7 @@ public final class Verification implements AutoCloseable {
     private final Applied target;
     private final JournalWalk walk;
     private final PartProof parts;
+    private final KeyIndexProof keys;
     private VersionCount count;
     private boolean isBegun;
     private boolean isSearching;
@@ -30,6 +31,7 @@ public final class Verification implements AutoCloseable {
         this.target = AppliedCodec.read(rows);
         this.walk = new JournalWalk(rows, target, before);
         this.parts = new PartProof(rows);
+        this.keys = new KeyIndexProof(rows, target.commitTs());
         this.count = new VersionCount(rows, false);
     }
 
@@ -72,6 +74,9 @@ public final class Verification implements AutoCloseable {
         }
         if (count.isFinished() && !parts.isFinished()) {
             return parts.step(rowsMax);
+        }
+        if (count.isFinished() && !keys.isFinished()) {
+            return keys.step(rowsMax);
         }
         if (count.isFinished()) {
             areFilesProven = !rows.proveNextFile();

@@ -4,9 +4,11 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
+import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.ListCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.JournalIndex;
+import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.state.Applied;
@@ -17,11 +19,13 @@ import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
  * Gives a store of an earlier release the index rows of this one: from its journal those that were in memory only when its
- * process died, and a row for each commit that it lists together with others.
+ * process died, and a row for each commit that it lists together with others. It also builds the key index, and finishes the
+ * {@link JournalRewrites} of an entry that a crash interrupted.
  *
  * <p>It runs before the first read of the store. A process that dies meanwhile begins anew: the same rows are put again. The earlier
  * release may open the store instead, and believes what it said of missing rows. So only heads are put that it knows to lack.
@@ -39,7 +43,7 @@ public final class Backfill {
 
     private static boolean lacksIndexes(Rows rows) {
         byte[] applied = rows.get(Table.META, AppliedCodec.key());
-        return applied != null && !AppliedCodec.hasIndexes(applied);
+        return applied != null && !(AppliedCodec.hasIndexes(applied) && AppliedCodec.hasKeyIndex(applied));
     }
 
     /** Puts what is missing; does nothing in a store that has it all. */
@@ -50,17 +54,35 @@ public final class Backfill {
         if (!lacksIndexes(store)) {
             return;
         }
+        if (!AppliedCodec.hasIndexes(Objects.requireNonNull(store.get(Table.META, AppliedCodec.key())))) {
+            completeListsAndHeads(store);
+        }
+        indexKeys(store);
+        try (WriteUnit unit = new WriteUnit(store)) {
+            unit.put(Table.META, AppliedCodec.key(), AppliedCodec.encode(now));
+            unit.delete(Table.META, AppliedCodec.lateKey());
+            store.write(unit);
+        }
+    }
+
+    /** Builds the key index from the heads. Rows that exist are stale: an earlier release has written the store since. */
+    static void indexKeys(Store store) {
+        TableWalk walk = new TableWalk(store, store, ROWS_PER_UNIT);
+        walk.forEach(Table.META, KeyIndexCodec.all(), (row, unit) -> unit.delete(Table.META, row.key()));
+        walk.forEach(
+                Table.HEADS,
+                KeyRange.all(),
+                (head, unit) -> KeyIndexer.rowsOf(head.key(), head.value(), store)
+                        .forEach(row -> unit.put(Table.META, row.key(), row.value())));
+    }
+
+    private static void completeListsAndHeads(Store store) {
         TableWalk walk = new TableWalk(store, store, ROWS_PER_UNIT);
         for (Table lists : List.of(Table.AGENT_EVENTS, Table.NAMESPACE_EVENTS)) {
             walk.forEach(lists, KeyRange.all(), (row, unit) -> separate(lists, row, unit));
         }
         complete(walk, AppliedCodec.listsUpTo(store), JournalIndex::index);
         complete(walk, AppliedCodec.headsUpTo(store), Projector::projectHeads);
-        try (WriteUnit unit = new WriteUnit(store)) {
-            unit.put(Table.META, AppliedCodec.key(), AppliedCodec.encode(now));
-            unit.delete(Table.META, AppliedCodec.lateKey());
-            store.write(unit);
-        }
     }
 
     /** Puts the rows of an index for all commits behind the last one that has them. */

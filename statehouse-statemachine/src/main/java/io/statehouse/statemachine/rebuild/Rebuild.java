@@ -9,6 +9,7 @@ import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalValues;
 import io.statehouse.statemachine.codec.KeyCodec;
+import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.codec.ValueHome;
@@ -72,6 +73,7 @@ public final class Rebuild {
         for (Table table : List.of(Table.LEDGER, Table.REFUSALS, Table.DEADLINES, Table.RETENTION, Table.TOKENS)) {
             copy(table, KeyRange.all(), ROWS_PER_UNIT);
         }
+        Backfill.indexKeys(made);
         copy(Table.META, HoldCodec.all(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allContents(), PARTS_PER_UNIT);
         copy(Table.READERS, PartCodec.allUploads(), ROWS_PER_UNIT);
@@ -123,16 +125,16 @@ public final class Rebuild {
 
     private @Nullable Table firstDifferingTable() {
         for (Table table : Table.values()) {
-            if (table != Table.META && !isSame(table)) {
+            if (!isSame(table, table == Table.META ? KeyIndexCodec.all() : KeyRange.all())) {
                 return table;
             }
         }
         return null;
     }
 
-    private boolean isSame(Table table) {
-        try (Cursor one = original.ascending(table, KeyRange.all());
-                Cursor other = made.ascending(table, KeyRange.all())) {
+    private boolean isSame(Table table, KeyRange range) {
+        try (Cursor one = original.ascending(table, range);
+                Cursor other = made.ascending(table, range)) {
             boolean isThere = one.advance();
             while (isThere && other.advance()) {
                 byte[] was = WholeRows.valueOf(table, new Row(one.key(), one.value()), original);

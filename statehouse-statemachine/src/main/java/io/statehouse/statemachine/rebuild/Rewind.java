@@ -20,6 +20,7 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
 import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.proof.VersionCount;
 import io.statehouse.statemachine.quota.Quotas;
@@ -174,6 +175,7 @@ public final class Rewind {
     }
 
     private void takeBack(CommittedTransaction commit, WriteUnit unit) {
+        commit.events().forEach(event -> KeyIndexer.remove(KeyCodec.ofKey(event.key()), unit));
         try (WriteUnit leftBehind = new WriteUnit(store)) {
             Projector.project(commit, leftBehind, StateDigest.EMPTY, ValueHome.VERSIONS);
             JournalIndex.index(commit, leftBehind);
@@ -187,6 +189,7 @@ public final class Rewind {
         }
         for (KeyEvent event : commit.events()) {
             keepDeadline(KeyCodec.ofKey(event.key()), unit);
+            KeyIndexer.add(KeyCodec.ofKey(event.key()), unit);
             hasErased |= event instanceof KeyEvent.EntryErased;
         }
     }

@@ -8,6 +8,7 @@ import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.state.Applied.Trimming;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -109,6 +110,7 @@ public final class DeletedTimelines {
                 byte[] key = KeyCodec.ofKey(made.key());
                 byte[] head = unit.get(Table.HEADS, key);
                 if (head != null && HeadCodec.decode(head).commitTs().equals(at)) {
+                    KeyIndexer.remove(key, unit);
                     unit.delete(Table.HEADS, key);
                 }
             }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The state as a decision sees it. */
 public interface KeyHeads extends KnownTimelines {
+    /** Returns the feature level in force. */
+    int featureLevel();
+
     /** The key's newest version, {@link KeyHead#NEVER} when there is none. */
     KeyHead headOf(Key key);
 
@@ -23,7 +26,10 @@ public interface KeyHeads extends KnownTimelines {
      */
     record Found(List<Key> keys, int looks) {}
 
-    /** The agent's keys whose names begin so, with and without a value, in byte order; those that so many looks find. */
+    /**
+     * Returns the agent's keys with a prefix in byte order, as far as {@code looksMax} reaches. Below feature level 10 that includes
+     * deleted keys.
+     */
     Found keysOf(Agent agent, String prefix, int looksMax);
 
     /** What a commit made of the first of an agent's keys that it wrote. */

@@ -47,7 +47,8 @@ public enum Table {
     TOKENS,
     /**
      * {@code "applied"} → AppliedRow: how far this store has come, written with every unit. {@code "quota " · timeline ·
-     * namespace} → QuotaRow: what a namespace may take and takes.
+     * namespace} → QuotaRow: what a namespace may take and takes. Rows that begin with the bytes 0, 1 and 2 are the key index, the
+     * holds of timelines and deferred erasures; see their codecs.
      */
     META;
 

@@ -36,19 +36,25 @@ final class LineNames implements Cursor {
 
     /** The names of a range of the timeline's own keys. */
     static Cursor ascending(Rows rows, Table table, KeyRange range, Lineage lineage) {
-        return lineage.isMain()
-                ? rows.ascending(table, range)
-                : new LineNames(lineage, span -> rows.ascending(table, on(span.timeline(), range)), false);
+        return merge(lineage, span -> rows.ascending(table, on(span.timeline(), range)), false);
     }
 
     /** The same from the other end. */
     static Cursor descending(Store store, Table table, KeyRange range, Lineage lineage) {
-        return lineage.isMain()
-                ? store.descending(table, range)
-                : new LineNames(lineage, span -> store.descending(table, on(span.timeline(), range)), true);
+        return merge(lineage, span -> store.descending(table, on(span.timeline(), range)), true);
     }
 
-    private static KeyRange on(TimelineId timeline, KeyRange range) {
+    /** Merges one cursor for each span of a lineage. */
+    static Cursor merge(Lineage lineage, Function<Lineage.Span, Cursor> opening, boolean isDescending) {
+        return lineage.isMain()
+                ? opening.apply(lineage.spans().getFirst())
+                : new LineNames(lineage, opening, isDescending);
+    }
+
+    static KeyRange on(TimelineId timeline, KeyRange range) {
+        if (KeyCodec.timelineOf(range.from()).equals(timeline)) {
+            return range;
+        }
         byte[] to = range.to();
         return KeyRange.between(
                 KeyCodec.onTimeline(timeline, range.from()), to == null ? null : KeyCodec.onTimeline(timeline, to));

@@ -13,20 +13,34 @@ import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.Table;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the entries of an agent by the commits that wrote them last, from the newest back.
  *
- * <p>Costs what lies between the commits that are looked at: versions that a later one has superseded are passed over.
+ * <p>It walks the agent's commits and passes over superseded versions. When it has passed over many in comparison with the number of
+ * live keys, it takes the commits of those keys from the key index and reads only these.
  */
 final class NewestEntries {
     /** Of the commits that one page reads; their values are in the same rows. */
     private static final long ROWS_BYTES_MAX = 32L << 20;
+
+    /** After so much wasted work the key index is tried for the first time. */
+    private static final int FIRST_INDEX_TRY = 64;
+
+    /** The index is used if it has at most this many keys for each unit of wasted work; otherwise it is tried again that much later. */
+    private static final int INDEX_TRY_FACTOR = 4;
+
+    /** The commits of the live keys are in the heap together. */
+    private static final int INDEXED_KEYS_MAX = 1 << 16;
 
     private final Store store;
     private final CommitTs at;
@@ -60,17 +74,19 @@ final class NewestEntries {
     ListPage<NamedEntry> page(Agent agent, Lineage lineage, PageRequest request) {
         Place after = request.after() == null ? null : Place.of(request.after());
         CommitTs from = after == null || after.commitTs().isAfter(at) ? at : after.commitTs();
-        Page page = new Page(agent, request, after);
+        Page page = new Page(agent, lineage, request, after);
         try (LineVersions versions = new LineVersions(store, lineage, at)) {
             for (Lineage.Span span : lineage.spans()) {
                 page.add(span.asOf(from), versions);
             }
+            page.addLiveCommits(versions);
         }
         return new ListPage<>(page.found, page.isFull ? String.valueOf(page.last) : null);
     }
 
     private final class Page {
         private final Agent agent;
+        private final Lineage lineage;
         private final PageRequest request;
         private final @Nullable Place after;
         private final List<NamedEntry> found = new ArrayList<>();
@@ -80,9 +96,17 @@ final class NewestEntries {
         private int passed;
         private boolean isBegun;
         private boolean isFull;
+        private int commitsRead;
+        private long nextIndexTry = FIRST_INDEX_TRY;
 
-        Page(Agent agent, PageRequest request, @Nullable Place after) {
+        /** The commits that last wrote the live keys; null = not known. */
+        private @Nullable NavigableSet<CommitTs> liveCommits;
+
+        private CommitTs reading = CommitTs.ZERO;
+
+        Page(Agent agent, Lineage lineage, PageRequest request, @Nullable Place after) {
             this.agent = agent;
+            this.lineage = lineage;
             this.request = request;
             this.after = after;
             this.last = after;
@@ -96,15 +120,55 @@ final class NewestEntries {
                     KeyCodec.ofListed(listed, CommitTs.ZERO),
                     KeyCodec.ofListed(listed, span.upTo().next()));
             try (Cursor commits = store.descending(Table.AGENT_EVENTS, range)) {
-                while (!isFull && commits.advance()) {
+                while (!isFull && liveCommits == null && commits.advance()) {
                     add(KeyCodec.commitTsOfListed(commits.key()), there, versions);
+                    tryIndex(versions);
                 }
             }
+        }
+
+        /** Continues before the commit that was read last, if the live keys are known. */
+        void addLiveCommits(LineVersions versions) {
+            Iterator<CommitTs> commits = liveCommits == null
+                    ? Collections.emptyIterator()
+                    : liveCommits.headSet(reading, false).descendingIterator();
+            while (!isFull && commits.hasNext()) {
+                CommitTs commit = commits.next();
+                add(commit, new Agent(lineage.madeOn(commit), agent.namespace(), agent.id()), versions);
+            }
+        }
+
+        private void tryIndex(LineVersions versions) {
+            long wasted = (long) passed + commitsRead - found.size();
+            if (liveCommits == null && !isFull && wasted >= nextIndexTry) {
+                nextIndexTry = INDEX_TRY_FACTOR * wasted;
+                liveCommits = findLiveCommits((int) Math.min(nextIndexTry, INDEXED_KEYS_MAX), versions);
+            }
+        }
+
+        /** Returns null if the index has more keys than that. */
+        private @Nullable NavigableSet<CommitTs> findLiveCommits(int keysMax, LineVersions versions) {
+            NavigableSet<CommitTs> commits = new TreeSet<>();
+            KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), request.prefix()));
+            try (Cursor names = IndexedNames.asOf(at, store, agent, lineage, range, false)) {
+                for (int keys = 0; names.advance(); keys++) {
+                    if (keys == keysMax) {
+                        return null;
+                    }
+                    KeyHead head = versions.newestHead(names.key());
+                    if (head != null && head.hasValue()) {
+                        commits.add(head.commitTs());
+                    }
+                }
+            }
+            return commits;
         }
 
         private void add(CommitTs commitTs, Agent there, LineVersions versions) {
             byte[] row = JournalCodec.rowOf(commitTs, store);
             rowsBytes += row.length;
+            commitsRead++;
+            reading = commitTs;
             boolean isBehind = after == null || !after.commitTs().equals(commitTs);
             Set<String> names = new HashSet<>();
             for (MadeVersion made : JournalCodec.decodeVersions(row).reversed()) {
@@ -116,6 +180,10 @@ final class NewestEntries {
                         add(made, commitTs, versions);
                         if (isFull) {
                             return;
+                        }
+                        tryIndex(versions);
+                        if (liveCommits != null && !liveCommits.contains(commitTs)) {
+                            break;
                         }
                     }
                     isBehind |= after != null && after.name().equals(name);

@@ -2,6 +2,7 @@ package io.statehouse.statemachine.view;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
@@ -31,10 +32,22 @@ import org.jspecify.annotations.Nullable;
 public final class PendingHeads implements KeyHeads {
     private final Rows rows;
     private final HeadCache cache;
+    private int featureLevel;
 
-    public PendingHeads(Rows rows, HeadCache cache) {
+    public PendingHeads(Rows rows, HeadCache cache, int featureLevel) {
         this.rows = rows;
         this.cache = cache;
+        this.featureLevel = featureLevel;
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    /** Follows a rise of the feature level within the entry. */
+    public void learnFeatureLevel(int level) {
+        featureLevel = level;
     }
 
     @Override
@@ -88,7 +101,8 @@ public final class PendingHeads implements KeyHeads {
     }
 
     /**
-     * Names that the parents of a timeline got after the fork are passed over. Each costs the reading of its row, while a key may
+     * Passes over names that the parents of a timeline got after the fork and, from feature level 10 on, inherited keys that the
+     * timeline has deleted. Each costs the reading of its row, while a key may
      * have to be looked for in each generation.
      */
     @Override
@@ -97,12 +111,17 @@ public final class PendingHeads implements KeyHeads {
         KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(parent, prefix));
         List<Key> keys = new ArrayList<>();
         int passed = 0;
-        try (Cursor cursor = LineNames.ascending(rows, Table.KEYS, range, lineage(agent))) {
+        boolean isIndexed = featureLevel >= FeatureLevel.LIVE_PREFIX_DELETES;
+        try (Cursor cursor = isIndexed
+                ? IndexedNames.pending(rows, agent, lineage(agent), range)
+                : LineNames.ascending(rows, Table.KEYS, range, lineage(agent))) {
             while (keys.size() + passed / Limits.TIMELINE_DEPTH_MAX < looksMax && cursor.advance()) {
-                if (KeyCodec.number(cursor.value()) == LineNames.NEVER) {
+                Key key = agent.key(KeyCodec.lastText(cursor.key(), parent.length));
+                if (KeyCodec.number(cursor.value()) == LineNames.NEVER
+                        || (isIndexed && !headOf(key).hasValue())) {
                     passed++;
                 } else {
-                    keys.add(agent.key(KeyCodec.lastText(cursor.key(), parent.length)));
+                    keys.add(key);
                 }
             }
         }

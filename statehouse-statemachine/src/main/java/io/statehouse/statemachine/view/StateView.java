@@ -176,7 +176,7 @@ public final class StateView {
 
     private ListPage<NamedEntry> scanByName(Agent agent, Lineage lineage, PageRequest request) {
         try (LineVersions versions = new LineVersions(store, lineage, at)) {
-            return page(Table.KEYS, KeyCodec.ofAgent(agent), lineage, request, (name, key) -> {
+            return pageOfKeys(agent, lineage, request, (name, key) -> {
                 StoredEntry newest = versions.newest(key);
                 StoredEntry entry = newest == null ? null : shown(newest);
                 return entry == null || entry.value() == null
@@ -189,7 +189,7 @@ public final class StateView {
     /** The names of the agent's keys that hold a value, in byte order. */
     public ListPage<String> keys(Agent agent, PageRequest request) {
         try (LineVersions versions = versions(agent)) {
-            ListPage<String> page = page(Table.KEYS, KeyCodec.ofAgent(agent), lineage(agent), request, (name, key) -> {
+            ListPage<String> page = pageOfKeys(agent, lineage(agent), request, (name, key) -> {
                 KeyHead newest = versions.newestHead(key);
                 return newest == null || !showsValue(newest) ? null : new Sized<>(name, 0);
             });
@@ -222,13 +222,27 @@ public final class StateView {
         Sized<T> read(String name, byte[] key);
     }
 
-    /** One page of a table of names, those that go on after a parent. */
+    private <T> ListPage<T> pageOfKeys(Agent agent, Lineage lineage, PageRequest request, ItemOf<T> items) {
+        byte[] parent = KeyCodec.ofAgent(agent);
+        Cursor names = IndexedNames.asOf(at, store, agent, lineage, range(parent, request), isDescending(request));
+        return page(names, parent, request, items);
+    }
+
     private <T> ListPage<T> page(Table table, byte[] parent, Lineage lineage, PageRequest request, ItemOf<T> items) {
+        KeyRange range = range(parent, request);
+        Cursor names = isDescending(request)
+                ? LineNames.descending(store, table, range, lineage)
+                : LineNames.ascending(store, table, range, lineage);
+        return page(names, parent, request, items);
+    }
+
+    /** Reads one page of the names that follow a parent, and closes the cursor. */
+    private <T> ListPage<T> page(Cursor names, byte[] parent, PageRequest request, ItemOf<T> items) {
         List<T> found = new ArrayList<>();
         String last = null;
         long bytes = 0;
         int passed = 0;
-        try (Cursor names = names(table, parent, lineage, request)) {
+        try (names) {
             while (names.advance()) {
                 boolean isTired = request.itemsMax() != PageRequest.ALL && passed >= NAMES_PASSED_MAX;
                 if (found.size() >= request.itemsMax() || bytes > request.bytesMax() || isTired) {
@@ -249,14 +263,20 @@ public final class StateView {
         return new ListPage<>(found, null);
     }
 
-    private Cursor names(Table table, byte[] parent, Lineage lineage, PageRequest request) {
+    private static boolean isDescending(PageRequest request) {
+        return request.order() == PageRequest.Order.LAST_NAME;
+    }
+
+    private static KeyRange range(byte[] parent, PageRequest request) {
         KeyRange all = KeyRange.ofPrefix(KeyCodec.ofPrefix(parent, request.prefix()));
         String after = request.after();
-        if (request.order() == PageRequest.Order.LAST_NAME) {
-            KeyRange before = after == null ? all : KeyRange.between(all.from(), KeyCodec.append(parent, after));
-            return LineNames.descending(store, table, before, lineage);
+        if (after == null) {
+            return all;
         }
-        KeyRange behind = after == null ? all : all.startingBehind(KeyCodec.append(parent, after));
-        return LineNames.ascending(store, table, behind, lineage);
+        byte[] last = KeyCodec.append(parent, after);
+        if (isDescending(request)) {
+            return all.isBeyond(last) ? all : KeyRange.between(all.from(), last);
+        }
+        return all.startingBehind(last);
     }
 }

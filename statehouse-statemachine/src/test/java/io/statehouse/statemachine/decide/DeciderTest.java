@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
@@ -198,6 +199,11 @@ class DeciderTest {
     /** Every key stands like this, and the last commit wrote to another one. */
     private static KeyHeads heads(KeyHead head) {
         return new KeyHeads() {
+            @Override
+            public int featureLevel() {
+                return FeatureLevel.LATEST;
+            }
+
             @Override
             public boolean isThere(TimelineId timeline, String namespace) {
                 return timeline.equals(TimelineId.MAIN);

@@ -130,8 +130,10 @@ final class EarlierRelease {
     private static void putIndexes(int indexes, WriteUnit unit) {
         byte[] applied = Objects.requireNonNull(unit.get(Table.META, AppliedCodec.key()));
         try {
-            AppliedRow.Builder row =
-                    AppliedRow.parseFrom(applied).toBuilder().clearIndexesNow().clearIndexesComplete();
+            AppliedRow.Builder row = AppliedRow.parseFrom(applied).toBuilder()
+                    .clearIndexesNow()
+                    .clearIndexesComplete()
+                    .clearKeyIndexComplete();
             AppliedRow.Builder earlier = indexes < LATE_LISTS ? row.setIndexes(indexes) : row.setIndexesNow(indexes);
             unit.put(Table.META, AppliedCodec.key(), earlier.build().toByteArray());
         } catch (InvalidProtocolBufferException e) {

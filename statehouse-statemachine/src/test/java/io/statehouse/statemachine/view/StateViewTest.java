@@ -8,10 +8,12 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.ValueHome;
 import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -21,6 +23,7 @@ import io.statehouse.statemachine.storage.WriteUnit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -118,14 +121,14 @@ class StateViewTest {
     }
 
     @Test
-    void aPageOfDeletedKeysEndsAndSaysWhereToGoOn() {
+    void pageOfLaterKeysEndsAndSaysWhereToContinue() {
         int keys = StateView.NAMES_PASSED_MAX + 5;
-        List<KeyEvent> deletes = new ArrayList<>();
+        List<KeyEvent> later = new ArrayList<>();
         for (int key = 0; key < keys; key++) {
-            deletes.add(new KeyEvent.EntryDeleted(ADA.key(String.format(java.util.Locale.ROOT, "%06d", key)), 1));
+            later.add(new KeyEvent.EntryPut(ADA.key(String.format(Locale.ROOT, "%06d", key)), 1, json(1)));
         }
-        deletes.add(new KeyEvent.EntryPut(ADA.key("alive"), 1, json(1)));
-        project(1, deletes.toArray(new KeyEvent[0]));
+        project(1, new KeyEvent.EntryPut(ADA.key("alive"), 1, json(1)));
+        project(2, later.toArray(new KeyEvent[0]));
 
         ListPage<String> first = view(1).keys(ADA, new PageRequest("", null, 10, Long.MAX_VALUE));
         ListPage<String> second = view(1).keys(ADA, new PageRequest("", first.next(), 10, Long.MAX_VALUE));
@@ -156,12 +159,18 @@ class StateViewTest {
 
     private void project(long at, KeyEvent... events) {
         try (WriteUnit unit = new WriteUnit(store)) {
+            for (KeyEvent event : events) {
+                KeyIndexer.remove(KeyCodec.ofKey(event.key()), unit);
+            }
             Projector.project(
                     new CommittedTransaction(
                             new CommitTs(at), at, new TxnId("t" + at), List.of(events), List.of(), CommitOrigin.NONE),
                     unit,
                     StateDigest.EMPTY,
                     ValueHome.VERSIONS);
+            for (KeyEvent event : events) {
+                KeyIndexer.add(KeyCodec.ofKey(event.key()), unit);
+            }
             store.write(unit);
         }
     }
