@@ -150,7 +150,7 @@ def test_a_listing_has_an_order_a_limit_and_conditions(db: Client) -> None:
 def test_scan_starts_after_a_key(db: Client, monkeypatch: pytest.MonkeyPatch, is_old_node: bool) -> None:
     if is_old_node:
         listing = _requests.listing
-        monkeypatch.setattr(_requests, "listing", lambda *options: listing(*options[:3]))
+        monkeypatch.setattr(_requests, "listing", lambda *options: listing(*options) | {"after": None})
     db.commit(*(Put("ada", f"k{number}", number) for number in range(5)))
     assert [entry.value for entry in db.scan("ada", "k", after="k1", limit=2)] == [2, 3]
     assert [entry.value for entry in db.scan("ada", "k", after="k25", order="last_key")] == [2, 1, 0]

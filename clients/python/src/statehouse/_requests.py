@@ -96,6 +96,9 @@ def listing(order: Order, limit: int | None, where: Where, after: str | None = N
             raise ValueError(f"{sign!r} is no comparison; use {', '.join(_COMPARISONS)}")
         comparison = f"COMPARISON_{_COMPARISONS[sign]}"
         conditions.append({"field": field, "comparison": comparison, "json": _json.encode(value, field)})
+    if after and not limit:
+        # A node of 0.1 ignores `after`, and reports options that it takes for the defaults as not applied.
+        limit = 2**62
     return {"order": f"LIST_ORDER_{order.upper()}", "limit": limit or 0, "where": conditions, "after": after}
 
 

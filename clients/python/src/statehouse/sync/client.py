@@ -214,7 +214,8 @@ class Client(History):
         else:
             return
         # A node of 0.1 ignores `after`, so the keys before it are skipped here.
-        for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, _requests.listing(order, None, where)):
+        unlimited = _requests.listing(order, None, where, after)
+        for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, unlimited):
             if limit == 0:
                 return
             if is_wanted(entry):
