@@ -4,41 +4,39 @@ Beside LangGraph's own savers it measures three nodes that it starts, or the clu
 is compared where it is installed, as by Debian's package `postgresql`. The savers take turns. Each step adds a message of 2 kB
 of random letters and is on disk before the next one begins. What is stored are the values, with every version that is kept.
 Its own nodes first get a minute of load, so that their JVMs have compiled, and are called at the leader and through a follower.
+
+./scripts/bench langgraph listing   See bench_listing.py.
 """
 
 import json
 import os
 import random
-import shutil
 import statistics
 import string
-import subprocess
 import sys
 import tempfile
 import time
 import uuid
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
-import psycopg
 from graphs import talker, thread
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.checkpoint.sqlite import SqliteSaver
-from nodes import Cluster, free_port, leader
+from nodes import Cluster, leader
+from postgresql import postgres, programs
 
+import bench_listing
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
 ROUNDS = 5
 MESSAGE = 2_000
-READY_SECONDS = 60
 PRIMING_SECONDS = 60
 PRIMING_RUNS = 4
-OWNER = "postgres"
 
 
 VALUES = {
@@ -50,46 +48,6 @@ VALUES = {
     ),
 }
 """The tables of a saver, and how many bytes a row has."""
-
-
-def programs() -> Path | None:
-    """Where those of PostgreSQL are; Debian puts them into no PATH."""
-    found = shutil.which("initdb")
-    places = [Path(found).parent] if found else sorted(Path("/usr/lib/postgresql").glob("*/bin"))
-    return next((place for place in reversed(places) if (place / "postgres").exists()), None)
-
-
-@contextmanager
-def postgres(folder: Path, programs: Path) -> Iterator[str]:
-    """A server with the settings it comes with."""
-    home, port = folder / "postgres", free_port()
-    home.mkdir()
-    command: list[str] = []
-    if os.geteuid() == 0:
-        # It refuses to run as root.
-        folder.chmod(0o755)
-        shutil.chown(home, OWNER, OWNER)
-        command = ["setpriv", f"--reuid={OWNER}", f"--regid={OWNER}", "--init-groups"]
-    made = [*command, str(programs / "initdb"), "-D", str(home), "-U", OWNER, "-A", "trust"]
-    subprocess.run(made, check=True, capture_output=True, cwd=home)
-    settings = ["-D", str(home), "-p", str(port), "-k", "", "-c", "listen_addresses=127.0.0.1"]
-    with (folder / "postgres.log").open("w") as log:
-        server = subprocess.Popen([*command, str(programs / "postgres"), *settings], stdout=log, stderr=log, cwd=home)
-    try:
-        address = f"postgresql://{OWNER}@127.0.0.1:{port}/postgres"
-        end = time.monotonic() + READY_SECONDS
-        while True:
-            try:
-                psycopg.connect(address).close()
-                break
-            except psycopg.OperationalError:
-                if time.monotonic() > end:
-                    raise
-                time.sleep(0.1)
-        yield address
-    finally:
-        server.terminate()
-        server.wait()
 
 
 def statehouse(stack: ExitStack, addresses: str) -> StatehouseSaver:
@@ -172,4 +130,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    if sys.argv[1:] == ["listing"]:
+        bench_listing.main()
+    else:
+        main()

@@ -1,6 +1,10 @@
 from collections.abc import Iterator
+from typing import Any
 
 import pytest
+from counting import Reads
+from langgraph.checkpoint.base import BaseCheckpointSaver
+from langgraph.checkpoint.memory import InMemorySaver
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
@@ -9,6 +13,18 @@ pytest_plugins = ["common"]
 
 @pytest.fixture
 def saver(address: str, namespace: str) -> Iterator[StatehouseSaver]:
-    """A saver of the node."""
+    """A saver in a namespace of its own."""
     with StatehouseSaver(address, namespace=namespace) as one:
         yield one
+
+
+@pytest.fixture(params=["memory", "statehouse"])
+def either(request: pytest.FixtureRequest) -> BaseCheckpointSaver[Any]:
+    """Runs a test on LangGraph's in-memory saver and on ours."""
+    found: BaseCheckpointSaver[Any] = InMemorySaver() if request.param == "memory" else request.getfixturevalue("saver")
+    return found
+
+
+@pytest.fixture
+def reads(monkeypatch: pytest.MonkeyPatch) -> Reads:
+    return Reads(monkeypatch)

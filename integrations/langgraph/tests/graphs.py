@@ -5,9 +5,12 @@ from typing import Annotated, Any, TypedDict
 
 from langchain_core.messages import AIMessage, AnyMessage
 from langchain_core.runnables import RunnableConfig
+from langgraph.channels import DeltaChannel
+from langgraph.channels.transcript import TranscriptChannel
 from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.graph import START, StateGraph
 from langgraph.graph.message import add_messages
+from langgraph.types import interrupt
 
 
 class State(TypedDict, total=False):
@@ -49,3 +52,55 @@ def talker(
 def said(values: Any) -> list[str]:
     """The texts of all messages."""
     return [str(message.content) for message in values["messages"]]
+
+
+def _add(state: list[str], writes: list[list[str]]) -> list[str]:
+    return [*state, *(text for write in writes for text in write)]
+
+
+class Log(TypedDict, total=False):
+    lines: Annotated[list[str], DeltaChannel(_add, list, snapshot_frequency=4)]
+    count: int
+
+
+def logger(saver: BaseCheckpointSaver[Any]) -> Any:
+    """A graph with a delta channel; each run takes seven steps."""
+
+    def work(state: Log) -> Log:
+        return {"lines": [f"{state.get('count', 0)}" * 100], "count": state.get("count", 0) + 1}
+
+    builder = StateGraph(Log)
+    builder.add_node("work", work)
+    builder.add_edge(START, "work")
+    builder.add_conditional_edges("work", lambda state: "__end__" if state["count"] % 7 == 0 else "work")
+    return builder.compile(checkpointer=saver)
+
+
+def approver(saver: BaseCheckpointSaver[Any]) -> Any:
+    """Plans, and then waits in a subgraph for an answer if the last message from the user ends with a question mark."""
+
+    def plan(state: State) -> State:
+        return {
+            "messages": [AIMessage(f"plan {len(state['messages'])}".ljust(300, "."))],
+            "note": state["messages"][-1].text,
+        }
+
+    def ask(state: State) -> State:
+        return {"messages": [AIMessage(f"answer: {interrupt(state['note'])}")]}
+
+    inner = StateGraph(State).add_node("ask", ask).add_edge(START, "ask").compile()
+    builder = StateGraph(State).add_node("plan", plan).add_node("approve", inner).add_edge(START, "plan")
+    builder.add_conditional_edges("plan", lambda state: "approve" if state["note"].endswith("?") else "__end__")
+    return builder.compile(checkpointer=saver)
+
+
+class Chat(TypedDict):
+    messages: Annotated[list[AnyMessage], TranscriptChannel]
+
+
+def chat(saver: BaseCheckpointSaver[Any]) -> Any:
+    """Replies once per turn, and keeps its messages in a transcript."""
+    builder = StateGraph(Chat).add_node(
+        "reply", lambda state: {"messages": [AIMessage(f"re {len(state['messages'])}")]}
+    )
+    return builder.add_edge(START, "reply").compile(checkpointer=saver)

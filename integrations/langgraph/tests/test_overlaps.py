@@ -7,7 +7,7 @@ import pytest
 from graphs import said, talker, thread
 from langchain_core.messages import HumanMessage
 
-from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver, _flows, _threads
+from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver, _flows, _threads, _writer
 from statehouse import Client, StatehouseError
 
 
@@ -60,7 +60,7 @@ def test_a_thread_of_any_size_is_deleted_while_it_is_begun_anew(
 
 def test_a_thread_that_a_run_begins_is_not_copied_over(saver: StatehouseSaver, monkeypatch: pytest.MonkeyPatch) -> None:
     talker(saver, 3, large).invoke({"count": 0}, thread("t1"))
-    pieces, calls = _threads._pieces, []
+    pieces, calls = _writer.batches, []
 
     def begun(puts: Any) -> Any:
         calls.append(puts)
@@ -69,7 +69,7 @@ def test_a_thread_that_a_run_begins_is_not_copied_over(saver: StatehouseSaver, m
             talker(saver, 2, lambda number: large(-number)).invoke({"count": 0}, thread("t2"))
         return pieces(puts)
 
-    monkeypatch.setattr(_threads, "_pieces", begun)
+    monkeypatch.setattr(_threads, "batches", begun)
     with pytest.raises(StatehouseError, match="'t2' exists already"):
         saver.copy_thread("t1", "t2")
     assert said(talker(saver, 0).get_state(thread("t2")).values) == [large(-1), large(-2)]
@@ -87,18 +87,3 @@ def test_what_was_pruned_is_not_forked_where_two_may_write(address: str, namespa
         with pytest.raises(ThreadTakenOver):
             saver.put(read.config, {**read.checkpoint, "id": "f"}, {"source": "input"}, {})
         assert len(said(graph.get_state(thread("t1")).values)) == 5
-
-
-def test_the_newest_few_are_listed_without_the_others(saver: StatehouseSaver, monkeypatch: pytest.MonkeyPatch) -> None:
-    graph = talker(saver, 30)
-    graph.invoke({"count": 0}, thread("t1"))
-    scan, read = saver._db.scan, []
-
-    def noted(*asked: Any, **how: Any) -> Any:
-        for entry in scan(*asked, **how):
-            read.append(entry.key)
-            yield entry
-
-    monkeypatch.setattr(saver._db, "scan", noted)
-    assert [state.values["count"] for state in graph.get_state_history(thread("t1"), limit=2)] == [30, 29]
-    assert len([key for key in read if key.startswith("c/")]) == 2

@@ -1,12 +1,12 @@
 """What the kit of the framework leaves out; the saver that the framework keeps in memory does the same."""
 
 from collections import deque
-from typing import Annotated, Any, TypedDict
+from typing import Any
+from uuid import UUID
 
 import pytest
-from graphs import State, said, talker, thread
+from graphs import State, logger, said, talker, thread
 from langchain_core.messages import AIMessage, HumanMessage, ToolMessage
-from langgraph.channels import DeltaChannel
 from langgraph.checkpoint.base import BaseCheckpointSaver, ChannelVersions, empty_checkpoint
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
@@ -18,13 +18,6 @@ from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadTakenOver
 from statehouse import Client, StatehouseError
 
 Saver = BaseCheckpointSaver[Any]
-
-
-@pytest.fixture(params=["memory", "statehouse"])
-def either(request: pytest.FixtureRequest) -> Saver:
-    """Both, one after the other."""
-    found: Saver = InMemorySaver() if request.param == "memory" else request.getfixturevalue("saver")
-    return found
 
 
 def test_writes_come_back_in_the_order_of_their_tasks(either: Saver) -> None:
@@ -56,28 +49,6 @@ def test_a_task_may_write_more_than_a_commit_takes(either: Saver) -> None:
         found = either.get_tuple(config)
         assert found is not None
         assert [write[1:] for write in found.pending_writes or [] if write[0] == task] == writes
-
-
-def add(state: list[str], writes: list[list[str]]) -> list[str]:
-    return [*state, *(text for write in writes for text in write)]
-
-
-class Log(TypedDict, total=False):
-    lines: Annotated[list[str], DeltaChannel(add, list, snapshot_frequency=4)]
-    count: int
-
-
-def logger(saver: Saver) -> Any:
-    """A graph with a channel of which only differences are stored."""
-
-    def work(state: Log) -> Log:
-        return {"lines": [f"{state.get('count', 0)}" * 100], "count": state.get("count", 0) + 1}
-
-    builder = StateGraph(Log)
-    builder.add_node("work", work)
-    builder.add_edge(START, "work")
-    builder.add_conditional_edges("work", lambda state: "__end__" if state["count"] % 7 == 0 else "work")
-    return builder.compile(checkpointer=saver)
 
 
 def test_channels_of_differences(either: Saver) -> None:
@@ -129,6 +100,52 @@ def test_the_artifact_of_a_tool_may_be_an_array(either: Saver) -> None:
     found = either.get_tuple(either.put(thread("t1", checkpoint_ns=""), checkpoint, {}, versions))
     assert found is not None
     assert list(found.checkpoint["channel_values"]["messages"][0].artifact) == [1, 2]
+
+
+def test_lone_surrogates_are_handled_as_by_the_reference(saver: StatehouseSaver) -> None:
+    cut = "thanks \ud83d"
+    states = []
+    for one in (InMemorySaver(), saver):
+        graph = talker(one, 1, lambda _: cut * 100)
+        graph.invoke({"messages": [cut], "note": {"texts": [cut]}}, thread("t1", user=cut))
+        state = graph.get_state(thread("t1"))
+        states.append((said(state.values), state.values["note"], state.metadata))
+    assert states[1] == states[0]
+
+
+def test_value_nested_deeper_than_the_server_limit(either: Saver) -> None:
+    note: Any = "core"
+    for _ in range(220):
+        note = [note]
+    talker(either, 1).invoke({"note": note}, thread("t1"))
+    assert talker(either, 1).get_state(thread("t1")).values["note"] == note
+
+
+def test_configs_hold_only_plain_strings(saver: StatehouseSaver) -> None:
+    graph = talker(saver, 1)
+    graph.invoke({"count": 0}, thread("t1"))
+    for state in (graph.get_state(thread("t1")), *graph.get_state_history(thread("t1"), limit=1)):
+        assert {name: type(value) for name, value in state.config["configurable"].items()} == dict.fromkeys(
+            ("thread_id", "checkpoint_ns", "checkpoint_id"), str
+        )
+
+
+@pytest.mark.parametrize("kind", [lambda number: UUID(int=number), int], ids=["uuid", "int"])
+def test_ids_need_not_be_strings(saver: StatehouseSaver, kind: Any) -> None:
+    first, second, run = kind(1), kind(2), kind(3)
+    talker(saver, 1).invoke({"count": 0}, thread(first, run_id=str(run)))
+    saver.copy_thread(first, second)
+    assert len(saver.why(second)) == 3
+    saver.prune([second])
+    saver.delete_thread(first)
+    assert [one.config["configurable"]["thread_id"] for one in saver.list(None)] == [str(second)]
+    saver.delete_for_runs([run])
+    assert saver.get_tuple(thread(second)) is None
+
+
+def test_prune_rejects_a_single_string(saver: StatehouseSaver) -> None:
+    with pytest.raises(TypeError, match="thread_ids must be a sequence"):
+        saver.prune("t1", strategy="delete")
 
 
 def test_a_long_history_is_listed_with_what_tasks_wrote(either: Saver) -> None:

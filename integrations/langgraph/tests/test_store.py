@@ -1,13 +1,21 @@
 """The contract of a store: every case also holds for the one that the framework keeps in memory."""
 
 import asyncio
+import random
 import time
 from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, date, datetime
+from enum import Enum
+from http import HTTPStatus
 from typing import Any
+from uuid import UUID
 
 import pytest
+from counting import Reads
 from langgraph.store.base import BaseStore, GetOp, InvalidNamespaceError, ListNamespacesOp, Op, PutOp, SearchOp
 from langgraph.store.memory import InMemoryStore
+from langgraph.store.sqlite import SqliteStore
 
 from langgraph_checkpoint_statehouse import StatehouseStore, ValueTooLarge
 from statehouse import Client, UnserializableValue
@@ -78,6 +86,7 @@ def test_names_do_not_run_into_each_other(store: BaseStore) -> None:
         ({"size": {"$gte": 1, "$lt": 3}}, "ab"),
         ({"size": {"$lte": 2.5}}, "abd"),
         ({"in": {"deep": [1, 2]}}, "d"),
+        ({"size": {"$gt": "2"}}, "c"),
         ({"none": "x"}, ""),
     ],
 )
@@ -188,9 +197,65 @@ def test_a_search_may_find_more_than_a_commit_takes(own: StatehouseStore) -> Non
     assert len(own.search(ADA, limit=20)) == 20
 
 
-def test_text_search_is_refused(own: StatehouseStore) -> None:
-    with pytest.raises(NotImplementedError, match="no text search; leave out query="):
-        own.search(ADA, query="what does she like?")
+@dataclass
+class Visit:
+    day: date
+    mood: Enum
+
+
+def test_values_become_the_json_that_sqlite_returns(own: StatehouseStore) -> None:
+    at = datetime(2026, 3, 4, 5, 6, 7, 8, UTC)
+    value = {
+        "times": (at, at.replace(tzinfo=None, microsecond=0), at.time()),
+        "id": UUID(int=9),
+        "visit": Visit(at.date(), HTTPStatus.OK),
+        "score": float("nan"),
+    }
+    with SqliteStore.from_conn_string(":memory:") as reference:
+        for one in (reference, own):
+            one.put(ADA, "x", value)
+        assert own.search(ADA)[0].value == reference.search(ADA)[0].value
+    assert keys(own.search(ADA, filter={"id": UUID(int=9), "visit.day": {"$gte": at.date()}})) == ["x"]
+
+
+def test_lone_surrogate_round_trips(store: BaseStore) -> None:
+    store.put(ADA, "x", {"text": "cut \ud83d"})
+    assert store.search(ADA)[0].value == {"text": "cut \ud83d"}
+
+
+def test_names_may_exceed_the_key_limit(store: BaseStore) -> None:
+    deep = ("users", "é" * 600)
+    names = [(ADA, "k" * 2_000 + "1"), (ADA, "k" * 2_000 + "2"), ((*deep, "a"), "x"), ((*deep, "b"), "y")]
+    for number, (namespace, key) in enumerate(names):
+        store.put(namespace, key, {"number": number})
+    store.delete(*names[0])
+    assert [getattr(store.get(*name), "key", None) for name in names] == [None, names[1][1], "x", "y"]
+    assert keys(store.search((*deep, "b"))) == ["y"]
+    assert store.list_namespaces(prefix=deep) == [(*deep, "a"), (*deep, "b")]
+
+
+def test_batch_above_one_log_entry_is_one_commit(own: StatehouseStore) -> None:
+    own.batch([PutOp(ADA, str(number), {"text": "x" * 4_000}) for number in range(1_200)])
+    entries = list(own._db.scan("store"))
+    assert len(entries) == 1_200
+    assert len({entry.commit_ts for entry in entries}) == 1
+
+
+def test_search_page_does_not_read_the_namespace(own: StatehouseStore, reads: Reads) -> None:
+    order = random.Random(1).sample([f"{number:04}" for number in range(1_000)], 1_000)
+    for start in range(0, 1_000, 10):
+        own.batch([PutOp(ADA, key, {}) for key in sorted(order[start : start + 10])])
+    reads.reset()
+    assert keys(own.search(ADA, offset=10)) == sorted(order[-20:-10])
+    assert reads.entries <= 100
+
+
+def test_ttl_refresh_does_not_reorder_pages(own: StatehouseStore) -> None:
+    for start in range(0, 80, 4):
+        own.batch([PutOp(ADA, f"{number:02}", {}, ttl=60) for number in range(start, start + 4)])
+    for _ in range(2):
+        pages = [own.search(ADA, limit=8, offset=offset) for offset in range(0, 80, 8)]
+        assert [item.key for page in pages for item in page] == [f"{number:02}" for number in reversed(range(80))]
 
 
 def test_what_cannot_be_stored_is_named(own: StatehouseStore) -> None:

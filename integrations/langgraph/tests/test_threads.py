@@ -1,16 +1,17 @@
 """What a thread keeps, and whom it refuses."""
 
 import asyncio
-import contextlib
 import socket
 import threading
 from typing import Any
 
 import pytest
-from graphs import said, talker, thread
+from graphs import State, said, talker, thread
 from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage, ToolMessage
 from langgraph.checkpoint.base import ChannelVersions, empty_checkpoint
 from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.graph import START, StateGraph
+from langgraph.types import Send
 
 from langgraph_checkpoint_statehouse import StatehouseSaver, ThreadDeleted, ThreadTakenOver, ValueTooLarge
 from statehouse import Client, StatehouseError, Unauthenticated, Unavailable, UnserializableValue
@@ -31,23 +32,22 @@ def test_a_hundred_messages_are_stored_once(saver: StatehouseSaver, address: str
 
 
 def test_the_second_of_two_workers_is_refused(address: str, namespace: str) -> None:
-    both_began = threading.Barrier(2)
+    both_read = threading.Barrier(2)
     ended: dict[str, Any] = {}
 
     def work(name: str) -> None:
-        def begin(number: int) -> None:
-            if number == 1:
-                # One may be refused before it gets here.
-                with contextlib.suppress(threading.BrokenBarrierError):
-                    both_began.wait(30)
+        class Together(StatehouseSaver):
+            def get_tuple(self, config: Any) -> Any:
+                found = super().get_tuple(config)
+                both_read.wait(60)
+                return found
 
-        with StatehouseSaver(address, namespace=namespace, actor=name) as saver:
-            graph = talker(saver, 10, lambda number: f"{name} {number}", begin)
+        with Together(address, namespace=namespace, actor=name) as saver:
+            graph = talker(saver, 10, lambda number: f"{name} {number}")
             try:
                 ended[name] = said(graph.invoke({"count": 0}, thread("t1")))
             except ThreadTakenOver as refusal:
                 ended[name] = refusal
-                both_began.abort()
 
     workers = [threading.Thread(target=work, args=(name,)) for name in ("ada", "bob")]
     for worker in workers:
@@ -219,9 +219,26 @@ def test_why_says_what_each_step_had_read(saver: StatehouseSaver, address: str, 
         (read,) = db.explain(agent="t1", key=f"c//{second.checkpoint_id}", version=1).reads
     assert read.key == f"c//{first.checkpoint_id}"
     saver.delete_thread("t1")
-    assert saver.why("t1")[-1] == second
+    assert saver.why("t1") == []
     talker(saver, 1).invoke({"count": 0}, thread("t1"))
     assert [step.number for step in saver.why("t1")] == [-1, 0, 1]
+
+
+def test_why_omits_deleted_runs(saver: StatehouseSaver) -> None:
+    for run in ("kept", "secret"):
+        talker(saver, 1).invoke({"messages": [run]}, {**thread("t1"), "metadata": {"run_id": run}})
+    saver.delete_for_runs(["secret"])
+    assert [step.number for step in saver.why("t1")] == [-1, 0, 1]
+
+
+def test_why_names_nodes_started_with_send(saver: StatehouseSaver) -> None:
+    builder = StateGraph(State).add_node("model", lambda state: {"count": state["count"] + 1})
+    builder.add_node("tools", lambda state: {"note": state["count"]}).add_edge(START, "model").add_edge(
+        "tools", "model"
+    )
+    builder.add_conditional_edges("model", lambda state: [Send("tools", state)] if state["count"] < 4 else [])
+    builder.compile(checkpointer=saver).invoke({"count": 0}, thread("t1"))
+    assert [step.nodes for step in saver.why("t1")[2:]] == [("model",), ("tools",)] * 3 + [("model",)]
 
 
 def test_why_is_the_same_for_a_copied_thread(saver: StatehouseSaver) -> None:

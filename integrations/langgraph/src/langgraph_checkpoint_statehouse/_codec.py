@@ -1,11 +1,12 @@
-"""Values as JSON that people can read in the store, and back without loss.
+"""Encodes values as readable JSON and decodes them without loss.
 
-Plain values and messages become JSON. Anything else is what the serializer of the saver makes of it, in base64: so is
-everything when the serializer is not LangGraph's own, since it may encrypt.
+Plain values and messages become JSON. Anything else is the output of the saver's serializer, in base64. A serializer other than
+LangGraph's default may encrypt, so it is applied to every value.
 """
 
 import json
 import math
+import re
 from base64 import b64decode, b64encode
 from collections.abc import Callable
 from hashlib import blake2b
@@ -26,6 +27,9 @@ from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 
 from statehouse import UnserializableValue
 
+_DEPTH_MAX = 100
+"""Deeper parts go through the serializer, because the server limits the nesting of JSON."""
+_SURROGATE = re.compile("[\ud800-\udfff]")
 _MESSAGE = "@message"
 _CLASSES: tuple[type[BaseMessage], ...] = (
     AIMessage,
@@ -36,6 +40,7 @@ _CLASSES: tuple[type[BaseMessage], ...] = (
     SystemMessage,
     ToolMessage,
 )
+MESSAGE_CLASSES = {(one.__module__, one.__name__): one for one in _CLASSES}
 _BY_TYPE = {str(one.model_fields["type"].default): one for one in _CLASSES}
 _DEFAULTS = {
     one: {name: field.get_default(call_default_factory=True) for name, field in one.model_fields.items()}
@@ -44,66 +49,68 @@ _DEFAULTS = {
 
 
 text: Callable[[Any], str] = json.JSONEncoder(ensure_ascii=False, separators=(",", ":")).encode
-"""JSON as it is stored."""
+"""Returns JSON text in the form that is stored."""
 
 
 class Codec:
-    """Encodes for one serializer."""
+    """Encodes and decodes with one serializer."""
 
     def __init__(self, serde: SerializerProtocol) -> None:
         self._serde = serde
         self._is_readable = type(serde) is JsonPlusSerializer
 
     def encode(self, value: Any, name: str) -> Any:
-        """The JSON of a value; `name` stands for it in the error."""
+        """Returns the JSON form of a value. `name` identifies the value in errors."""
         try:
             return self._encode(value) if self._is_readable else self._opaque(value)
         except RecursionError:
-            raise UnserializableValue(f"{name} contains itself or nests too deep to be stored") from None
+            raise UnserializableValue(f"{name} contains itself or is nested too deeply to be stored") from None
         except Exception as error:
             place, part = self._culprit(value)
             raise UnserializableValue(
                 f"{name}{place} is a {type(part).__name__}, which cannot be stored: {error}; "
-                "keep it out of the state, or give the saver a serde that knows it"
+                "keep it out of the state, or give the saver a serde that supports it"
             ) from None
 
-    def _encode(self, value: Any) -> Any:
+    def _encode(self, value: Any, depth: int = 0) -> Any:
         kind = type(value)
-        if value is None or kind in (str, int, bool) or (kind is float and math.isfinite(value)):
+        if value is None or kind in (int, bool) or _is_text(value) or (kind is float and math.isfinite(value)):
             return value
+        if depth == _DEPTH_MAX:
+            return self._opaque(value)
         if kind is list:
-            return [self._encode(part) for part in value]
+            return [self._encode(part, depth + 1) for part in value]
         if kind is dict and all(type(key) is str and not key.startswith("@") for key in value):
-            return {key: self._encode(part) for key, part in value.items()}
+            return {key: self._encode(part, depth + 1) for key, part in value.items()}
         if kind in _DEFAULTS:
             defaults = _DEFAULTS[kind]
             fields = {
                 key: part
                 for key, part in value.model_dump().items()
-                # An array, such as a tool has for an artifact, does not say whether it equals None.
+                # Types are compared first, because comparing an array, such as a tool's artifact, raises.
                 if key not in defaults or type(part) is not type(defaults[key]) or part != defaults[key]
             }
             if not any(key.startswith("@") for key in fields):
-                return {_MESSAGE: value.type} | {key: self._encode(part) for key, part in fields.items()}
+                return {_MESSAGE: value.type} | {key: self._encode(part, depth + 1) for key, part in fields.items()}
         return self._opaque(value)
 
     def _opaque(self, value: Any) -> dict[str, str]:
         kind, data = self._serde.dumps_typed(value)
         return {f"@{kind}": b64encode(data).decode()}
 
-    def _culprit(self, value: Any) -> tuple[str, Any]:
-        """The first part that cannot be encoded, and its place."""
+    def _culprit(self, value: Any, depth: int = 0) -> tuple[str, Any]:
+        """Returns the path and the value of the first part that cannot be encoded."""
         parts = value.items() if type(value) is dict else enumerate(value) if type(value) is list else ()
-        for key, part in parts:
+        for key, part in parts if depth < _DEPTH_MAX else ():
             try:
                 self._encode(part)
             except Exception:
-                place, found = self._culprit(part)
+                place, found = self._culprit(part, depth + 1)
                 return f"[{key!r}]{place}", found
         return "", value
 
     def decode(self, stored: Any) -> Any:
-        """The value of what `encode` made."""
+        """Reverses `encode`."""
         if isinstance(stored, list):
             return [self.decode(part) for part in stored]
         if not isinstance(stored, dict):
@@ -116,9 +123,9 @@ class Codec:
         return self._serde.loads_typed((tag[1:], b64decode(stored[tag])))
 
     def mark(self, value: Any, written: str) -> bytes:
-        """Tells a value from others, to see whether it is stored already; `written` is its JSON. Never leaves the process."""
+        """Hashes a value to detect that it is already stored; `written` is its JSON. The hash never leaves the process."""
         if not self._is_readable:
-            # What encrypts makes something else of the same value each time.
+            # Encryption yields a different ciphertext each time.
             try:
                 written = text(READABLE.encode(value, ""))
             except UnserializableValue:
@@ -126,5 +133,10 @@ class Codec:
         return blake2b(written.encode(errors="surrogatepass"), digest_size=16).digest()
 
 
+def _is_text(value: Any) -> bool:
+    """Whether it is a string without lone surrogates, which the serializer replaces as it does for other savers."""
+    return type(value) is str and (value.isascii() or not _SURROGATE.search(value))
+
+
 READABLE = Codec(JsonPlusSerializer())
-"""For what a checkpoint says of itself."""
+"""Encodes a checkpoint's own fields, such as its channel versions, which are never encrypted."""

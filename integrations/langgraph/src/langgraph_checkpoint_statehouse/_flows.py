@@ -1,11 +1,14 @@
-"""Runs one description of what to ask of the cluster both by blocking and in an event loop.
+"""Runs the same logic on the blocking and the asyncio client.
 
-A flow is a generator. It yields what it wants to ask as a function of the client, such as `lambda db: db.get("t1", "k")`,
-or a list of such functions whose order does not matter, and gets back the answers. Listings arrive as lists.
+A flow is a generator. It yields a request as a function of the client, such as `lambda db: db.get("t1", "k")`, or a list of
+independent requests, and receives the responses. Listings arrive as lists. A streaming flow also yields `Emit` for each result.
 """
 
 import asyncio
-from collections.abc import Callable, Generator, Iterable
+import concurrent.futures
+from collections.abc import AsyncIterator, Callable, Collection, Generator, Iterable, Iterator
+from dataclasses import dataclass
+from itertools import islice
 from typing import Any, TypeVar
 
 from statehouse import AsyncClient, Client, Read, StatehouseError
@@ -13,58 +16,116 @@ from statehouse.changes import Condition, Operation
 
 T = TypeVar("T")
 
-Question = Callable[[Any], Any]
-Flow = Generator[Question | list[Question], Any, T]
+_CONCURRENT_REQUESTS_MAX = 64
 
 
-def commit(operations: Iterable[Operation], require: Iterable[Condition] = (), reads: Iterable[Read] = ()) -> Question:
-    """All or none of these operations."""
+@dataclass(frozen=True)
+class Emit:
+    """A result of a streaming flow."""
+
+    value: Any
+
+
+Request = Callable[[Any], Any]
+Flow = Generator[Request | list[Request] | Emit, Any, T]
+
+
+def commit(operations: Iterable[Operation], require: Iterable[Condition] = (), reads: Iterable[Read] = ()) -> Request:
+    """Commits the operations atomically."""
     return lambda db: db.commit(*operations, require=require, reads=reads)
 
 
-def keys(agent: str, prefix: str = "") -> Question:
-    """The keys of an agent that begin so."""
+def keys(agent: str, prefix: str = "") -> Request:
+    """Lists the keys of an agent that have the prefix."""
     return lambda db: db.keys(agent, prefix)
 
 
+def first(listing: Request) -> Request:
+    """Returns the first element of a listing, or None, without fetching further pages."""
+
+    def request(db: Any) -> Any:
+        found = listing(db)
+        return anext(found, None) if isinstance(db, AsyncClient) else next(islice(found, 1), None)
+
+    return request
+
+
+def wait(futures: Collection[concurrent.futures.Future[None]]) -> Request:
+    """Waits for the futures, at most for the client's timeout."""
+
+    def request(db: Any) -> Any:
+        if isinstance(db, AsyncClient):
+            return asyncio.wait([asyncio.wrap_future(future) for future in futures], timeout=db.options.timeout)
+        return concurrent.futures.wait(futures, db.options.timeout)
+
+    return request
+
+
 def run(db: Client, flow: Flow[T]) -> T:
-    """Runs a flow in the calling thread."""
+    """Runs a flow in the calling thread and returns its result."""
+    return _advance(db, flow)  # type: ignore[no-any-return]
+
+
+def stream(db: Client, flow: Flow[None]) -> Iterator[Any]:
+    """Runs a streaming flow in the calling thread, only as far as its results are consumed."""
+    while emitted := _advance(db, flow):
+        yield emitted.value
+
+
+def _advance(db: Client, flow: Flow[Any]) -> Any:
+    """Runs a flow to its next `Emit` or its end, and returns that or its result."""
     try:
-        asked = next(flow)
-        while True:
+        step = next(flow)
+        while not isinstance(step, Emit):
             try:
-                answer = [_ask(db, one) for one in asked] if isinstance(asked, list) else _ask(db, asked)
+                response = [_send(db, one) for one in step] if isinstance(step, list) else _send(db, step)
             except StatehouseError as error:
-                asked = flow.throw(error)
+                step = flow.throw(error)
             else:
-                asked = flow.send(answer)
+                step = flow.send(response)
     except StopIteration as end:
-        return end.value  # type: ignore[no-any-return]
+        return end.value
+    return step
 
 
-def _ask(db: Client, question: Question) -> Any:
-    answer = question(db)
-    return list(answer) if hasattr(answer, "__next__") else answer
+def _send(db: Client, request: Request) -> Any:
+    response = request(db)
+    return list(response) if hasattr(response, "__next__") else response
 
 
 async def arun(db: AsyncClient, flow: Flow[T]) -> T:
-    """Runs a flow in the event loop; questions of a list are asked at once."""
+    """Runs a flow in the event loop and returns its result. The requests of a list are sent concurrently."""
+    return await _aadvance(db, flow)  # type: ignore[no-any-return]
+
+
+async def astream(db: AsyncClient, flow: Flow[None]) -> AsyncIterator[Any]:
+    """Runs a streaming flow in the event loop, only as far as its results are consumed."""
+    while emitted := await _aadvance(db, flow):
+        yield emitted.value
+
+
+async def _aadvance(db: AsyncClient, flow: Flow[Any]) -> Any:
     try:
-        asked = next(flow)
-        while True:
+        step = next(flow)
+        while not isinstance(step, Emit):
             try:
-                if isinstance(asked, list):
-                    answer: Any = await asyncio.gather(*(_aask(db, one) for one in asked))
-                else:
-                    answer = await _aask(db, asked)
+                response = await (_asend_all(db, step) if isinstance(step, list) else _asend(db, step))
             except StatehouseError as error:
-                asked = flow.throw(error)
+                step = flow.throw(error)
             else:
-                asked = flow.send(answer)
+                step = flow.send(response)
     except StopIteration as end:
-        return end.value  # type: ignore[no-any-return]
+        return end.value
+    return step
 
 
-async def _aask(db: AsyncClient, question: Question) -> Any:
-    answer = question(db)
-    return [one async for one in answer] if hasattr(answer, "__anext__") else await answer
+async def _asend_all(db: AsyncClient, requests: list[Request]) -> list[Any]:
+    responses: list[Any] = []
+    for start in range(0, len(requests), _CONCURRENT_REQUESTS_MAX):
+        responses += await asyncio.gather(*(_asend(db, one) for one in requests[start:][:_CONCURRENT_REQUESTS_MAX]))
+    return responses
+
+
+async def _asend(db: AsyncClient, request: Request) -> Any:
+    response = request(db)
+    return [one async for one in response] if hasattr(response, "__anext__") else await response

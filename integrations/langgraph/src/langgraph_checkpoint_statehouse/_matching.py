@@ -1,4 +1,4 @@
-"""Which items and namespaces a search of the store finds."""
+"""Evaluates the filters of searches and namespace listings."""
 
 import operator
 from collections.abc import Callable, Mapping
@@ -14,13 +14,27 @@ _ORDERS: dict[str, Callable[[Any, Any], bool]] = {
 }
 
 
-def is_like(value: Any, wanted: Any) -> bool:
-    """Whether a value has what a filter names: equal parts, or parts for which operators such as `$gte` hold."""
+def field_of(value: Mapping[str, Any], name: str) -> Any:
+    """Returns a field, or None. A dotted name that is not itself a field is a path, as in LangGraph's SQLite backends."""
+    if name in value:
+        return value[name]
+    found: Any = value
+    for part in str(name).split("."):
+        found = found.get(part) if isinstance(found, Mapping) else None
+    return found
+
+
+def has_fields(value: Mapping[str, Any], filter: Mapping[str, Any]) -> bool:
+    """Whether each field of the filter is equal in the value, or satisfies operators such as `$gte`."""
+    return all(_is_like(field_of(value, name), wanted) for name, wanted in filter.items())
+
+
+def _is_like(value: Any, wanted: Any) -> bool:
     if not isinstance(wanted, Mapping):
-        return bool(value == (list(wanted) if isinstance(wanted, tuple) else wanted))
+        return bool(value == wanted)
     if any(str(name).startswith("$") for name in wanted):
         return all(_holds(value, name, operand) for name, operand in wanted.items())
-    return isinstance(value, Mapping) and all(is_like(value.get(name), part) for name, part in wanted.items())
+    return isinstance(value, Mapping) and has_fields(value, wanted)
 
 
 def _holds(value: Any, name: str, operand: Any) -> bool:
@@ -29,14 +43,26 @@ def _holds(value: Any, name: str, operand: Any) -> bool:
     if name == "$ne":
         return bool(value != operand)
     if name not in _ORDERS:
-        raise ValueError(f"{name} is no operator; use $eq, $ne, $gt, $gte, $lt or $lte")
-    # What cannot be compared, such as a field that is not there, does not match.
-    alike = isinstance(value, str) if isinstance(operand, str) else isinstance(value, int | float)
-    return alike and _ORDERS[name](value, operand)
+        raise ValueError(f"unsupported operator {name}; use $eq, $ne, $gt, $gte, $lt or $lte")
+    if isinstance(value, str) != isinstance(operand, str):
+        # LangGraph's stores compare a numeric string with a number by its value.
+        value, operand = _number(value), _number(operand)
+    try:
+        return _ORDERS[name](value, operand)
+    except TypeError:
+        # A missing field, or one of another type, does not match.
+        return False
+
+
+def _number(value: Any) -> float | None:
+    try:
+        return float(value)
+    except (TypeError, ValueError):
+        return None
 
 
 def is_match(condition: MatchCondition, namespace: tuple[str, ...]) -> bool:
-    """Whether a namespace begins or ends with a path, in which `*` stands for any part."""
+    """Whether a namespace starts or ends with a path, in which `*` matches any one label."""
     path = condition.path
     if len(namespace) < len(path):
         return False

@@ -1,8 +1,8 @@
-"""What a process knows of the checkpoints that its runs go on from."""
+"""Remembers the state of a thread that each run in this process last read or wrote."""
 
 from collections import OrderedDict
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from threading import Lock
 from typing import Any
 
@@ -11,90 +11,124 @@ from statehouse import Entry
 from ._names import Place
 from ._values import Marks
 
-_CHECKPOINTS_MAX = 10_000
+_ENTRIES_MAX = 10_000
+_PARENTS_MAX = 1_000
 
 
 @dataclass(frozen=True)
-class Seen:
-    """A checkpoint and its thread, as they were when a run read or wrote it."""
+class Head:
+    """The head of a checkpoint namespace at one point in time."""
 
-    head: int
-    """The version of the key that names the newest checkpoint."""
+    version: int
     newest: str
-    """The id of that."""
+    """The id of the latest checkpoint."""
     last: Mapping[str, int]
-    """The last item of each channel."""
+    """The last item number of each channel."""
     since: int
     """The commit up to which the thread is known not to have been deleted."""
+
+    @staticmethod
+    def of(entry: Entry) -> "Head":
+        """Parses a head key, which need not exist."""
+        value = entry.value or {"id": "", "last": {}}
+        return Head(entry.version, value["id"], value["last"], entry.read_ts)
+
+
+@dataclass(frozen=True)
+class Parent:
+    """A stored checkpoint, with what is needed to store a child without repeating its items."""
+
     version: int = 0
-    """That of the checkpoint's own key; 0 = there is no checkpoint."""
+    """The version of its record; 0 if there is no such checkpoint."""
     record: Mapping[str, Any] = field(default_factory=dict)
     marks: Mapping[str, Marks] = field(default_factory=dict)
 
-    @staticmethod
-    def of(head: Entry) -> "Seen":
-        """A thread of which only the head was read."""
-        value = head.value or {"id": "", "last": {}}
-        return Seen(head.version, value["id"], value["last"], head.read_ts)
 
+@dataclass(frozen=True)
+class Ticket:
+    """What the holder of a checkpoint id saw when it obtained that id."""
 
-class ReadId(str):
-    """The id of a checkpoint in the configuration that a read answers, with what the read saw.
-
-    LangGraph hands that configuration to the first write that follows. So each run is judged by its own read, also when others
-    have read the same checkpoint since.
-    """
-
-    seen: Seen
-
-    @staticmethod
-    def of(id: str, seen: Seen) -> "ReadId":
-        """An id that equals this one."""
-        read = ReadId(id)
-        read.seen = seen
-        return read
+    place: Place
+    head: Head
+    exists: bool
+    """Whether the checkpoint existed."""
+    is_read: bool
+    """Whether the id came from a read rather than from a write."""
 
 
 class Memory:
-    """The checkpoints that runs of this process wrote last; a run that is forgotten reads again."""
+    """Bounded caches shared by all runs of one saver.
+
+    LangGraph hands the checkpoint id of a read or write, as the same `str` object, to the run's next write. Tickets are
+    therefore looked up by the identity of that object: each run is judged by its own read, even if others read the same
+    checkpoint later, and configs still contain nothing but plain strings.
+    """
 
     def __init__(self) -> None:
+        self.is_index_checked: bool = False
         self._lock = Lock()
-        self._seen: OrderedDict[Place, Seen] = OrderedDict()
+        self._tickets: OrderedDict[int, Ticket] = OrderedDict()
+        self._starts: OrderedDict[Place, Ticket] = OrderedDict()
+        self._parents: OrderedDict[Place, Parent] = OrderedDict()
         self._since: OrderedDict[str, int] = OrderedDict()
+        self._runs: OrderedDict[Place, str] = OrderedDict()
 
-    def read(self, place: Place, seen: Seen) -> None:
-        """Notes that a run reads a thread; where it finds no checkpoint, there is no id to carry what it saw."""
+    def read(self, place: Place, head: Head, parent: Parent) -> None:
+        """Records a read. `place.id` is empty if the read found no checkpoint to start from."""
+        ticket = Ticket(place, head, exists=bool(parent.version), is_read=True)
         with self._lock:
-            _limit(self._since, place.thread_id, seen.since)
-            if not place.id:
-                _limit(self._seen, place, seen)
+            _put(self._since, place.thread_id, head.since)
+            if place.id:
+                # The ticket keeps the string alive, so its identity is not reused.
+                _put(self._tickets, id(place.id), ticket)
+            else:
+                _put(self._starts, place, ticket)
+            if parent.version:
+                _put(self._parents, place, parent, _PARENTS_MAX)
 
-    def wrote(self, parent: Place, child: Place, seen: Seen) -> None:
-        """Remembers a checkpoint. Its parent gives up its marks: one for each message would add up."""
+    def wrote(self, parent: Place, child: Place, head: Head, stored: Parent) -> None:
+        """Records a write. The parent's marks are dropped, since the child has its own."""
         with self._lock:
-            if parent in self._seen:
-                _limit(self._seen, parent, replace(self._seen[parent], marks={}))
-            _limit(self._seen, child, seen)
+            if start := self._starts.get(child.at("")):
+                self._starts[start.place] = Ticket(start.place, start.head, exists=False, is_read=False)
+            self._parents.pop(parent, None)
+            _put(self._tickets, id(child.id), Ticket(child, head, exists=True, is_read=False))
+            _put(self._parents, child, stored, _PARENTS_MAX)
 
-    def of(self, place: Place) -> Seen | None:
-        """What is known of a checkpoint."""
-        if isinstance(place.id, ReadId):
-            return place.id.seen
+    def ticket(self, place: Place) -> Ticket | None:
+        """Returns the ticket that was issued with this very id object."""
         with self._lock:
-            return self._seen.get(place)
+            ticket = self._tickets.get(id(place.id)) if place.id else self._starts.get(place)
+        return ticket if ticket and ticket.place == place else None
 
-    def since(self, place: Place) -> int | None:
-        """Up to when a thread is known not to have been deleted.
+    def parent(self, place: Place) -> Parent | None:
+        """Returns a cached checkpoint, which may be stale."""
+        with self._lock:
+            return self._parents.get(place)
 
-        LangGraph may save what a task wrote before the checkpoint that the task belongs to.
-        """
-        seen = self.of(place)
-        return self._since.get(place.thread_id) if seen is None else seen.since
+    def since(self, thread_id: str) -> int | None:
+        """Returns the commit at which the thread was last read."""
+        with self._lock:
+            return self._since.get(thread_id)
+
+    def claim(self, place: Place, run: str) -> None:
+        """Records that a run is about to store a subgraph checkpoint. `run` is compared by identity."""
+        with self._lock:
+            _put(self._runs, place, run)
+
+    def is_claimed_by(self, place: Place, run: str | None) -> bool:
+        """Whether this run stored the subgraph checkpoint."""
+        with self._lock:
+            return run is not None and self._runs.get(place) is run
 
 
-def _limit(entries: OrderedDict[Any, Any], key: Any, value: Any) -> None:
+def unique(id: str) -> str:
+    """Returns an equal string with an identity of its own."""
+    return f"{id} "[:-1]
+
+
+def _put(entries: OrderedDict[Any, Any], key: Any, value: Any, size_max: int = _ENTRIES_MAX) -> None:
     entries[key] = value
     entries.move_to_end(key)
-    if len(entries) > _CHECKPOINTS_MAX:
+    if len(entries) > size_max:
         entries.popitem(last=False)

@@ -1,13 +1,16 @@
-"""The names under which a thread is stored.
+"""The key layout of a thread.
 
-A thread is an agent. Its keys, with the namespace of the checkpoints between the first two slashes:
+Each thread is one agent. The checkpoint namespace appears between the first two slashes of its keys:
 
-    h//                      the newest checkpoint, and how many items each channel has had
-    c//CHECKPOINT            a checkpoint with its small values
-    a//CHECKPOINT            the parent and the seeds of a deleted checkpoint that a delta channel is still rebuilt from
-    i//CHANNEL/NUMBER        an item: a larger value, or an element of a list such as a message
-    w//CHECKPOINT/TASK/INDEX what a task wrote before its step was over
-    deleted                  there once the thread has been deleted
+    h//                      the head: the latest checkpoint, and the last item number of each channel
+    c//CHECKPOINT            the record of a checkpoint, with its small values
+    a//CHECKPOINT            the parent and seeds of a deleted checkpoint that a delta channel is still rebuilt from
+    i//CHANNEL/NUMBER        an item: a large value, or one element of a list, such as a message
+    w//CHECKPOINT/TASK/INDEX a pending write
+    t//TRANSCRIPT            the item numbers of a transcript's entries
+    deleted                  written when the thread is deleted
+
+`_index` describes the keys that list checkpoints across threads.
 """
 
 from dataclasses import dataclass, replace
@@ -17,31 +20,32 @@ from langchain_core.runnables import RunnableConfig
 from statehouse import item_key
 
 DELETED = "deleted"
+PREFIXES = ("h/", "c/", "a/", "i/", "w/", "t/")
 
 
 def escape(name: str) -> str:
-    """A name without a slash."""
+    """Percent-encodes the slashes of a name."""
     return name.replace("%", "%25").replace("/", "%2F")
 
 
 def unescape(name: str) -> str:
-    """What `escape` was given."""
+    """Reverses `escape`."""
     return name.replace("%2F", "/").replace("%25", "%")
 
 
 def agent(thread_id: str) -> str:
-    """The agent of a thread; names that begin with @ belong to the server."""
-    return f"%{thread_id}" if thread_id[:1] in ("@", "%") else thread_id
+    """Returns the agent of a thread. The server reserves names that start with @ and rejects the empty name."""
+    return f"%{thread_id}" if thread_id[:1] in ("@", "%", "") else thread_id
 
 
 def thread(agent: str) -> str:
-    """The thread of an agent."""
+    """Reverses `agent`."""
     return agent.removeprefix("%")
 
 
 @dataclass(frozen=True)
 class Place:
-    """A checkpoint of a thread; an empty id is none, which the first checkpoint has as its parent."""
+    """The address of a checkpoint. An empty id means no checkpoint, as in the parent of the first one."""
 
     thread_id: str
     namespace: str
@@ -49,29 +53,29 @@ class Place:
 
     @staticmethod
     def of(config: RunnableConfig) -> "Place":
-        """Where a configuration points."""
+        """Returns the place that a config points to."""
         named = config["configurable"]
-        return Place(str(named["thread_id"]), named.get("checkpoint_ns") or "", named.get("checkpoint_id") or "")
+        return Place(str(named["thread_id"]), named.get("checkpoint_ns") or "", str(named.get("checkpoint_id") or ""))
 
     @staticmethod
     def of_key(agent: str, key: str) -> "Place":
-        """The checkpoint that has this key, or whose tasks have written it."""
-        _, namespace, id, *_ = key.split("/")
-        return Place(thread(agent), unescape(namespace), id)
+        """Returns the checkpoint that a head, record, ancestor or write key belongs to."""
+        kind, namespace, rest = key.split("/", 2)
+        return Place(thread(agent), unescape(namespace), rest.rsplit("/", 2)[0] if kind == "w" else rest)
 
     def at(self, id: str) -> "Place":
-        """Another checkpoint beside this one."""
+        """Returns another checkpoint of the same thread and namespace."""
         return replace(self, id=id)
 
     @property
     def config(self) -> RunnableConfig:
-        """The configuration that points here."""
+        """The config that points here."""
         named = {"thread_id": self.thread_id, "checkpoint_ns": self.namespace, "checkpoint_id": self.id}
         return {"configurable": named}
 
     @property
     def agent(self) -> str:
-        """Where the thread is stored."""
+        """The agent that stores the thread."""
         return agent(self.thread_id)
 
     def _key(self, kind: str, *parts: str) -> str:
@@ -79,28 +83,37 @@ class Place:
 
     @property
     def head(self) -> str:
-        """The key that names the newest checkpoint."""
+        """The key of the namespace's head."""
         return self._key("h", "")
 
     @property
     def checkpoint(self) -> str:
-        """The key of this checkpoint."""
+        """The key of this checkpoint's record; with an empty id, the prefix of all records in the namespace."""
         return self._key("c", self.id)
 
     @property
     def ancestor(self) -> str:
-        """The key of what delta channels need of this checkpoint once it is deleted."""
+        """The key of what delta channels need from this checkpoint after it is deleted."""
         return self._key("a", self.id)
 
     @property
     def writes(self) -> str:
-        """What the keys of its writes begin with."""
+        """The prefix of this checkpoint's pending writes."""
         return self._key("w", self.id, "")
 
+    @property
+    def all_writes(self) -> str:
+        """The prefix of all pending writes in the namespace."""
+        return self._key("w", "")
+
     def write(self, task_id: str, index: int) -> str:
-        """The key of a write."""
+        """Returns the key of a pending write."""
         return f"{self.writes}{escape(task_id)}/{index}"
 
     def item(self, channel: str, number: int) -> str:
-        """The key of an item."""
+        """Returns the key of an item."""
         return item_key(self._key("i", escape(channel)), number)
+
+    def transcript(self, transcript_id: str) -> str:
+        """Returns the key of a transcript."""
+        return self._key("t", escape(transcript_id))

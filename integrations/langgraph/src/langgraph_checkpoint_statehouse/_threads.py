@@ -1,7 +1,7 @@
 """Deletes, copies and prunes whole threads."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from statehouse import (
@@ -18,37 +18,53 @@ from statehouse import (
 )
 from statehouse.changes import Condition, Operation
 
-from ._codec import Codec, text
+from . import _index, _reads, _transcripts
+from ._checkpoints import Checkpoints, item_numbers
+from ._codec import Codec
 from ._flows import Flow, commit, keys
-from ._names import DELETED, Place, agent
-from ._values import items
+from ._listing import all_threads, ensure_index
+from ._names import DELETED, PREFIXES, Place, agent
+from ._values import items, transcript_ref
+from ._writer import batches
 
 _KEYS_MAX = 900
-_CHARACTERS_MAX = 1_000_000
 
 Records = dict[Place, Entry]
 Choice = Callable[[Records, Mapping[str, str]], set[Place]]
-"""Of the checkpoints of a thread, and the newest of each namespace, those that stay."""
+"""Selects the checkpoints to keep, given a thread's records and the latest id of each namespace."""
 
 
-def delete(thread_id: str) -> Flow[None]:
-    """Deletes a thread. What a run that is under way writes later is refused."""
+def delete(codec: Codec, thread_id: str) -> Flow[None]:
+    """Deletes a thread. Later writes of a run that is still in progress are rejected."""
     name = agent(thread_id)
     mark = Put(name, DELETED, True)
+    indexed = sorted(_index_keys(codec, (yield from _records(name, "c/"))))
+    unindex = [Delete(_index.AGENT, key) for key in indexed[:_KEYS_MAX]]
     try:
-        yield commit([DeletePrefix(name), mark])
-        return
+        done = yield commit([*(DeletePrefix(name, prefix) for prefix in PREFIXES), mark, *unindex])
+        # A run may have added checkpoints after the records were read.
+        removed = (Place.of_key(name, one.key) for one in done.deleted if one.key.startswith("c/"))
+        indexed = sorted({*indexed, *map(_index.checkpoint_key, removed)} - {one.key for one in unindex})
     except LimitExceeded:
-        # It is too large for one commit.
-        pass
-    heads = yield keys(name, "h/")
-    # From here on there is no thread, whatever becomes of the rest.
-    gone = yield commit([mark, *(Delete(name, key) for key in heads[:_KEYS_MAX])])
-    yield from _delete(name, (key for key in (yield keys(name)) if key != DELETED), gone.commit_ts)
+        # The thread is too large for one commit. Without its heads it no longer exists, whatever happens to the rest.
+        heads = yield keys(name, "h/")
+        done = yield commit([mark, *(Delete(name, key) for key in heads[:_KEYS_MAX])])
+        rest = [key for key in (yield keys(name)) if key.startswith(PREFIXES)]
+        # Records go first, so that a listing never finds one without its items.
+        yield from _delete(name, sorted(rest, key=lambda key: not key.startswith("c/")), done.commit_ts)
+    yield from _delete(_index.AGENT, indexed, done.commit_ts)
+
+
+def _index_keys(codec: Codec, records: Records) -> set[str]:
+    return {
+        put.key
+        for place, record in records.items()
+        for put in _index.entries(place, _index.terms_of(codec, record.value))
+    }
 
 
 def _delete(name: str, gone: Iterable[str], since: int) -> Flow[None]:
-    """Deletes keys that nobody has written to since a commit: a run that goes on, or begins anew, needs what it has written."""
+    """Deletes keys, except those written after `since`: they belong to a run that continued or restarted the thread."""
     left = list(gone)
     while left:
         piece = left[:_KEYS_MAX]
@@ -59,29 +75,33 @@ def _delete(name: str, gone: Iterable[str], since: int) -> Flow[None]:
             left.remove(conflict.details["key"])
 
 
-def copy(source: str, target: str) -> Flow[None]:
-    """Copies all checkpoints of a thread, and what their tasks wrote, to one that does not exist."""
+def copy(codec: Codec, source: str, target: str) -> Flow[None]:
+    """Copies all checkpoints and pending writes of a thread to a thread that does not exist."""
     to = agent(target)
     entries = yield lambda db: db.scan(agent(source))
     heads = [one for one in entries if one.key.startswith("h/")]
-    taken = StatehouseError(f"thread {target!r} exists already; delete it first, or copy to another")
+    taken = StatehouseError(f"thread {target!r} exists already; delete it first, or copy to another id")
     if (yield keys(to, "h/")):
         raise taken
-    # Before they name a checkpoint there is no thread; but a run that begins one uses other numbers for its items.
+    # Heads without a checkpoint reserve the item numbers, in case a run starts the target thread during the copy.
     versions: dict[str, int] = {}
-    for piece in _pieces(Put(to, head.key, {"id": "", "last": head.value["last"]}) for head in heads):
+    for piece in batches(Put(to, head.key, {"id": "", "last": head.value["last"]}) for head in heads):
         try:
             claimed = yield commit(piece, [Exists(to, put.key, False) for put in piece])
         except Conflict:
             raise taken from None
         versions |= zip((put.key for put in piece), claimed.versions, strict=True)
-    rest = [Put(to, one.key, one.value) for one in entries if one.key != DELETED and not one.key.startswith("h/")]
-    # As a run does, so that the history has what a checkpoint names before the checkpoint.
+    rest = [Put(to, one.key, one.value) for one in entries if one.key.startswith(PREFIXES) and one.key[0] != "h"]
+    # Records come last, as in a run, so that the history has each item before the checkpoint that refers to it.
     rest.sort(key=lambda put: put.key.startswith("c/"))
+    records = {Place.of_key(to, one.key): one.value for one in entries if one.key.startswith("c/")}
+    index = {
+        put.key: put for place, one in records.items() for put in _index.entries(place, _index.terms_of(codec, one))
+    }
     moment = 0
-    for piece in _pieces(rest):
+    for piece in batches([*index.values(), *rest]):
         moment = (yield commit(piece)).commit_ts
-    for piece in _pieces(Put(to, head.key, head.value) for head in heads):
+    for piece in batches(Put(to, head.key, head.value) for head in heads):
         try:
             yield commit(piece, [VersionIs(to, put.key, versions[put.key]) for put in piece])
         except Conflict:
@@ -89,52 +109,50 @@ def copy(source: str, target: str) -> Flow[None]:
             raise taken from None
 
 
-def _pieces(puts: Iterable[Put]) -> Iterator[list[Put]]:
-    """What can be committed at once."""
-    piece: list[Put] = []
-    size = 0
-    for put in puts:
-        length = len(text(put.value))
-        if piece and (size + length > _CHARACTERS_MAX or len(piece) == _KEYS_MAX):
-            yield piece
-            piece, size = [], 0
-        piece.append(put)
-        size += length
-    if piece:
-        yield piece
-
-
-def delete_for_runs(codec: Codec, run_ids: Iterable[str]) -> Flow[None]:
-    """Deletes the checkpoints that these runs made, in all threads."""
-    runs = set(run_ids)
+def delete_for_runs(checkpoints: Checkpoints, run_ids: Iterable[str]) -> Flow[None]:
+    """Deletes the checkpoints of these runs from all threads."""
+    codec, runs = checkpoints.codec, set(_ids(run_ids, "run_ids"))
 
     def others(records: Records, newest: Mapping[str, str]) -> set[Place]:
         return {
             place
             for place, record in records.items()
-            if codec.decode(record.value["metadata"]).get("run_id") not in runs
+            if str(codec.decode(record.value["metadata"]).get("run_id")) not in runs
         }
 
-    if runs:
-        for name in (yield lambda db: db.agents()):
-            yield from _retain(codec, name, others)
+    if not runs:
+        return
+    if (yield from ensure_index(checkpoints)):
+        terms = [term for run in runs for term in _index.filter_terms({"run_id": run})]
+        thread_ids = sorted(set.union(*(yield from _index.threads(terms))))
+    else:
+        thread_ids = yield from all_threads()
+    for thread_id in thread_ids:
+        yield from _retain(codec, agent(thread_id), others)
 
 
 def prune(codec: Codec, thread_ids: Iterable[str], strategy: str) -> Flow[None]:
-    """Deletes all checkpoints of threads, or all but the newest."""
+    """Deletes all checkpoints of the threads, or all but the latest of each namespace."""
     if strategy not in ("keep_latest", "delete"):
         raise ValueError(f"strategy is {strategy!r}; it must be 'keep_latest' or 'delete'")
 
     def latest(records: Records, newest: Mapping[str, str]) -> set[Place]:
         return {place for place in records if newest.get(place.namespace) == place.id}
 
-    for thread_id in thread_ids:
-        yield from delete(thread_id) if strategy == "delete" else _retain(codec, agent(thread_id), latest)
+    for thread_id in _ids(thread_ids, "thread_ids"):
+        yield from delete(codec, thread_id) if strategy == "delete" else _retain(codec, agent(thread_id), latest)
+
+
+def _ids(ids: Iterable[Any], name: str) -> list[str]:
+    if isinstance(ids, str):
+        raise TypeError(f"{name} must be a sequence of ids, not the string {ids!r}")
+    return [str(one) for one in ids]
 
 
 def _retain(codec: Codec, name: str, choice: Choice) -> Flow[None]:
-    """Deletes the checkpoints of a thread that are not chosen, and the items and writes that the others do not need."""
+    """Deletes the checkpoints that are not chosen, and everything that only they needed."""
     unneeded: set[Place] = set()
+    indexed: set[str] = set()
     while True:
         heads = yield lambda db: db.scan(name, "h/")
         records = yield from _records(name, "c/")
@@ -146,45 +164,56 @@ def _retain(codec: Codec, name: str, choice: Choice) -> Flow[None]:
         known = (yield from _records(name, "a/")) | records
         ancestors = _ancestors(codec, known, kept)
         unneeded = (unneeded | known.keys()) - kept - ancestors.keys()
+        indexed |= _index_keys(codec, records)
         operations, conditions = _heads(name, heads, kept)
-        # Together with the heads go the newest, so that no head names what is gone.
+        # The newest are deleted in the same commit as the heads change, so that no head points at a deleted record.
         room = max(_KEYS_MAX - len(operations), 0)
         older = gone[: max(len(gone) - room, 0)]
         latest = [Delete(name, place.checkpoint) for place in gone[len(older) :]]
         try:
             # These come first, so that a reader finds each ancestor under one key or the other.
-            for piece in _pieces(Put(name, place.ancestor, ancestors[place]) for place in gone if place in ancestors):
+            for piece in batches(Put(name, place.ancestor, ancestors[place]) for place in gone if place in ancestors):
                 yield commit(piece, [Unchanged(name, DELETED, read)])
             yield from _delete(name, (place.checkpoint for place in older), read)
             since = (yield commit([*latest, *operations], conditions)).commit_ts
         except Conflict:
-            # A run has gone on meanwhile, or the thread was deleted.
+            # A run has continued in the meantime, or the thread was deleted.
             continue
         break
-    named = {
-        place.item(channel, number)
-        for place, record in (ancestors | {place: records[place].value for place in kept}).items()
-        for channel, value in record["values"].items()
-        for number in items(value)
-    }
+    yield from _delete(_index.AGENT, indexed - _index_keys(codec, {place: records[place] for place in kept}), since)
+    yield from _collect(name, ancestors | {place: records[place].value for place in kept}, unneeded, since)
+
+
+def _collect(name: str, kept: Mapping[Place, Mapping[str, Any]], unneeded: set[Place], since: int) -> Flow[None]:
+    """Deletes the writes of unneeded checkpoints, and the transcripts and items that no kept record refers to."""
+    used: set[str] = set()
+    for place, record in kept.items():
+        used |= {place.item(channel, one) for channel, numbers in item_numbers(record).items() for one in numbers}
+        used |= {place.transcript(ref.transcript_id) for ref in map(transcript_ref, record["values"].values()) if ref}
+    transcripts = yield _reads.scan(name, "t/", None)
+    for entry in transcripts:
+        if entry.key in used or entry.commit_ts > since:
+            place = Place.of_key(name, entry.key)
+            used |= {place.item(_transcripts.CHANNEL, number) for number in items(entry.value)}
     listed = [*(yield keys(name, "a/")), *(yield keys(name, "w/"))]
     rest = [key for key in listed if Place.of_key(name, key) in unneeded]
-    unnamed = [key for key in (yield keys(name, "i/")) if key not in named]
-    yield from _delete(name, [*rest, *unnamed], since)
+    unused = [key for key in (*(entry.key for entry in transcripts), *(yield keys(name, "i/"))) if key not in used]
+    yield from _delete(name, [*rest, *unused], since)
 
 
 def _records(name: str, prefix: str) -> Flow[Records]:
-    return {Place.of_key(name, one.key): one for one in (yield lambda db: db.scan(name, prefix))}
+    entries = yield _reads.scan(name, prefix, None)
+    return {Place.of_key(name, one.key): one for one in entries if prefix != "c/" or _index.is_record(one)}
 
 
 def _ancestors(codec: Codec, known: Records, kept: set[Place]) -> dict[Place, dict[str, Any]]:
-    """The other checkpoints that the delta channels of those that stay are rebuilt from, each with its parent and its seeds."""
+    """Returns the parent and seeds of each other checkpoint that the delta channels of the kept ones are rebuilt from."""
     needed: defaultdict[Place, set[str]] = defaultdict(set)
     for place in kept:
         record = known[place].value
         counted = codec.decode(record["metadata"]).get("counters_since_delta_snapshot") or ()
         channels = set(counted) - record["values"].keys()
-        # A channel that a checkpoint is known to be needed for has been followed from there already.
+        # A channel that already needs this ancestor has been followed from there before.
         while (place := place.at(record["parent"])) in known and (channels := channels - needed[place]):
             needed[place] |= channels
             record = known[place].value
@@ -200,7 +229,7 @@ def _ancestors(codec: Codec, known: Records, kept: set[Place]) -> dict[Place, di
 
 
 def _heads(name: str, heads: Iterable[Entry], kept: set[Place]) -> tuple[list[Operation], list[Condition]]:
-    """Names the newest of what stays. Each head gets a new version, so that who has read what is gone is refused."""
+    """Points each head at the latest kept checkpoint. The new versions make runs in progress check their parents again."""
     newest: defaultdict[str, str] = defaultdict(str)
     for place in kept:
         newest[place.namespace] = max(newest[place.namespace], place.id)

@@ -1,42 +1,44 @@
-"""Divides the values of a checkpoint, so that only what changed is stored.
+"""Splits the values of a checkpoint so that only what changed is stored.
 
-A small value stands in the checkpoint's record. A larger one is an item of its channel, and so is each element of a list,
-such as a message: records name items by their numbers, and those that follow each other as one range.
+A small value is stored inline in the checkpoint's record. A larger one becomes an item of its channel, as does each element of
+a list, such as a message. Records refer to items by number, and to consecutive numbers as a range.
 """
 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from langgraph.checkpoint.serde.types import _DeltaSnapshot
+from langgraph.checkpoint.serde.types import _DeltaSnapshot, _TranscriptRef, _TranscriptWrite
 
 from ._codec import Codec, text
 
 SMALL = 256
-"""Characters of JSON up to which a value stands in the record."""
+"""The longest JSON text, in characters, that is stored inline."""
 ELEMENT_LEAST = 64
-"""A list is divided when its elements have so many on average; numbers would cost more than they save."""
+"""A list is split only if its elements average this many characters; smaller items would cost more than they save."""
 
-_ITEM, _ITEMS, _DELTA = "@item", "@items", "@delta"
+_ITEM, _ITEMS, _DELTA, _TRANSCRIPT = "@item", "@items", "@delta", "@transcript"
 
 Marks = dict[bytes, int]
-"""The number of each item by what tells its value from others."""
+"""Item numbers by the hash of their value."""
 
 
 class Division:
-    """Divides the values of one checkpoint; items that its parent has are not stored again."""
+    """Splits the values of one checkpoint, reusing the items of its parent."""
 
     def __init__(self, codec: Codec, last: Mapping[str, int], marks: Mapping[str, Marks]) -> None:
         self.last: dict[str, int] = dict(last)
-        """The last number that each channel has given away."""
+        """The last item number that each channel has assigned."""
         self.marks: dict[str, Marks] = {}
-        """The items that the checkpoint names."""
+        """The items that the checkpoint refers to."""
         self.new: dict[tuple[str, int], Any] = {}
-        """Those that are not stored yet, by channel and number."""
+        """The items that are not stored yet, by channel and number."""
         self._codec = codec
         self._stored = marks
 
     def divide(self, channel: str, value: Any) -> Any:
-        """What stands in the record for a value."""
+        """Returns the record's representation of a value."""
+        if isinstance(value, _TranscriptWrite | _TranscriptRef):
+            return {_TRANSCRIPT: [value.transcript_id, value.head]}
         if isinstance(value, _DeltaSnapshot):
             return {_DELTA: self.divide(channel, value.value)}
         name = f"channel {channel!r}"
@@ -51,39 +53,53 @@ class Division:
             return elements
         if size < ELEMENT_LEAST * len(elements):
             return {_ITEM: self._item(channel, value, elements, text(elements))}
-        return {_ITEMS: _ranges(self._item(channel, *one) for one in zip(value, elements, parts, strict=True))}
+        return {_ITEMS: ranges(self._item(channel, *one) for one in zip(value, elements, parts, strict=True))}
 
     def _item(self, channel: str, value: Any, encoded: Any, written: str) -> int:
         mark = self._codec.mark(value, written)
         marks = self.marks.setdefault(channel, {})
         number = marks.get(mark) or self._stored.get(channel, {}).get(mark)
         if number is None:
-            number = self.last[channel] = self.last.get(channel, 0) + 1
-            self.new[channel, number] = encoded
+            number = self.add(channel, encoded)
         marks[mark] = number
         return number
 
+    def add(self, channel: str, encoded: Any) -> int:
+        """Adds an item and returns its number."""
+        number = self.last[channel] = self.last.get(channel, 0) + 1
+        self.new[channel, number] = encoded
+        return number
+
     def keep(self, channel: str) -> None:
-        """Takes over the items of a channel that has not changed."""
+        """Carries over the items of an unchanged channel."""
         if channel in self._stored:
             self.marks[channel] = self._stored[channel]
 
 
-def _ranges(numbers: Iterable[int]) -> list[list[int]]:
-    ranges: list[list[int]] = []
+def ranges(numbers: Iterable[int]) -> list[list[int]]:
+    """Compresses consecutive numbers into inclusive ranges."""
+    found: list[list[int]] = []
     for number in numbers:
-        if ranges and ranges[-1][1] == number - 1:
-            ranges[-1][1] = number
+        if found and found[-1][1] == number - 1:
+            found[-1][1] = number
         else:
-            ranges.append([number, number])
-    return ranges
+            found.append([number, number])
+    return found
+
+
+def transcript_ref(stored: Any) -> _TranscriptRef | None:
+    """Returns the transcript that a stored value points at, if any."""
+    match stored:
+        case {"@transcript": [transcript_id, head]}:
+            return _TranscriptRef(transcript_id, head)
+    return None
 
 
 def items(stored: Any) -> list[int]:
-    """The numbers of the items that a value of a record names."""
+    """Returns the numbers of the items that a stored value refers to."""
     match stored:
-        case {"@items": ranges}:
-            return [number for first, last in ranges for number in range(first, last + 1)]
+        case {"@items": spans}:
+            return [number for first, last in spans for number in range(first, last + 1)]
         case {"@item": number}:
             return [number]
         case {"@delta": snapshot}:
@@ -92,7 +108,7 @@ def items(stored: Any) -> list[int]:
 
 
 def whole(stored: Any, found: Mapping[int, Any]) -> Any:
-    """The JSON of a value of a record, from the items of its channel."""
+    """Reassembles the JSON of a stored value from the items of its channel."""
     match stored:
         case {"@items": _}:
             return [found[number] for number in items(stored)]
@@ -103,12 +119,13 @@ def whole(stored: Any, found: Mapping[int, Any]) -> Any:
     return stored
 
 
-def join(codec: Codec, stored: Any, found: Mapping[int, Any], marks: Marks) -> Any:
-    """The value again, from the items of its channel; notes their marks."""
+def join(codec: Codec, stored: Any, found: Mapping[int, Any], marks: Marks | None = None) -> Any:
+    """Decodes a stored value from the items of its channel, and adds their hashes to `marks`."""
 
     def item(number: int) -> Any:
         value = codec.decode(found[number])
-        marks[codec.mark(value, text(found[number]))] = number
+        if marks is not None:
+            marks[codec.mark(value, text(found[number]))] = number
         return value
 
     match stored:
@@ -118,4 +135,4 @@ def join(codec: Codec, stored: Any, found: Mapping[int, Any], marks: Marks) -> A
             return item(number)
         case {"@delta": snapshot}:
             return _DeltaSnapshot(join(codec, snapshot, found, marks))
-    return codec.decode(stored)
+    return transcript_ref(stored) or codec.decode(stored)

@@ -1,7 +1,7 @@
-"""The checkpointer."""
+"""The checkpoint saver."""
 
-from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from typing import Any, Self, TypeVar
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
@@ -13,31 +13,45 @@ from langgraph.checkpoint.base import (
     DeltaChannelHistory,
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
+from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
 
-from . import _threads
+from . import _index, _inflight, _reads, _threads, _transcripts, _versions
 from ._checkpoints import Checkpoints
+from ._clients import connect
 from ._codec import Codec
-from ._flows import arun, run
-from ._listing import find
+from ._flows import Flow, arun, astream, run, stream
+from ._listing import Listing
 from ._memory import Memory
+from ._names import DELETED, Place, agent
+from ._writer import Writer
 from .why import Step, why
+
+T = TypeVar("T")
 
 
 class StatehouseSaver(BaseCheckpointSaver[int]):
-    """Keeps the checkpoints of LangGraph in Statehouse.
+    """Stores LangGraph checkpoints in Statehouse. One instance serves both blocking and asyncio graphs.
 
-    A thread has one writer at a time: a run that was overtaken by another one is refused with `ThreadTakenOver`, unless
-    `single_writer` is False. `actor` names the worker; `why` shows it. What is not given comes from the environment, as the
-    client says.
+    Args:
+        addresses: Comma-separated node addresses, or an existing client. Defaults to the client's environment variables, as do
+            `timeline`, `token`, `tls` and `timeout`.
+        client: An existing `Client` or `AsyncClient`, instead of addresses. Closing the saver leaves it open.
+        namespace: The Statehouse namespace of the threads, whichever namespace a given client has.
+        timeline: The timeline to work on.
+        single_writer: Whether a run fails with `ThreadTakenOver` after another run has written to its thread.
+        serde: The serializer for values that are not plain JSON. A custom one, which may encrypt, is applied to all values.
+        actor: The name of this worker, shown by `why`.
     """
 
     def __init__(
         self,
-        addresses: str | None = None,
+        addresses: str | Client | AsyncClient | None = None,
         *,
+        client: Client | AsyncClient | None = None,
         namespace: str = "langgraph",
+        timeline: str | None = None,
         single_writer: bool = True,
         serde: SerializerProtocol | None = None,
         token: str | None = None,
@@ -47,26 +61,33 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     ) -> None:
         super().__init__(serde=serde)
         self.single_writer: bool = single_writer
-        self._db = Client(addresses, namespace=namespace, token=token, tls=tls, timeout=timeout, actor=actor)
-        self._adb = AsyncClient(addresses, namespace=namespace, token=token, tls=tls, timeout=timeout, actor=actor)
+        self._db, self._adb = connect(
+            addresses,
+            client,
+            namespace=namespace,
+            timeline=timeline,
+            token=token,
+            tls=tls,
+            timeout=timeout,
+            actor=actor,
+        )
         self._memory = Memory()
 
-    @property
-    def _codec(self) -> Codec:
-        # LangGraph copies a saver to give it another serde.
-        return Codec(self.serde)
+    @classmethod
+    def from_conn_string(cls, conn_string: str, **options: Any) -> Self:
+        """Creates a saver for `with` or `async with`, like LangGraph's SQL savers. Takes the constructor's arguments."""
+        return cls(conn_string, **options)
 
-    @property
-    def _checkpoints(self) -> Checkpoints:
-        return Checkpoints(self._codec, self._memory, self._db.options.namespace, self.single_writer)
+    def setup(self) -> None:
+        """Does nothing: there is no schema to create. Exists for code written for LangGraph's SQL savers."""
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        """The checkpoint that is named, or the newest of the thread."""
-        return run(self._db, self._checkpoints.get(config))
+        """Returns the checkpoint that `config` names, the thread's latest if it names none, or None if there is none."""
+        return run(self._db, self._settled(config, lambda: self._checkpoints.get(config), is_async=False))
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        """The checkpoint that is named, or the newest of the thread."""
-        return await arun(self._adb, self._checkpoints.get(config))
+        """Async version of `get_tuple`."""
+        return await arun(self._adb, self._settled(config, lambda: self._checkpoints.get(config), is_async=True))
 
     def list(
         self,
@@ -76,9 +97,13 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         before: RunnableConfig | None = None,
         limit: int | None = None,
     ) -> Iterator[CheckpointTuple]:
-        """The checkpoints that match, newest first; without `config` those of all threads."""
-        for found in run(self._db, find(self._checkpoints, config, filter, before, limit)):
-            yield run(self._db, found)
+        """Yields the checkpoints of a thread, or of all threads if `config` is None, newest first.
+
+        `filter` selects by metadata, `before` by checkpoint id. Pages are read as the results are consumed.
+        """
+        yield from stream(
+            self._db, self._list(config, Listing(self._checkpoints, filter, before, limit), is_async=False)
+        )
 
     async def alist(
         self,
@@ -88,9 +113,10 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         before: RunnableConfig | None = None,
         limit: int | None = None,
     ) -> AsyncIterator[CheckpointTuple]:
-        """The checkpoints that match, newest first; without `config` those of all threads."""
-        for found in await arun(self._adb, find(self._checkpoints, config, filter, before, limit)):
-            yield await arun(self._adb, found)
+        """Async version of `list`."""
+        listing = Listing(self._checkpoints, filter, before, limit)
+        async for found in astream(self._adb, self._list(config, listing, is_async=True)):
+            yield found
 
     def put(
         self,
@@ -99,8 +125,13 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         metadata: CheckpointMetadata,
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
-        """Stores a checkpoint whose parent `config` names."""
-        return run(self._db, self._checkpoints.put(config, checkpoint, metadata, new_versions))
+        """Atomically stores a child of the checkpoint that `config` names, and returns the child's config.
+
+        Raises `ThreadTakenOver` or `ThreadDeleted` if the thread changed after the calling run read it, and `ValueTooLarge` or
+        `UnserializableValue` for a value that cannot be stored.
+        """
+        with _inflight.writing(self._key(config), checkpoint.get("ts", ""), is_async=False):
+            return run(self._db, self._writer.put(config, checkpoint, metadata, new_versions))
 
     async def aput(
         self,
@@ -109,75 +140,101 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         metadata: CheckpointMetadata,
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
-        """Stores a checkpoint whose parent `config` names."""
-        return await arun(self._adb, self._checkpoints.put(config, checkpoint, metadata, new_versions))
+        """Async version of `put`."""
+        with _inflight.writing(self._key(config), checkpoint.get("ts", ""), is_async=True):
+            return await arun(self._adb, self._writer.put(config, checkpoint, metadata, new_versions))
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
-        """Stores what a task wrote, before its step is over."""
-        run(self._db, self._checkpoints.put_writes(config, writes, task_id, task_path))
+        """Atomically stores the pending writes of one task."""
+        with _inflight.writing(self._key(config), is_async=False):
+            run(self._db, self._writer.put_writes(config, writes, task_id, task_path))
 
     async def aput_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
-        """Stores what a task wrote, before its step is over."""
-        await arun(self._adb, self._checkpoints.put_writes(config, writes, task_id, task_path))
+        """Async version of `put_writes`."""
+        with _inflight.writing(self._key(config), is_async=True):
+            await arun(self._adb, self._writer.put_writes(config, writes, task_id, task_path))
 
     def get_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
     ) -> Mapping[str, DeltaChannelHistory]:
-        """What the ancestors of a checkpoint wrote to channels that are stored as differences."""
+        """Returns the last snapshot of each `DeltaChannel` and the writes since, along the checkpoint's parent chain."""
         return run(self._db, self._checkpoints.history(config, channels))
 
     async def aget_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
     ) -> Mapping[str, DeltaChannelHistory]:
-        """What the ancestors of a checkpoint wrote to channels that are stored as differences."""
+        """Async version of `get_delta_channel_history`."""
         return await arun(self._adb, self._checkpoints.history(config, channels))
 
+    def get_transcript(self, *, config: RunnableConfig, ref: _TranscriptRef) -> _Transcript:
+        """Returns the entries of a `TranscriptChannel` up to `ref.head`. Raises `ValueError` if fewer are stored."""
+        return run(self._db, _transcripts.get(self._codec, Place.of(config), ref))
+
+    async def aget_transcript(self, *, config: RunnableConfig, ref: _TranscriptRef) -> _Transcript:
+        """Async version of `get_transcript`."""
+        return await arun(self._adb, _transcripts.get(self._codec, Place.of(config), ref))
+
+    def get_next_version(self, current: Any, channel: None = None) -> Any:
+        """Returns the next channel version: an integer, or a string in a thread that came from another saver."""
+        return _versions.following(current)
+
     def delete_thread(self, thread_id: str) -> None:
-        """Deletes a thread; what a run that is under way writes later is refused."""
-        run(self._db, _threads.delete(thread_id))
+        """Deletes a thread. A run that is still in progress on it fails with `ThreadDeleted`."""
+        run(self._db, _threads.delete(self._codec, str(thread_id)))
 
     async def adelete_thread(self, thread_id: str) -> None:
-        """Deletes a thread; what a run that is under way writes later is refused."""
-        await arun(self._adb, _threads.delete(thread_id))
+        """Async version of `delete_thread`."""
+        await arun(self._adb, _threads.delete(self._codec, str(thread_id)))
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
-        """Deletes the checkpoints that these runs made. Reads the checkpoints of all threads."""
-        run(self._db, _threads.delete_for_runs(self._codec, run_ids))
+        """Deletes the checkpoints whose metadata has one of these run ids, in all threads."""
+        run(self._db, _threads.delete_for_runs(self._checkpoints, run_ids))
 
     async def adelete_for_runs(self, run_ids: Sequence[str]) -> None:
-        """Deletes the checkpoints that these runs made. Reads the checkpoints of all threads."""
-        await arun(self._adb, _threads.delete_for_runs(self._codec, run_ids))
+        """Async version of `delete_for_runs`."""
+        await arun(self._adb, _threads.delete_for_runs(self._checkpoints, run_ids))
 
     def copy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        """Copies a thread to one that does not exist."""
-        run(self._db, _threads.copy(source_thread_id, target_thread_id))
+        """Copies a thread with its whole history. Raises `StatehouseError` if the target exists."""
+        run(self._db, _threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
 
     async def acopy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        """Copies a thread to one that does not exist."""
-        await arun(self._adb, _threads.copy(source_thread_id, target_thread_id))
+        """Async version of `copy_thread`."""
+        await arun(self._adb, _threads.copy(self._codec, str(source_thread_id), str(target_thread_id)))
 
     def prune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
-        """Deletes all but the newest checkpoint of each namespace, or all (`strategy="delete"`)."""
+        """Deletes all but the latest checkpoint of each namespace, or whole threads with `strategy="delete"`."""
         run(self._db, _threads.prune(self._codec, thread_ids, strategy))
 
     async def aprune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
-        """Deletes all but the newest checkpoint of each namespace, or all (`strategy="delete"`)."""
+        """Async version of `prune`."""
         await arun(self._adb, _threads.prune(self._codec, thread_ids, strategy))
 
     def why(self, thread_id: str, *, checkpoint_ns: str = "") -> Sequence[Step]:
-        """What each step of a thread had read and wrote, in the order in which they were stored."""
-        return run(self._db, why(self._codec, thread_id, checkpoint_ns))
+        """Returns which nodes ran in each step of a thread and what they read and wrote. Omits deleted checkpoints."""
+        return run(self._db, why(self._codec, str(thread_id), checkpoint_ns))
 
     async def awhy(self, thread_id: str, *, checkpoint_ns: str = "") -> Sequence[Step]:
-        """What each step of a thread had read and wrote, in the order in which they were stored."""
-        return await arun(self._adb, why(self._codec, thread_id, checkpoint_ns))
+        """Async version of `why`."""
+        return await arun(self._adb, why(self._codec, str(thread_id), checkpoint_ns))
+
+    def reindex(self) -> None:
+        """Adds checkpoints stored by version 0.1 to the index that `list(None)` and `delete_for_runs` use.
+
+        The first such call does this automatically. Call it again if a 0.1 worker has written since. Reads every thread.
+        """
+        run(self._db, _index.rebuild(self._codec))
+
+    async def areindex(self) -> None:
+        """Async version of `reindex`."""
+        await arun(self._adb, _index.rebuild(self._codec))
 
     def close(self) -> None:
-        """Closes the connections that blocking calls use."""
+        """Closes the connections of the blocking methods."""
         self._db.close()
 
     async def aclose(self) -> None:
@@ -185,14 +242,43 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self._db.close()
         await self._adb.close()
 
-    def __enter__(self) -> "StatehouseSaver":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *error: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> "StatehouseSaver":
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *error: object) -> None:
         await self.aclose()
+
+    @property
+    def _codec(self) -> Codec:
+        # Not cached: LangGraph makes shallow copies of a saver with another serde.
+        return Codec(self.serde)
+
+    @property
+    def _checkpoints(self) -> Checkpoints:
+        return Checkpoints(self._codec, self._memory)
+
+    @property
+    def _writer(self) -> Writer:
+        return Writer(self._codec, self._memory, self._db.options.namespace, self.single_writer)
+
+    def _key(self, config: RunnableConfig) -> _inflight.Key:
+        return self._db.options.namespace, str(config.get("configurable", {}).get("thread_id"))
+
+    def _settled(self, config: RunnableConfig, read: Callable[[], Flow[T]], *, is_async: bool) -> Flow[T]:
+        return _inflight.settled(self._key(config), read, is_async=is_async)
+
+    def _list(self, config: RunnableConfig | None, listing: Listing, *, is_async: bool) -> Flow[None]:
+        if config and _inflight.is_writing(key := self._key(config)):
+
+            def round_trip() -> Flow[None]:
+                yield _reads.get(agent(key[1]), DELETED, None)
+
+            # A listing cannot be repeated once it has emitted results, so a cheap read does the waiting.
+            yield from self._settled(config, round_trip, is_async=is_async)
+        yield from listing.run(config)

@@ -1,50 +1,47 @@
-"""The long-term memory that threads share."""
+"""The store: long-term memory that threads share."""
 
-from collections.abc import Iterable, Mapping, Sequence
-from datetime import datetime
-from itertools import islice
-from typing import Any
+from collections.abc import Iterable, Sequence
+from concurrent.futures import Future
+from typing import Any, Self
 
-from langgraph.store.base import (
-    BaseStore,
-    GetOp,
-    Item,
-    ListNamespacesOp,
-    MatchCondition,
-    Op,
-    PutOp,
-    Result,
-    SearchItem,
-    SearchOp,
-    TTLConfig,
-)
+from langchain_core.embeddings import Embeddings
+from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result, TTLConfig
 
-from statehouse import AsyncClient, Client, Conflict, Delete, Entry, LimitExceeded, Put, Refused, Tls, VersionIs
-from statehouse.changes import Operation
+from statehouse import AsyncClient, Client, Tls, UnserializableValue
 
-from ._flows import Flow, Question, arun, commit, run
-from ._matching import is_like, is_match
-from ._names import escape, unescape
-from .errors import VALUE_LIMITS, ValueTooLarge
-
-_AGENT = "store"
-_MINUTE = 60
+from ._batch import Batch, key_of
+from ._clients import connect
+from ._flows import arun, run
+from ._items import plain
+from ._vectors import Embedded, Index
 
 
 class StatehouseStore(BaseStore):
-    """Keeps items under namespaces and keys; all that one batch reads is of one moment, and all that it writes is one commit.
+    """Stores LangGraph's long-term memory in Statehouse. One instance serves both blocking and asyncio callers.
 
-    Items with a time to live (`ttl`, in minutes) are gone when it is over. There is no text search. What is not given comes
-    from the environment, as the client says.
+    Args:
+        addresses: Comma-separated node addresses, or an existing client. Defaults to the client's environment variables, as do
+            `timeline`, `token`, `tls` and `timeout`.
+        client: An existing `Client` or `AsyncClient`, instead of addresses. Closing the store leaves it open.
+        namespace: The Statehouse namespace of the items, whichever namespace a given client has.
+        timeline: The timeline to work on.
+        index: Enables semantic search. Without it, `search` ignores `query`.
+        search_items_max: The most items that one semantic search ranks. If more match, it raises `LimitExceeded`.
+        ttl: The default time to live in minutes, and whether reads restart it.
+        actor: The name of this worker, recorded with its commits.
     """
 
     supports_ttl = True
 
     def __init__(
         self,
-        addresses: str | None = None,
+        addresses: str | Client | AsyncClient | None = None,
         *,
+        client: Client | AsyncClient | None = None,
         namespace: str = "langgraph-store",
+        timeline: str | None = None,
+        index: IndexConfig | None = None,
+        search_items_max: int = 10_000,
         ttl: TTLConfig | None = None,
         token: str | None = None,
         tls: bool | str | Tls | None = None,
@@ -52,19 +49,65 @@ class StatehouseStore(BaseStore):
         actor: str = "",
     ) -> None:
         self.ttl_config = ttl
-        self._db = Client(addresses, namespace=namespace, token=token, tls=tls, timeout=timeout, actor=actor)
-        self._adb = AsyncClient(addresses, namespace=namespace, token=token, tls=tls, timeout=timeout, actor=actor)
+        self._index = Index(index) if index else None
+        self.index_config: IndexConfig | None = index
+        self.embeddings: Embeddings | None = self._index.embeddings if self._index else None
+        self.search_items_max: int = search_items_max
+        self._db, self._adb = connect(
+            addresses,
+            client,
+            namespace=namespace,
+            timeline=timeline,
+            token=token,
+            tls=tls,
+            timeout=timeout,
+            actor=actor,
+        )
+
+    @classmethod
+    def from_conn_string(cls, conn_string: str, **options: Any) -> Self:
+        """Creates a store for `with` or `async with`, like LangGraph's SQL stores. Takes the constructor's arguments."""
+        return cls(conn_string, **options)
 
     def batch(self, ops: Iterable[Op]) -> list[Result]:
-        """Answers all reads as of before the writes, and then writes."""
-        return run(self._db, _batch(list(ops)))
+        """Runs all reads on one snapshot, then commits all writes atomically.
+
+        A batch above the cluster's limit for one commit is split. Raises `ValueTooLarge` or `UnserializableValue` for an item
+        that cannot be stored.
+        """
+        return self._batch(ops)
 
     async def abatch(self, ops: Iterable[Op]) -> list[Result]:
-        """Answers all reads as of before the writes, and then writes."""
-        return await arun(self._adb, _batch(list(ops)))
+        """Async version of `batch`."""
+        ops = _plain(ops)
+        embedded = await self._index.aembed(ops) if self._index else Embedded()
+        return await arun(self._adb, Batch(ops, self._index, embedded, self.search_items_max).run())
+
+    def _batch(self, ops: Iterable[Op], originals: Iterable[Item] = ()) -> list[Result]:
+        ops = _plain(ops)
+        embedded = self._index.embed(ops) if self._index else Embedded()
+        by_key = {key_of(item): item for item in originals}
+        return run(self._db, Batch(ops, self._index, embedded, self.search_items_max, by_key).run())
+
+    def setup(self) -> None:
+        """Does nothing: there is no schema to create. Exists for code written for LangGraph's SQL stores."""
+
+    def sweep_ttl(self) -> int:
+        """Returns 0: the cluster expires items itself, so none are left to sweep."""
+        return 0
+
+    def start_ttl_sweeper(self, sweep_interval_minutes: float | None = None) -> Future[None]:
+        """Returns a completed future: the cluster expires items itself."""
+        done: Future[None] = Future()
+        done.set_result(None)
+        return done
+
+    def stop_ttl_sweeper(self, timeout: float | None = None) -> bool:
+        """Returns True: no sweeper is running."""
+        return True
 
     def close(self) -> None:
-        """Closes the connections that blocking calls use."""
+        """Closes the connections of the blocking methods."""
         self._db.close()
 
     async def aclose(self) -> None:
@@ -72,152 +115,24 @@ class StatehouseStore(BaseStore):
         self._db.close()
         await self._adb.close()
 
-    def __enter__(self) -> "StatehouseStore":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *error: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> "StatehouseStore":
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *error: object) -> None:
         await self.aclose()
 
 
-def _key(namespace: Sequence[str], key: str) -> str:
-    return "/".join(escape(part) for part in (*namespace, key))
-
-
-def _parts(key: str) -> tuple[tuple[str, ...], str]:
-    *namespace, name = (unescape(part) for part in key.split("/"))
-    return tuple(namespace), name
-
-
-def _batch(ops: Sequence[Op]) -> Flow[list[Result]]:
-    puts = {_key(op.namespace, op.key): op for op in ops if isinstance(op, PutOp)}
-    asked = [op for op in ops if not isinstance(op, PutOp)]
-    # What is overwritten is read for the time of its creation.
-    old = [key for key, op in puts.items() if op.value is not None]
-    at = None
-    if len(asked) + len(old) > 1:
-        at = (yield lambda db: db.get(_AGENT, "moment")).read_ts or None
-    questions = [_question(op, at) for op in asked] + [_get(key, at) for key in old]
-    answers = (yield questions) if questions else []
-    found = dict(zip(map(id, asked), answers, strict=False))
-    read = [entry for op in asked if getattr(op, "refresh_ttl", False) for entry in _chosen(op, found[id(op)])]
-    yield from _refresh({entry.key: entry for entry in read if "ttl" in entry.value and entry.key not in puts})
-    if puts:
-        created = {entry.key: _created(entry) for entry in answers[len(asked) :] if entry.exists}
-        yield from _write([_written(key, op, created.get(key)) for key, op in puts.items()])
-    return [None if isinstance(op, PutOp) else _result(op, found[id(op)]) for op in ops]
-
-
-def _get(key: str, at: int | None) -> Question:
-    return lambda db: db.get(_AGENT, key, at=at, fresh=at or "linearizable")
-
-
-def _question(op: Op, at: int | None) -> Question:
-    match op:
-        case GetOp():
-            return _get(_key(op.namespace, op.key), at)
-        case SearchOp():
-            if op.query:
-                raise NotImplementedError(
-                    "StatehouseStore has no text search; leave out query=, or keep the texts in a vector database"
-                )
-            prefix = _key(op.namespace_prefix, "")
-            return lambda db: db.scan(_AGENT, prefix, at=at, fresh=at or "linearizable")
-        case ListNamespacesOp():
-            return lambda db: db.keys(_AGENT, _common(op.match_conditions or ()), at=at)
-    raise TypeError(f"{op!r} is no operation of a store")
-
-
-def _common(conditions: Iterable[MatchCondition]) -> str:
-    """What the keys of all matching namespaces begin with."""
-    for condition in conditions:
-        if condition.match_type == "prefix":
-            wildcard = condition.path.index("*") if "*" in condition.path else len(condition.path)
-            return _key(condition.path[:wildcard], "")
-    return ""
-
-
-def _chosen(op: Op, answer: Any) -> list[Entry]:
-    """The entries that a read is answered with."""
-    if isinstance(op, GetOp):
-        return [answer] if answer.exists else []
-    if not isinstance(op, SearchOp):
-        return []
-    matching = [entry for entry in answer if is_like(entry.value["value"], op.filter or {})]
-    newest = sorted(matching, key=_updated, reverse=True)
-    return newest[op.offset : op.offset + op.limit]
-
-
-def _result(op: Op, answer: Any) -> Result:
-    match op:
-        case GetOp():
-            return Item(**_item(answer)) if answer.exists else None
-        case ListNamespacesOp():
-            found = {_parts(key)[0] for key in answer}
-            matching = {
-                one for one in found if all(is_match(condition, one) for condition in op.match_conditions or ())
-            }
-            return sorted({one[: op.max_depth] for one in matching})[op.offset : op.offset + op.limit]
-    return [SearchItem(**_item(entry)) for entry in _chosen(op, answer)]
-
-
-def _item(entry: Entry) -> dict[str, Any]:
-    namespace, key = _parts(entry.key)
-    times = {"created_at": _created(entry), "updated_at": _updated(entry)}
-    return {"namespace": namespace, "key": key, "value": entry.value["value"], **times}
-
-
-def _created(entry: Entry) -> datetime:
-    return datetime.fromisoformat(entry.value["created"]) if "created" in entry.value else entry.time
-
-
-def _updated(entry: Entry) -> datetime:
-    return datetime.fromisoformat(entry.value["updated"]) if "updated" in entry.value else entry.time
-
-
-def _written(key: str, op: PutOp, created: datetime | None) -> Operation:
-    if op.value is None:
-        return Delete(_AGENT, key)
-    value: dict[str, Any] = {"value": dict(op.value)}
-    if created is not None:
-        value["created"] = created.isoformat()
-    if op.ttl is None:
-        return Put(_AGENT, key, value)
-    return Put(_AGENT, key, value | {"ttl": op.ttl}, ttl=op.ttl * _MINUTE)
-
-
-def _write(operations: Sequence[Operation]) -> Flow[None]:
+def _plain(ops: Iterable[Op]) -> Sequence[Op]:
     try:
-        yield commit(operations)
-    except Refused as refusal:
-        if refusal.details.get("limit") not in VALUE_LIMITS:
-            raise
-        raise ValueTooLarge.of("an item of the store", refusal) from None
-
-
-def _refresh(entries: Mapping[str, Entry]) -> Flow[None]:
-    """Begins the time of items anew, which is to write them again, unless they were changed meanwhile."""
-    left = dict(entries)
-    while left:
-        puts = [Put(_AGENT, key, _dated(entry), ttl=entry.value["ttl"] * _MINUTE) for key, entry in left.items()]
-        try:
-            yield commit(puts, [VersionIs(_AGENT, key, entry.version) for key, entry in left.items()])
-            return
-        except Conflict as conflict:
-            del left[conflict.details["key"]]
-        except LimitExceeded:
-            if len(left) == 1:
-                raise
-            # Together they are more than one commit takes.
-            first = dict(islice(left.items(), len(left) // 2))
-            yield from _refresh(first)
-            left = {key: entry for key, entry in left.items() if key not in first}
-
-
-def _dated(entry: Entry) -> dict[str, Any]:
-    return {**entry.value, "created": _created(entry).isoformat(), "updated": _updated(entry).isoformat()}
+        return [
+            op._replace(value=plain(dict(op.value))) if isinstance(op, PutOp) and op.value is not None else op
+            for op in ops
+        ]
+    except RecursionError:
+        raise UnserializableValue("the value contains itself or is nested too deeply to be stored") from None

@@ -1,16 +1,19 @@
-"""Why a thread is what it is: what each step had read, and what it wrote."""
+"""Explains a thread: which nodes ran in each step, what they read and what they wrote."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from langgraph.checkpoint.serde.types import TASKS
+
 from statehouse import Event
 
+from . import _reads, _transcripts
 from ._codec import READABLE, Codec, text
 from ._flows import Flow
 from ._names import DELETED, Place, agent
-from ._values import items, whole
+from ._values import items, transcript_ref, whole
 
 _SHOWN = 60
 
@@ -20,21 +23,21 @@ class Step:
     """One step of a thread."""
 
     number: int
-    """As LangGraph counts them: -1 is the first input."""
+    """LangGraph's step number; -1 is the first input."""
     source: str
-    """What made it: "input", "loop" (nodes ran), "update" or "fork"."""
+    """The origin of the checkpoint: "input", "loop" (nodes ran), "update" or "fork"."""
     nodes: tuple[str, ...]
     """The nodes that ran."""
     read: Mapping[str, Any]
-    """The state that they decided on."""
+    """The state before the step."""
     wrote: Mapping[str, Any]
-    """What is different after it; of a list only the elements that are new."""
+    """The channels that the step changed. A list holds only its new elements."""
     checkpoint_id: str
     parent_id: str
-    """The checkpoint that holds what was read; empty for the first."""
+    """The checkpoint that the step started from; empty for the first step."""
     time: datetime
     actor: str
-    """Whose saver stored it, if that was given an `actor`."""
+    """The `actor` of the saver that stored the step, if it had one."""
 
     def __str__(self) -> str:
         who = ", ".join(self.nodes) or self.source
@@ -47,7 +50,7 @@ def _short(values: Mapping[str, Any]) -> str:
 
 
 def _shown(value: Any) -> str:
-    """A value in a few words: of a list the last element, of a message what it says or calls."""
+    """Summarizes a value: a list by its last element, a message by its text or tool calls."""
     if isinstance(value, list) and value:
         return f"{len(value)} × … {_shown(value[-1])}" if len(value) > 1 else _shown(value[0])
     if isinstance(value, Mapping):
@@ -62,58 +65,66 @@ def _cut(line: str) -> str:
 
 
 def why(codec: Codec, thread_id: str, namespace: str) -> Flow[list[Step]]:
-    """The steps of a thread in the order in which they were stored; of a deleted one as long as its history is kept."""
+    """Returns the steps whose checkpoints still exist, in the order in which they were stored."""
     name = agent(thread_id)
-    events = yield lambda db: db.replay(name)
+    deleted = yield _reads.get(name, DELETED, None)
     account = _Account(codec, Place(thread_id, namespace))
-    for event in events:
+    for event in (yield lambda db: db.replay(name, start=deleted.commit_ts or None)):
         account.take(event)
-    return account.steps
+    return list(account.steps.values())
 
 
 class _Account:
-    """Follows the history of a thread."""
+    """Rebuilds the steps of a thread from its commits."""
 
     def __init__(self, codec: Codec, place: Place) -> None:
-        self.steps: list[Step] = []
+        self.steps: dict[str, Step] = {}
         self._codec = codec
         self._place = place
         self._held: dict[str, Any] = {}
-        self._is_over = False
 
     def take(self, event: Event) -> None:
-        """Notes what a commit has put, and the step that it ended."""
+        """Applies one commit."""
         for change in event.operations:
+            if change.agent != self._place.agent:
+                continue
             if change.key == DELETED:
-                self._is_over = True
-            elif not change.deleted and not change.erased:
+                self.steps.clear()
+            elif change.deleted:
+                self.steps.pop(change.key, None)
+            elif not change.erased:
                 self._held[change.key] = change.value
                 if change.key.startswith(self._place.checkpoint):
-                    self._end_step(event, Place.of_key(self._place.agent, change.key), change.value)
+                    place = Place.of_key(self._place.agent, change.key)
+                    self.steps[change.key] = self._step(event, place, change.value)
 
-    def _end_step(self, event: Event, place: Place, record: Mapping[str, Any]) -> None:
-        if self._is_over:
-            # A new thread of the same name has begun.
-            self.steps, self._is_over = [], False
+    def _step(self, event: Event, place: Place, record: Mapping[str, Any]) -> Step:
         parent_id = next((Place.of_key(read.agent, read.key).id for read in event.reads), record["parent"])
         before = self._held.get(place.at(parent_id).checkpoint) if parent_id else None
         metadata = self._codec.decode(record["metadata"])
-        self.steps.append(
-            Step(
-                metadata.get("step", 0),
-                metadata.get("source", ""),
-                _ran(record, before),
-                {channel: self._codec.decode(self._whole(channel, value)) for channel, value in _state(before).items()},
-                self._written(_state(record), _state(before)),
-                place.id,
-                parent_id,
-                event.time,
-                event.actor,
-            )
+        sent = self._sent(before) if before and metadata.get("source") == "loop" else ()
+        return Step(
+            metadata.get("step", 0),
+            metadata.get("source", ""),
+            tuple(dict.fromkeys((*_triggered(record, before), *sent))),
+            {channel: self._codec.decode(self._whole(channel, value)) for channel, value in _state(before).items()},
+            self._written(_state(record), _state(before)),
+            place.id,
+            parent_id,
+            event.time,
+            event.actor,
         )
 
+    def _sent(self, before: Mapping[str, Any]) -> list[str]:
+        """Returns the nodes that were started with `Send`, as tool calls are. These leave no trace in `versions_seen`."""
+        sends = self._codec.decode(self._whole(TASKS, before["values"].get(TASKS)))
+        return [send.node for send in sends or () if hasattr(send, "node")]
+
     def _whole(self, channel: str, stored: Any) -> Any:
-        # What retention has let go is None.
+        # Items that retention has erased become None.
+        if ref := transcript_ref(stored):
+            numbers = items(self._held.get(self._place.transcript(ref.transcript_id)))[: ref.head]
+            return [self._held.get(self._place.item(_transcripts.CHANNEL, one), {}).get("value") for one in numbers]
         return whole(stored, {number: self._held.get(self._place.item(channel, number)) for number in items(stored)})
 
     def _written(self, after: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, Any]:
@@ -132,7 +143,7 @@ class _Account:
 
 
 def _is_known(name: str) -> bool:
-    """Whether the author of a graph knows a node or a channel; the others carry control from node to node."""
+    """Whether a node or channel is part of the user's graph, rather than LangGraph's control flow."""
     return name == "__start__" or not name.startswith(("__", "branch:"))
 
 
@@ -140,8 +151,8 @@ def _state(record: Mapping[str, Any] | None) -> dict[str, Any]:
     return {name: value for name, value in record["values"].items() if _is_known(name)} if record else {}
 
 
-def _ran(record: Mapping[str, Any], before: Mapping[str, Any] | None) -> tuple[str, ...]:
-    """The nodes that have seen other versions of the channels than before."""
+def _triggered(record: Mapping[str, Any], before: Mapping[str, Any] | None) -> tuple[str, ...]:
+    """Returns the nodes that have seen new channel versions since the previous checkpoint."""
     seen = READABLE.decode(record["checkpoint"])["versions_seen"]
     earlier = READABLE.decode(before["checkpoint"])["versions_seen"] if before else {}
     return tuple(node for node, versions in seen.items() if versions != earlier.get(node) and _is_known(node))

@@ -1,0 +1,35 @@
+"""Builds the blocking and the asyncio client that a saver or a store uses."""
+
+from typing import Any
+
+from statehouse import AsyncClient, Client, Tls
+
+
+def connect(
+    addresses: str | Client | AsyncClient | None,
+    client: Client | AsyncClient | None,
+    *,
+    namespace: str,
+    timeline: str | None,
+    token: str | None,
+    tls: bool | str | Tls | None,
+    timeout: float | None,
+    actor: str,
+) -> tuple[Client, AsyncClient]:
+    """Returns both clients. One is a view of the caller's client, if there is one, so closing it leaves that client open."""
+    if client is not None and addresses is not None:
+        raise TypeError("pass either addresses or a client, not both")
+    given = client or addresses
+    options: dict[str, Any]
+    if not isinstance(given, Client | AsyncClient):
+        options = {"namespace": namespace, "timeline": timeline, "timeout": timeout, "actor": actor}
+        options |= {"token": token, "tls": tls}
+        return Client(given, **options), AsyncClient(given, **options)
+    if token is not None or tls is not None:
+        raise TypeError("token and tls cannot be combined with an existing client; set them on that client")
+    view = given.with_options(namespace=namespace, timeline=timeline, timeout=timeout, actor=actor or None)
+    options = {name: getattr(view.options, name) for name in ("namespace", "timeline", "timeout", "actor", "retry")}
+    # None would fall back to the environment, which the caller's client may have overridden.
+    options |= {"token": view.options.token or "", "tls": view.options.tls or False}
+    nodes = ",".join(view.options.addresses)
+    return (view, AsyncClient(nodes, **options)) if isinstance(view, Client) else (Client(nodes, **options), view)

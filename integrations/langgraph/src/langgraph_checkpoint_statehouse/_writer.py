@@ -1,0 +1,276 @@
+"""Stores checkpoints and pending writes, and enforces one writer per thread."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from langchain_core.runnables import RunnableConfig
+from langgraph.checkpoint.base import (
+    WRITES_IDX_MAP,
+    ChannelVersions,
+    Checkpoint,
+    CheckpointMetadata,
+    get_serializable_checkpoint_metadata,
+)
+
+from statehouse import (
+    Commit,
+    Conflict,
+    LimitExceeded,
+    Put,
+    PutIfAbsent,
+    Read,
+    Refused,
+    Unchanged,
+    Unsupported,
+    VersionIs,
+)
+from statehouse.changes import Condition
+
+from . import _index, _reads, _transcripts, _versions
+from ._checkpoints import Checkpoints
+from ._codec import READABLE, Codec, text
+from ._flows import Flow, commit
+from ._memory import Head, Memory, Parent, Ticket, unique
+from ._names import DELETED, Place, unescape
+from ._values import Division
+from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
+
+_OPERATIONS_MAX = 800
+_CHARACTERS_MAX = 750_000
+"""A batch within both limits fits one log entry together with a checkpoint's record and index entries."""
+
+
+@dataclass(frozen=True)
+class Writer:
+    """The write path of a saver.
+
+    A put is rejected if the latest checkpoint has changed since the same run last read or wrote the thread. Explicit forks, and
+    direct calls that did not start from a read (such as imports), are always accepted.
+    """
+
+    codec: Codec
+    memory: Memory
+    namespace: str
+    single_writer: bool
+
+    def put(
+        self,
+        config: RunnableConfig,
+        checkpoint: Checkpoint,
+        metadata: CheckpointMetadata,
+        new_versions: ChannelVersions,
+    ) -> Flow[RunnableConfig]:
+        """Stores a checkpoint atomically."""
+        origin, is_run = Place.of(config), _is_run(config)
+        # A run passes its own id object to the next put. Any other caller passes the one that is returned.
+        place = origin.at(str(checkpoint["id"]) if is_run else unique(checkpoint["id"]))
+        checkpoint = _versions.uniform(checkpoint)
+        merged = dict(get_serializable_checkpoint_metadata(config, metadata))
+        frame = {name: part for name, part in checkpoint.items() if name not in ("id", "channel_values")}
+        encoded = self.codec.encode(merged, "the metadata")
+        fields = {
+            "parent": origin.id,
+            "checkpoint": READABLE.encode(frame, "the checkpoint"),
+            "metadata": encoded,
+            # Filters see the decoded metadata, in which the serializer may have changed values.
+            "terms": _index.terms(self.codec.decode(encoded)),
+        }
+        if not self.memory.is_index_checked:
+            yield from _index.start()
+            self.memory.is_index_checked = True
+
+        ticket = self._ticket(origin, is_run)
+        is_guarded = (
+            self.single_writer and metadata.get("source") != "fork" and (is_run or bool(ticket and ticket.is_read))
+        )
+        run = config["configurable"].get("checkpoint_map", {}).get("") if is_run and place.namespace else None
+        if run is not None:
+            self.memory.claim(place, run)
+        parent = self.memory.parent(origin) if origin.id else Parent()
+        if ticket and parent:
+            head = ticket.head
+        else:
+            head, parent = yield from self._refresh(origin, ticket, is_guarded, run)
+        while True:
+            division = Division(self.codec, head.last, parent.marks)
+            values = checkpoint["channel_values"]
+            transcripts = yield from _transcripts.append(
+                self.codec, place, values, new_versions, parent.record, division
+            )
+            if transcripts is None:
+                return place.config
+            record = fields | {"values": _divide(division, checkpoint, new_versions, parent.record)}
+            # As in other savers, importing an old checkpoint does not make it the latest.
+            is_latest = is_run or is_guarded or origin.id == head.newest or place.id > head.newest
+            try:
+                newest = place.id if is_latest else head.newest
+                written = yield from self._store(place, newest, head, parent, division, record, transcripts)
+            except Conflict as conflict:
+                if conflict.details.get("key") == DELETED and ticket:
+                    raise ThreadDeleted(place.thread_id) from None
+                head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
+            else:
+                self.memory.wrote(origin, place, *written)
+                return place.config
+
+    def _ticket(self, origin: Place, is_run: bool) -> Ticket | None:
+        ticket = self.memory.ticket(origin)
+        # All readers of an empty thread share one ticket. Once it is used, only a run can still be relying on it.
+        return None if ticket and not (origin.id or ticket.is_read or is_run) else ticket
+
+    def _refresh(
+        self, origin: Place, ticket: Ticket | None, is_guarded: bool, run: str | None, own_id: str = ""
+    ) -> Flow[tuple[Head, Parent]]:
+        """Reads the current head and the parent checkpoint, and raises if the writer may not continue."""
+        entry, record, deleted = yield _reads.pairs(
+            [(origin.agent, key) for key in (origin.head, origin.checkpoint, DELETED)], None
+        )
+        head = Head.of(entry)
+        if ticket and deleted.commit_ts > ticket.head.since:
+            raise ThreadDeleted(origin.thread_id)
+        expected = (origin.id, own_id or origin.id, ticket.head.newest if ticket else origin.id)
+        # Parallel calls of a subgraph with `checkpointer=True` share a namespace but belong to one run.
+        is_overtaken = head.newest not in expected and not self.memory.is_claimed_by(origin.at(head.newest), run)
+        is_pruned = bool(ticket and ticket.exists and not record.exists and (ticket.is_read or is_guarded))
+        if is_pruned or (is_guarded and is_overtaken):
+            raise ThreadTakenOver(origin.thread_id, head.newest) if head.newest else ThreadDeleted(origin.thread_id)
+        cached = self.memory.parent(origin)
+        if cached and record.exists and cached.version == record.version:
+            return head, cached
+        return head, (yield from Checkpoints(self.codec, self.memory).parent(origin, record))
+
+    def _store(
+        self,
+        place: Place,
+        newest: str,
+        head: Head,
+        parent: Parent,
+        division: Division,
+        record: Mapping[str, Any],
+        transcripts: Sequence[Put],
+    ) -> Flow[tuple[Head, Parent]]:
+        version = head.version
+        *staged, rest = batches(Put(place.agent, place.item(*item), value) for item, value in division.new.items()) or [
+            []
+        ]
+        for batch in staged:
+            # No record refers to these items yet. The head reserves their numbers and keeps its checkpoint.
+            reserve = Put(place.agent, place.head, {"id": head.newest, "last": division.last})
+            version = (yield from _commit(place, [*batch, reserve], version, head.since)).versions[-1]
+        inherited = parent.record.get("terms", ())
+        operations = [
+            *rest,
+            *transcripts,
+            *_index.entries(place, (term for term in record["terms"] if term not in inherited)),
+            Put(place.agent, place.checkpoint, record),
+            Put(place.agent, place.head, {"id": newest, "last": division.last}),
+        ]
+        # The parent must still exist: pruning it also deletes the items and index entries that the child would share.
+        key = place.at(record["parent"]).checkpoint
+        reads = [Read(self.namespace, place.agent, key, parent.version)] if parent.version else []
+        done = yield from _commit(place, operations, version, head.since, reads)
+        return Head(done.versions[-1], newest, division.last, head.since), Parent(
+            done.versions[-2], record, division.marks
+        )
+
+    def put_writes(
+        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str
+    ) -> Flow[None]:
+        """Stores a task's writes atomically. Existing writes are kept, except special ones such as errors and interrupts."""
+        place = Place.of(config)
+        operations: list[Put | PutIfAbsent] = []
+        for position, (channel, value) in enumerate(writes):
+            index = WRITES_IDX_MAP.get(channel, position)
+            encoded = self.codec.encode(value, f"channel {channel!r}")
+            written = {"task": str(task_id), "path": task_path, "channel": channel, "value": encoded}
+            kind: type[Put] | type[PutIfAbsent] = Put if index < 0 else PutIfAbsent
+            operations.append(kind(place.agent, place.write(str(task_id), index), written))
+        if not operations:
+            return
+        # A run may store a task's writes before the checkpoint that they belong to, and then has no ticket for it.
+        ticket = self.memory.ticket(place)
+        since = ticket.head.since if ticket else self.memory.since(place.thread_id) if _is_run(config) else None
+        try:
+            yield from _commit_writes(place, operations, since)
+        except Conflict:
+            raise ThreadDeleted(place.thread_id) from None
+
+
+def batches(puts: Iterable[Put]) -> list[list[Put]]:
+    """Groups puts that need not be atomic into commits of moderate size."""
+    found: list[list[Put]] = []
+    size = 0
+    for put in puts:
+        length = len(put.key) + len(text(put.value))
+        if not found or size + length > _CHARACTERS_MAX or len(found[-1]) == _OPERATIONS_MAX:
+            found.append([])
+            size = 0
+        found[-1].append(put)
+        size += length
+    return found
+
+
+def _is_run(config: RunnableConfig) -> bool:
+    """Whether a graph run is calling, which passes its runtime in the config."""
+    return any(name.startswith("__pregel_") for name in config["configurable"])
+
+
+def _commit_writes(place: Place, operations: Sequence[Put | PutIfAbsent], since: int | None) -> Flow[None]:
+    """Uses one commit, because a run that finds some of a task's writes assumes that it has all of them."""
+    try:
+        yield from _commit(place, operations, None, since)
+    except (LimitExceeded, Unsupported) as refusal:
+        once = [one for one in operations if isinstance(one, PutIfAbsent)]
+        if isinstance(refusal, ValueTooLarge) or len(once) < 2:
+            raise
+        # Too many operations for one commit, so the first write carries the others.
+        more = [(one.value["channel"], one.value["value"]) for one in once[1:]]
+        first = replace(once[0], value=once[0].value | {"more": more})
+        others = [one for one in operations if isinstance(one, Put)]
+        yield from _commit(place, [*others, first], None, since)
+
+
+def _commit(
+    place: Place,
+    operations: Sequence[Put | PutIfAbsent],
+    head: int | None,
+    since: int | None,
+    reads: Sequence[Read] = (),
+) -> Flow[Commit]:
+    """Commits if the thread was not deleted after `since`, and its head and `reads` still have the given versions."""
+    conditions: list[Condition] = [VersionIs(read.agent, read.key, read.version) for read in reads]
+    if since is not None:
+        conditions.append(Unchanged(place.agent, DELETED, since))
+    if head is not None:
+        conditions.append(VersionIs(place.agent, place.head, head))
+    try:
+        done: Commit = yield commit(operations, conditions, reads)
+    except Refused as refusal:
+        if refusal.details.get("limit") not in VALUE_LIMITS:
+            raise
+        largest = max(operations, key=lambda one: len(text(one.value)))
+        raise ValueTooLarge.of(_describe(place, largest), refusal) from None
+    return done
+
+
+def _divide(
+    division: Division, checkpoint: Checkpoint, new_versions: ChannelVersions, parent: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Returns the stored form of each channel, copied from the parent where the version is unchanged."""
+    before = parent["checkpoint"]["channel_versions"] if parent else {}
+    divided: dict[str, Any] = {}
+    for channel, version in checkpoint["channel_versions"].items():
+        if channel not in new_versions and before.get(channel) == version and channel in parent["values"]:
+            division.keep(channel)
+            divided[channel] = parent["values"][channel]
+        elif channel in checkpoint["channel_values"]:
+            divided[channel] = division.divide(channel, checkpoint["channel_values"][channel])
+    return divided
+
+
+def _describe(place: Place, put: Put | PutIfAbsent) -> str:
+    kind, _, channel, *_ = put.key.split("/")
+    if kind == "c":
+        return f"a checkpoint of thread {place.thread_id!r}"
+    return f"channel {put.value['channel'] if kind == 'w' else unescape(channel)!r} of thread {place.thread_id!r}"
