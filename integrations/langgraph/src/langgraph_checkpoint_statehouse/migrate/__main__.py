@@ -1,0 +1,7 @@
+"""Runs the copy command."""
+
+import sys
+
+from .cli import main
+
+sys.exit(main())
