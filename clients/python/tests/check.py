@@ -15,7 +15,8 @@ ROOT = Path(__file__).resolve().parents[3]
 CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
-SCRIPTS = ["scripts/set-version"]
+SOAK = Path("cluster-tests/soak")
+SCRIPTS = ["scripts/set-version", str(SOAK)]
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
@@ -133,7 +134,7 @@ def main() -> None:
     own = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     parser = argparse.ArgumentParser(prog="check-python", add_help=False, allow_abbrev=False)
     only = parser.add_mutually_exclusive_group()
-    for name in ("--static", "--tests", "--oldest", "--newest", "--bench"):
+    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak"):
         only.add_argument(name, action="store_true")
     parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package)
     chosen, for_pytest = parser.parse_args(sys.argv[1:own]), sys.argv[own + 1 :]
@@ -149,6 +150,8 @@ def main() -> None:
     else:
         fitting = [one for one in PACKAGES if fits(one)]
         enter(home, [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")])
+        if chosen.soak:
+            os.execv(sys.executable, ["python", str(ROOT / SOAK / "soak.py"), *for_pytest])
         if chosen.bench:
             home = ROOT / "integrations" / "langgraph"
             os.environ["PYTHONPATH"] = f"{home / 'tests'}{os.pathsep}{ROOT / CLIENT / 'tests'}"

@@ -27,8 +27,8 @@ public final class ClusterClock implements InstantSource {
     /** So far from the others' a clock may be and is still believed. */
     static final Duration APART_MAX = Duration.ofSeconds(10);
 
-    /** So long a jump ahead must last before it is believed. */
-    static final Duration JUMP_LASTS = Duration.ofMinutes(5);
+    /** A forward jump is accepted once it has lasted this long. The system property is only for the soak test. */
+    static final Duration JUMP_LASTS = Duration.ofMillis(Long.getLong("statehouse.soak.clockJumpMillis", 300_000));
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
     private static final Duration READING_AGE_MAX = Duration.ofSeconds(10);

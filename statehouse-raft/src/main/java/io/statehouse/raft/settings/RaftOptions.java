@@ -54,6 +54,9 @@ public record RaftOptions(
      */
     public static final long FREE_BYTES_MIN = 128L << 20;
 
+    /** The system property is for the soak test, which compresses time. It is not a supported setting. */
+    private static final Duration FLUSH_INTERVAL = Duration.ofMillis(Long.getLong("statehouse.soak.flushMillis", 5_000));
+
     public RaftOptions {
         members = List.copyOf(members);
     }
@@ -71,7 +74,7 @@ public record RaftOptions(
                 1_024,
                 3_500_000,
                 64L << 20,
-                Duration.ofSeconds(5),
+                FLUSH_INTERVAL,
                 Limits.DEFAULT,
                 LogRetention.DEFAULT,
                 MemberTls.NONE,
