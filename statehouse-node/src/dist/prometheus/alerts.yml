@@ -66,6 +66,13 @@ groups:
         annotations:
           summary: "Less than 10 % is free on {{ $labels.instance }}'s disk"
           action: "Set a retention policy (statehousectl retention), or give the node a larger disk."
+      - alert: StatehouseNoRoomForCompaction
+        expr: statehouse_disk_total_bytes > 0 and statehouse_disk_free_bytes < statehouse_disk_reserve_bytes + statehouse_rocksdb_compaction_room_bytes
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has less free disk space than its largest compaction needs"
+          action: "Give the node a larger disk, or delete data and set a retention policy now: reclaiming space takes a compaction too."
       - alert: StatehouseDiskFull
         expr: statehouse_disk_total_bytes > 0 and statehouse_disk_free_bytes < statehouse_disk_reserve_bytes
         labels: { severity: critical }

@@ -66,6 +66,12 @@ final class NodeChecks {
                     Check.DISK,
                     fact + ": it takes only deletes when it leads",
                     "free space on the disk, delete keys, or set a retention policy");
+        } else if (node.diskFreeBytes() - node.diskReserveBytes() < node.diskCompactionRoomBytes()) {
+            found(
+                    Severity.WARNING,
+                    Check.DISK,
+                    fact + ", and compaction may need " + node.diskCompactionRoomBytes() / MIB + " MiB more",
+                    "enlarge the disk, or delete data and set a retention policy now: reclaiming space takes a compaction too");
         } else if (percent < DISK_PERCENT_MIN || node.diskFreeBytes() < 2 * node.diskReserveBytes()) {
             found(Severity.WARNING, Check.DISK, fact, "make room before writes are refused, or set a retention policy");
         }

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param settings the text of every setting by its name, secrets masked
  * @param certificateEndsMillis when each of its certificates ceases to be valid, in milliseconds since 1970, by the
  *     setting that names the file; 0 = the file cannot be read any more
+ * @param diskCompactionRoomBytes free disk space that compaction may need at once; 0 from a node of an earlier release
  */
 public record NodeExamination(
         ClusterStatus status,
@@ -30,10 +31,37 @@ public record NodeExamination(
         long diskTotalBytes,
         long diskReserveBytes,
         Map<String, String> settings,
-        Map<String, Long> certificateEndsMillis) {
+        Map<String, Long> certificateEndsMillis,
+        long diskCompactionRoomBytes) {
     public NodeExamination {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         certificateEndsMillis = Collections.unmodifiableMap(new TreeMap<>(certificateEndsMillis));
+    }
+
+    /** Creates an examination without the room for compaction. */
+    public NodeExamination(
+            ClusterStatus status,
+            String notReadyReason,
+            long clockMillis,
+            long ownClockMillis,
+            Duration callTime,
+            long diskFreeBytes,
+            long diskTotalBytes,
+            long diskReserveBytes,
+            Map<String, String> settings,
+            Map<String, Long> certificateEndsMillis) {
+        this(
+                status,
+                notReadyReason,
+                clockMillis,
+                ownClockMillis,
+                callTime,
+                diskFreeBytes,
+                diskTotalBytes,
+                diskReserveBytes,
+                settings,
+                certificateEndsMillis,
+                0);
     }
 
     /** How far its clock is before the one of this process; a bound on the error is half of the call's time. */

@@ -327,7 +327,8 @@ final class ResponseMapper {
                 answer.getDiskTotalBytes(),
                 answer.getDiskReserveBytes(),
                 settings,
-                certificates);
+                certificates,
+                answer.getDiskCompactionRoomBytes());
     }
 
     static VerifyResult verifyResult(long verifiedTs, VerifyVerdict verdict) {

@@ -104,6 +104,17 @@ class DoctorTest {
     }
 
     @Test
+    void aDiskWithoutRoomForCompactionIsAWarning() {
+        var findings = findings(Patient.WELL.withFree(20 * GIB), Patient.WELL.withFree(21 * GIB), Patient.WELL);
+
+        assertThat(findings).singleElement().satisfies(finding -> {
+            assertThat(finding.about()).isEqualTo("n1");
+            assertThat(finding.severity()).isEqualTo(Severity.WARNING);
+            assertThat(finding.what()).contains("compaction may need 20480 MiB");
+        });
+    }
+
+    @Test
     void clocksThatAreFartherApartThanTheCallsCanExplainAreTold() {
         assertThat(findings(Patient.WELL, Patient.WELL.withClockAhead(509), Patient.WELL))
                 .isEmpty();
@@ -188,7 +199,8 @@ class DoctorTest {
                 100 * GIB,
                 GIB / 2,
                 Map.of("calls.max", patient.value(), "node.id", id),
-                Map.of("tls.cert", certificateEnd));
+                Map.of("tls.cert", certificateEnd),
+                20 * GIB);
         return NodeReport.heard(id + ":1", heard);
     }
 

@@ -114,6 +114,10 @@ class MetricsPageTest {
         assertThat(sum("statehouse_rocksdb_rows_estimate")).isPositive();
         assertThat(sum("statehouse_rocksdb_memtable_bytes")).isPositive();
         assertThat(sum("statehouse_disk_free_bytes")).isPositive();
+        await().atMost(SOON).untilAsserted(() -> {
+            assertThat(sum("statehouse_rocksdb_files")).isPositive();
+            assertThat(sum("statehouse_rocksdb_compaction_room_bytes")).isPositive();
+        });
     }
 
     @Test

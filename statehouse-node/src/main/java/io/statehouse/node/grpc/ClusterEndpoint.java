@@ -99,7 +99,8 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
                 .setClockUnixMillis(node.clockMillis())
                 .setDiskFreeBytes(node.disk().freeBytes())
                 .setDiskTotalBytes(node.disk().totalBytes())
-                .setDiskReserveBytes(node.disk().reserveBytes());
+                .setDiskReserveBytes(node.disk().reserveBytes())
+                .setDiskCompactionRoomBytes(node.compactionRoomBytes());
         new TreeMap<>(node.settings())
                 .forEach((name, value) -> response.addSettings(
                         NodeSetting.newBuilder().setName(name).setValue(value)));

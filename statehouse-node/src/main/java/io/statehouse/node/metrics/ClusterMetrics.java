@@ -78,6 +78,7 @@ final class ClusterMetrics {
     private void showStore() {
         ofStore("rows.estimate", "Estimated number of rows in all tables", StoreFigures::rowsEstimate);
         ofStore("file.bytes", "Bytes of SST files", StoreFigures::fileBytes);
+        ofStore("files", "Live SST files", StoreFigures::files);
         ofStore("live.bytes", "Estimated bytes of live data", StoreFigures::liveBytes);
         ofStore("memtable.bytes", "Bytes in memtables", StoreFigures::memtableBytes);
         ofStore("cache.bytes", "Bytes in the block cache", StoreFigures::cacheBytes);
@@ -87,6 +88,10 @@ final class ClusterMetrics {
                 StoreFigures::readerBytes);
         ofStore("level.zero.files", "SST files at level 0", StoreFigures::levelZeroFiles);
         ofStore("compaction.pending.bytes", "Estimated bytes pending compaction", StoreFigures::compactionBytesPending);
+        ofStore(
+                "compaction.room.bytes",
+                "Free disk space that compaction may need at once",
+                StoreFigures::compactionRoomBytes);
         ofStore("compactions.running", "Running compactions", StoreFigures::compactionsRunning);
         ofStore("flushes.running", "Running memtable flushes", StoreFigures::flushesRunning);
         ofStore(

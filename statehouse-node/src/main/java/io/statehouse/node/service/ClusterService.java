@@ -52,6 +52,7 @@ public final class ClusterService {
             @Nullable String whyNotReady,
             long clockMillis,
             DiskGauge.Space disk,
+            long compactionRoomBytes,
             Map<String, String> settings,
             Map<String, @Nullable Instant> certificateEnds) {}
 
@@ -66,6 +67,7 @@ public final class ClusterService {
                 health.whyNotReady(),
                 clock.millis(),
                 disk.space(),
+                log.figures().store().compactionRoomBytes(),
                 config.shown(),
                 config.security().certificateEnds());
     }
