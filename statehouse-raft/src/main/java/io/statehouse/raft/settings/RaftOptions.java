@@ -55,7 +55,8 @@ public record RaftOptions(
     public static final long FREE_BYTES_MIN = 128L << 20;
 
     /** The system property is for the soak test, which compresses time. It is not a supported setting. */
-    private static final Duration FLUSH_INTERVAL = Duration.ofMillis(Long.getLong("statehouse.soak.flushMillis", 5_000));
+    private static final Duration FLUSH_INTERVAL =
+            Duration.ofMillis(Long.getLong("statehouse.soak.flushMillis", 5_000));
 
     public RaftOptions {
         members = List.copyOf(members);

@@ -45,6 +45,7 @@ import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.retention.DeletedTimelines;
 import io.statehouse.statemachine.retention.Erasure;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.InheritedDeadlines;
 import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
@@ -54,12 +55,14 @@ import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Fingerprint;
 import io.statehouse.statemachine.state.KeptReply;
+import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
 import io.statehouse.statemachine.token.Tokens;
 import io.statehouse.statemachine.view.HeadCache;
 import io.statehouse.statemachine.view.PendingHeads;
+import io.statehouse.statemachine.view.Timelines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -165,7 +168,7 @@ final class Execution {
 
     /** Keys whose deadline log time has passed lose their values before the command, in a commit of their own. */
     private void expireDue(int rowsMax) {
-        List<Key> due = deadlines.takeDue(applied.logWallMillis(), rowsMax, budget.expiry(), heads, unit);
+        List<Key> due = deadlines.takeDue(applied, rowsMax, budget.expiry(), heads, unit);
         if (!due.isEmpty()) {
             CommitPoint point = nextPoint();
             commit(new TxnId("expiry-" + point.commitTs()), Decider.expire(due, heads), point);
@@ -185,6 +188,7 @@ final class Execution {
 
     private Reply retain() {
         deleteEndedTimelines();
+        new InheritedDeadlines(deadlines, heads, unit).step();
         applied = applied.with(retention().tick());
         Parts.dropReleased(applied.logWallMillis(), RELEASED_BY_TICK_MAX, budget.releasedParts(), unit);
         if (applied.quotas() > 0) {
@@ -216,6 +220,9 @@ final class Execution {
         if (raise.level() > applied.featureLevel()) {
             budget = EntryBudget.at(raise.level());
             heads.learnFeatureLevel(raise.level());
+        }
+        if (applied.featureLevel() < FeatureLevel.BOUNDED_STEPS && raise.level() >= FeatureLevel.BOUNDED_STEPS) {
+            Timelines.all(unit).forEach(timeline -> InheritedDeadlines.schedule(timeline, applied.commitTs(), unit));
         }
         applied = applied.withFeatureLevel(raise.level());
         return new Reply.Done();
@@ -336,13 +343,22 @@ final class Execution {
         }
         CommitPoint point = nextPoint();
         return switch (setting) {
-            case CreateTimeline create -> take(new TimelineChanges(point, unit).create(create));
+            case CreateTimeline create -> create(create, point);
             case DeleteTimeline delete -> take(new TimelineChanges(point, unit).delete(delete));
             case SetRetention set -> set(set);
             case SetQuota set -> set(set);
             case CreateToken create -> Tokens.create(create.token().madeAt(applied.logWallMillis()), unit);
             case RevokeToken revoke -> Tokens.revoke(revoke, unit);
         };
+    }
+
+    private Reply create(CreateTimeline create, CommitPoint point) {
+        TimelineChanges.Outcome outcome = new TimelineChanges(point, unit).create(create);
+        LivingTimeline made = outcome.commit() == null ? null : Timelines.find(unit, create.namespace(), create.name());
+        if (made != null && applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+            InheritedDeadlines.schedule(made, applied.commitTs(), unit);
+        }
+        return take(outcome);
     }
 
     private Reply take(TimelineChanges.Outcome change) {

@@ -30,6 +30,7 @@ import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.rebuild.Backfill;
 import io.statehouse.statemachine.retention.DeletedTimelines;
 import io.statehouse.statemachine.retention.HistoryRetention;
+import io.statehouse.statemachine.retention.InheritedDeadlines;
 import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
@@ -341,6 +342,7 @@ public final class StateMachine implements AutoCloseable {
                 || Parts.isReleaseDue(store, logWallMillis)
                 || (now.quotas() > 0 && Quotas.isDue(store))
                 || DeletedTimelines.isDue(store)
+                || InheritedDeadlines.isDue(store)
                 || TimelineChanges.isEndDue(store, logWallMillis);
     }
 

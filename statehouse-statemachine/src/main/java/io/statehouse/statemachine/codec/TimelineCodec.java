@@ -25,6 +25,7 @@ public final class TimelineCodec {
     private static final byte[] BY_FORK = bytes("timeline-fork ");
     private static final byte[] BY_END = bytes("timeline-end ");
     private static final byte[] DELETED = bytes("timeline-deleted ");
+    private static final byte[] DEADLINE_SCANS = bytes("timeline-deadlines ");
 
     private TimelineCodec() {}
 
@@ -148,6 +149,15 @@ public final class TimelineCodec {
 
     public static byte[] deletedKey(TimelineId timeline) {
         return KeyCodec.concat(DELETED, KeyCodec.ofTimeline(timeline));
+    }
+
+    /** Returns the rows of the unfinished scans for inherited deadlines. */
+    public static KeyRange deadlineScans() {
+        return KeyRange.ofPrefix(DEADLINE_SCANS);
+    }
+
+    public static byte[] deadlineScanKey(TimelineId timeline) {
+        return KeyCodec.concat(DEADLINE_SCANS, KeyCodec.ofTimeline(timeline));
     }
 
     public static byte[] encode(Count count) {

@@ -4,6 +4,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
@@ -24,6 +25,7 @@ import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.proof.VersionCount;
 import io.statehouse.statemachine.quota.Quotas;
+import io.statehouse.statemachine.retention.InheritedDeadlines;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
@@ -38,6 +40,9 @@ import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
+import io.statehouse.statemachine.view.Timelines;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +60,9 @@ public final class Rewind {
     private final CommitPoint point;
     /** Whether some version was gone that a later commit had made. */
     private boolean hasErased;
+
+    /** Timelines on which the expiry of an inherited value was undone, and must be scheduled again. */
+    private final Set<TimelineId> withInheritedExpiry = new HashSet<>();
 
     private Rewind(Store store, CommitPoint point) {
         this.store = store;
@@ -144,6 +152,9 @@ public final class Rewind {
         }
         try (WriteUnit unit = new WriteUnit(store)) {
             TimelineChanges.takeBack(point.commitTs(), unit);
+            Timelines.all(unit).stream()
+                    .filter(timeline -> withInheritedExpiry.contains(timeline.timeline()))
+                    .forEach(timeline -> InheritedDeadlines.schedule(timeline, point.commitTs(), unit));
             Quotas.forget(unit, unit);
             if (LogTimeResets.latestMillis(store) != 0) {
                 // Those that were renewed after the commit have their old deadlines again.
@@ -190,6 +201,11 @@ public final class Rewind {
         for (KeyEvent event : commit.events()) {
             keepDeadline(KeyCodec.ofKey(event.key()), unit);
             KeyIndexer.add(KeyCodec.ofKey(event.key()), unit);
+            if (event instanceof KeyEvent.EntryDeleted deleted
+                    && deleted.isExpiry()
+                    && unit.get(Table.HEADS, KeyCodec.ofKey(event.key())) == null) {
+                withInheritedExpiry.add(event.key().agent().timeline());
+            }
             hasErased |= event instanceof KeyEvent.EntryErased;
         }
     }

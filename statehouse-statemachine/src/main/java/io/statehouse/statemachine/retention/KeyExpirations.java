@@ -1,19 +1,26 @@
 package io.statehouse.statemachine.retention;
 
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Allowance;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.KeyHeads;
+import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
+import io.statehouse.statemachine.view.Timelines;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The order in which keys lose their values by time.
@@ -27,32 +34,67 @@ public final class KeyExpirations {
     /** What an expired key costs in addition to its name. */
     private static final long BYTES_PER_KEY = 256;
 
+    /** Bounds the lookups on other timelines in one step. */
+    private static final int TIMELINE_CHECKS_MAX = 4_000;
+
     /** No row is due before; so that nothing is read before it is. Derived, never stored. */
     private long nextMillis = Long.MIN_VALUE;
 
-    /** Puts the rows for the values of a commit that have a deadline. */
+    /** Schedules the deadlines of a commit's values. */
     public void keep(CommittedTransaction commit, WriteUnit unit) {
         for (KeyEvent event : commit.events()) {
             if (event instanceof KeyEvent.EntryPut put && put.expires()) {
-                unit.put(Table.DEADLINES, KeyCodec.ofDeadline(put.expiresMillis(), KeyCodec.ofKey(put.key())), EMPTY);
-                nextMillis = Math.min(nextMillis, put.expiresMillis());
+                schedule(put.key(), put.expiresMillis(), unit);
             }
         }
     }
 
-    /** Takes the next due rows away and returns the keys that still hold the value with that deadline, in order. */
-    public List<Key> takeDue(long logWallMillis, int rowsMax, Allowance bytes, KeyHeads heads, WriteUnit unit) {
+    void schedule(Key key, long expiresMillis, WriteUnit unit) {
+        unit.put(Table.DEADLINES, KeyCodec.ofDeadline(expiresMillis, KeyCodec.ofKey(key)), EMPTY);
+        nextMillis = Math.min(nextMillis, expiresMillis);
+    }
+
+    /** Removes the next due rows and returns, in order, the keys whose value still has that deadline. */
+    public List<Key> takeDue(Applied applied, int rowsMax, Allowance bytes, KeyHeads heads, WriteUnit unit) {
         List<Key> due = new ArrayList<>();
-        for (byte[] row : nextDue(logWallMillis, rowsMax, bytes, unit)) {
+        Map<String, List<LivingTimeline>> timelines = new HashMap<>();
+        Allowance checks = Allowance.of(TIMELINE_CHECKS_MAX);
+        for (byte[] row : nextDue(applied.logWallMillis(), rowsMax, bytes, unit)) {
+            long expiresMillis = KeyCodec.number(row);
+            if (!checks.hasRoom()) {
+                nextMillis = Math.min(nextMillis, expiresMillis);
+                break;
+            }
             unit.delete(Table.DEADLINES, row);
             Key key = KeyCodec.keyOfDeadline(row);
-            // A timeline that was deleted has deadlines, and nothing that could end.
-            boolean isThere = heads.isThere(key.agent().timeline(), key.agent().namespace());
-            if (isThere && heads.headOf(key).expiresMillis() == KeyCodec.number(row)) {
+            // A deleted timeline leaves its deadlines behind.
+            if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
+                continue;
+            }
+            if (heads.headOf(key).expiresMillis() == expiresMillis) {
                 due.add(key);
+            }
+            if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+                var others = timelines.computeIfAbsent(key.agent().namespace(), name -> Timelines.all(unit, name));
+                passOn(key, expiresMillis, others, heads, unit);
+                checks.spend(others.size());
+                bytes.spend(others.size() * (BYTES_PER_KEY + row.length));
             }
         }
         return due;
+    }
+
+    /** Schedules a deadline on the descendants that still see its value, even if the ancestor has overwritten it. */
+    private void passOn(Key key, long expiresMillis, List<LivingTimeline> timelines, KeyHeads heads, WriteUnit unit) {
+        Agent agent = key.agent();
+        for (LivingTimeline timeline : timelines) {
+            if (timeline.ancestors().stream().anyMatch(span -> span.timeline().equals(agent.timeline()))) {
+                Key inherited = new Agent(timeline.timeline(), agent.namespace(), agent.id()).key(key.name());
+                if (heads.headOf(inherited).expiresMillis() == expiresMillis) {
+                    schedule(inherited, expiresMillis, unit);
+                }
+            }
+        }
     }
 
     private List<byte[]> nextDue(long logWallMillis, int rowsMax, Allowance bytes, WriteUnit unit) {

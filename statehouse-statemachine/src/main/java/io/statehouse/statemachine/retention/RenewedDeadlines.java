@@ -112,6 +112,10 @@ public final class RenewedDeadlines {
         if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
             return;
         }
+        if (rows.get(Table.HEADS, KeyCodec.ofKey(key)) == null) {
+            // The value is inherited, and the past of an ancestor does not change.
+            return;
+        }
         KeyHead head = heads.headOf(key);
         if (head.expiresMillis() == expiresMillis && ahead.stream().anyMatch(span -> span.holds(head.commitTs()))) {
             CommittedTransaction commit = read(head.commitTs());

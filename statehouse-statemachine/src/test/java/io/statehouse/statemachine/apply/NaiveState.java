@@ -2,6 +2,7 @@ package io.statehouse.statemachine.apply;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
@@ -32,11 +33,14 @@ import io.statehouse.statemachine.decide.RequestRules;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.CommitPoint;
+import io.statehouse.statemachine.state.Lineage;
 import io.statehouse.statemachine.state.StoredEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -67,6 +71,11 @@ public final class NaiveState {
     private long logMillis;
 
     final NaiveTimelines timelines;
+
+    /** For each timeline that the next tick scans for inherited deadlines, the last commit to scan. */
+    private final Map<TimelineId, Integer> deadlineScans = new HashMap<>();
+
+    private boolean inheritsExpiry;
 
     NaiveState(Limits limits) {
         this(limits, (timeline, namespace) -> CommitTs.ZERO);
@@ -117,10 +126,15 @@ public final class NaiveState {
         }
         if (command instanceof RetainDue) {
             deleteEndedTimelines();
+            scanInheritedDeadlines();
             quotas.tick();
         }
         if (command instanceof RaiseFeatureLevel raise) {
             replies.raise(raise.level());
+            if (!inheritsExpiry && raise.level() >= FeatureLevel.BOUNDED_STEPS) {
+                inheritsExpiry = true;
+                timelines.living().keySet().forEach(timeline -> deadlineScans.put(timeline, commits.size()));
+            }
         }
         if (command instanceof SystemCommand) {
             return new Reply.Done();
@@ -152,6 +166,9 @@ public final class NaiveState {
             C command, BiFunction<C, CommitPoint, NaiveTimelines.Change> changing) {
         NaiveTimelines.Change change =
                 changing.apply(command, new CommitPoint(new CommitTs(commits.size() + 1), logMillis));
+        if (inheritsExpiry && command instanceof CreateTimeline && change.reply() instanceof Reply.Committed made) {
+            deadlineScans.put(new TimelineId(made.versions().getFirst().intValue()), commits.size());
+        }
         if (change.label() != null) {
             commit(command.txnId(), change.label());
         }
@@ -239,16 +256,46 @@ public final class NaiveState {
         };
     }
 
+    private void scanInheritedDeadlines() {
+        deadlineScans.keySet().retainAll(timelines.living().keySet());
+        deadlineScans.forEach((timeline, last) -> {
+            Lineage.Span parent = timelines.parent(timeline);
+            commits.subList((int) parent.upTo().value(), last).stream()
+                    .flatMap(commit -> commit.events().stream())
+                    .filter(event -> event.key().agent().timeline().equals(parent.timeline()))
+                    .map(event -> on(timeline, event.key()))
+                    .filter(key -> deadlineOf(key) != 0)
+                    .forEach(key -> deadlines.add(new Deadline(deadlineOf(key), key)));
+        });
+        deadlineScans.clear();
+    }
+
+    private long deadlineOf(Key key) {
+        List<StoredEntry> history = histories.getOrDefault(key, List.of());
+        return history.isEmpty() ? 0 : history.getLast().expiresMillis();
+    }
+
+    private static Key on(TimelineId timeline, Key key) {
+        return new Agent(timeline, key.agent().namespace(), key.agent().id()).key(key.name());
+    }
+
     private void expireDue(int rowsMax) {
         List<KeyEvent> events = new ArrayList<>();
         CommitTs at = new CommitTs(commits.size() + 1);
         TxnId id = new TxnId("expiry-" + at);
-        for (int rows = 0; rows < rowsMax && !deadlines.isEmpty(); rows++) {
-            Deadline next = deadlines.first();
-            if (next.millis() > logMillis) {
-                break;
-            }
+        for (Deadline next : deadlines.stream()
+                .takeWhile(one -> one.millis() <= logMillis)
+                .limit(rowsMax)
+                .toList()) {
             deadlines.remove(next);
+            for (TimelineId timeline : timelines.living().keySet()) {
+                Key inherited = on(timeline, next.key());
+                if (inheritsExpiry
+                        && timelines.isDescendant(timeline, next.key().agent().timeline())
+                        && deadlineOf(inherited) == next.millis()) {
+                    deadlines.add(new Deadline(next.millis(), inherited));
+                }
+            }
             List<StoredEntry> history = histories.getOrDefault(next.key(), List.of());
             if (!history.isEmpty() && history.getLast().expiresMillis() == next.millis()) {
                 events.add(new KeyEvent.EntryDeleted(next.key(), history.size() + 1L, true));

@@ -74,6 +74,17 @@ final class NaiveTimelines {
         return made == null || commit.isAfter(made.fork) ? timeline : madeOn(made.parent, commit);
     }
 
+    /** Returns the parent of a timeline and its last inherited commit. */
+    Lineage.Span parent(TimelineId timeline) {
+        Made made = Objects.requireNonNull(all.get(timeline));
+        return new Lineage.Span(made.parent, made.fork);
+    }
+
+    boolean isDescendant(TimelineId timeline, TimelineId ancestor) {
+        Made made = all.get(timeline);
+        return made != null && (made.parent.equals(ancestor) || isDescendant(made.parent, ancestor));
+    }
+
     /** The commit that made a timeline. */
     CommitTs created(TimelineId timeline) {
         Made made = all.get(timeline);
