@@ -16,7 +16,7 @@ CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
-SCRIPTS = ["scripts/set-version", str(SOAK)]
+SCRIPTS = ["scripts/set-version", "compatibility/record", str(SOAK)]
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
@@ -97,8 +97,9 @@ class Checks:
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
         self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS)
         self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS)
+        # python_adapters.py imports every framework, and only Python 3.12 has them all.
         mypy = ("mypy", "--strict", "--scripts-are-modules", f"--cache-dir={sys.prefix}/mypy-scripts")
-        self.run("types of the scripts", *mypy, *SCRIPTS)
+        self.run("types of the scripts", *mypy, "--exclude=python_adapters", *SCRIPTS)
         # It asks Git for the files, and a source archive has no repository.
         if (ROOT / ".git").exists():
             self.run("versions", "python", "scripts/set-version", "--check")

@@ -113,7 +113,8 @@ async function test(isChosen, isLong, names) {
   try {
     testFolder(HOME, isChosen, names, environment);
     if (isLong) {
-      testAdapters(names, environment);
+      const { withReleasedData } = await import(join(HOME, "build/test/release-fixtures.js"));
+      await withReleasedData((nodes) => testAdapters(names, { ...environment, STATEHOUSE_TEST_RELEASED: nodes.join(",") }));
     }
   } finally {
     await stop();

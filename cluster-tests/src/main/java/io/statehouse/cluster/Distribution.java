@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Distribution {
     private static final Duration ASSEMBLE_MAX = Duration.ofMinutes(5);
+    private static final Duration BUILD_MAX = Duration.ofMinutes(20);
 
     /** Nothing is packaged while tests run. */
     private static @Nullable Distribution assembled;
@@ -33,6 +34,14 @@ public final class Distribution {
             assembled = known;
         }
         return known;
+    }
+
+    /** Returns the programs of the last release, which are built from the Git history on first use. */
+    public static Distribution lastRelease() {
+        var build = new ProcessBuilder(
+                ProjectRoot.find().resolve("scripts/build-release").toString());
+        Path release = Path.of(Shell.run(build, BUILD_MAX).lines().toList().getLast());
+        return new Distribution(release, release.resolve("dist"));
     }
 
     private void collect() {

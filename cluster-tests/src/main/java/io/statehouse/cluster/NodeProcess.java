@@ -34,9 +34,9 @@ public final class NodeProcess {
     private static final Duration READY_MAX = Duration.ofSeconds(90);
     private static final Duration STOP_MAX = Duration.ofSeconds(40);
 
-    private final Distribution distribution;
     private final Seat seat;
     private final Map<String, String> environment;
+    private Distribution distribution;
     private @Nullable Process process;
 
     NodeProcess(Distribution distribution, Seat seat, Map<String, String> environment) {
@@ -176,6 +176,12 @@ public final class NodeProcess {
     /** Starts it. An empty data directory may become a member of a new cluster only when {@code mayInitialize}. */
     public void start(boolean mayInitialize) {
         startWith(mayInitialize ? List.of("--init") : List.of());
+    }
+
+    /** Starts the stopped node on its data with other binaries, which later starts use too. */
+    public synchronized void restartWith(Distribution replacement) {
+        distribution = replacement;
+        start(false);
     }
 
     /** Starts it with an empty data directory, to be let into the running cluster. */

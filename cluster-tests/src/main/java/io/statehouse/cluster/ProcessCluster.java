@@ -51,17 +51,23 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** The same with settings of {@code statehoused}, by the names of their environment variables. */
     public static ProcessCluster start(String name, Map<String, String> settings) {
-        var directory =
-                ProjectRoot.find().resolve("cluster-tests/target/clusters").resolve(name);
-        Shell.delete(directory);
-        return start(directory, settings, Ground.PLAIN);
+        return start(emptyDirectory(name), settings, Ground.PLAIN);
+    }
+
+    /** Starts a new cluster with the given binaries, such as those of an earlier release. */
+    public static ProcessCluster start(String name, Distribution distribution) {
+        return start(emptyDirectory(name), Map.of(), Ground.PLAIN, distribution);
     }
 
     /** The same in a directory of its own, on any ground. */
     public static ProcessCluster start(Path directory, Map<String, String> settings, Ground ground) {
+        return start(directory, settings, ground, Distribution.assemble());
+    }
+
+    private static ProcessCluster start(
+            Path directory, Map<String, String> settings, Ground ground, Distribution distribution) {
         var environment = new HashMap<>(Map.of("STATEHOUSE_JVM_OPTS", JVM_OPTIONS));
         environment.putAll(settings);
-        var distribution = Distribution.assemble();
         var seats = seats(directory, ground);
         var cluster = new ProcessCluster(IntStream.range(0, SIZE)
                 .mapToObj(i -> {
@@ -78,6 +84,13 @@ public final class ProcessCluster implements AutoCloseable {
             cluster.close();
             throw e;
         }
+    }
+
+    private static Path emptyDirectory(String name) {
+        Path directory =
+                ProjectRoot.find().resolve("cluster-tests/target/clusters").resolve(name);
+        Shell.delete(directory);
+        return directory;
     }
 
     private static List<NodeProcess.Seat> seats(Path directory, Ground ground) {

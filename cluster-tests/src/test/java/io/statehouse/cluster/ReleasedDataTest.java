@@ -10,7 +10,6 @@ import io.statehouse.client.Json;
 import io.statehouse.client.Range;
 import io.statehouse.client.Read;
 import io.statehouse.client.ReplayQuery;
-import io.statehouse.client.RetentionPolicy;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.node.BuildInfo;
@@ -27,7 +26,6 @@ import io.statehouse.statemachine.storage.RocksStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -40,17 +38,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The data directory of a node of each released format opens in this release, whole, and is written on.
- *
- * <p>Beside each stands what the node answered then. A release that changes a format adds a directory:
- * {@code -Dstatehouse.released.record=<number of the format>}. None is ever rewritten.
+ * Opens a data directory of format 1 and compares it with the responses recorded beside it. {@code ReleasedFixturesTest} covers
+ * later formats.
  */
 class ReleasedDataTest {
     private static final Path DIRECTORY = ProjectRoot.find().resolve("cluster-tests/src/test/resources/released");
@@ -130,47 +124,6 @@ class ReleasedDataTest {
         }
     }
 
-    @Test
-    void aFormatIsRecordedOnlyWhenAskedFor() throws IOException {
-        String format = System.getProperty("statehouse.released.record", "");
-        if (!format.isEmpty()) {
-            record(Files.createDirectories(DIRECTORY).resolve(format + ".zip"));
-        }
-        assertThat(formats()).isNotEmpty();
-    }
-
-    private void record(Path archive) throws IOException {
-        assertThat(archive).doesNotExist();
-        List<String> answers;
-        try (var node = EmbeddedStatehouse.at(directory);
-                var client = StatehouseClient.connect(node.address())) {
-            write(client);
-            answers =
-                    answers(client, client.put("ada", "last", Json.EMPTY_OBJECT).commitTs());
-        }
-        pack(archive);
-        Files.write(answersOf(archive), answers);
-    }
-
-    /** Something of everything that is stored. */
-    private static void write(StatehouseClient client) {
-        for (int number = 0; number < COMMITS; number++) {
-            client.commit(commit(number));
-        }
-        var agents = client.agentLayer();
-        agents.execute("events.create_session", Map.of("id", "session"));
-        for (int number = 0; number < 5; number++) {
-            agents.execute(
-                    "events.append",
-                    Map.of("session_id", "session", "type", "custom", "metadata", Map.of("tokens_in", number)));
-        }
-        assertThat(agents.leases("worker").tryAcquire(Duration.ofHours(1), "door"))
-                .isPresent();
-        var unused = agents.tools("worker").once("mail", Json.parse("{\"to\":\"ada\"}"), () -> Json.of("sent"));
-        client.history().setRetention("short", RetentionPolicy.NONE.keepVersions(COMMITS));
-        client.quotas().set(NAMESPACE, 1 << 30, 0, 0);
-    }
-
     private static Commit commit(int number) {
         var commit = Commit.builder()
                 .id("released-" + number)
@@ -228,22 +181,6 @@ class ReleasedDataTest {
 
     private static Path answersOf(Path archive) {
         return Path.of(archive.toString().replace(".zip", ".txt"));
-    }
-
-    /** Without what names the machine that it was recorded on and is made anew. */
-    private void pack(Path archive) throws IOException {
-        try (var zip = new ZipOutputStream(Files.newOutputStream(archive));
-                Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile)
-                    .filter(file -> !List.of("LOG", "in_use.lock")
-                            .contains(file.getFileName().toString()))
-                    .sorted()
-                    .toList()) {
-                var entry = new ZipEntry(directory.relativize(file).toString());
-                zip.putNextEntry(entry.setLastModifiedTime(FileTime.fromMillis(0)));
-                Files.copy(file, zip);
-            }
-        }
     }
 
     private void unpack(Path archive) throws IOException {

@@ -61,6 +61,7 @@ class ScriptsTest {
     @ValueSource(
             strings = {
                 "build",
+                "build-release",
                 "cluster",
                 "compose-test",
                 "mutants",

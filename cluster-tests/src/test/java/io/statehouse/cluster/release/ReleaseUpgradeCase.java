@@ -1,0 +1,189 @@
+package io.statehouse.cluster.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.statehouse.client.Json;
+import io.statehouse.client.Range;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.cluster.Await;
+import io.statehouse.cluster.Distribution;
+import io.statehouse.cluster.Io;
+import io.statehouse.cluster.NodeProcess;
+import io.statehouse.cluster.ProcessCluster;
+import io.statehouse.cluster.Shell;
+import io.statehouse.node.BuildInfo;
+import io.statehouse.statemachine.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replaces the nodes of the last release one at a time, while its Java client and this build's client both write. */
+@Tag("cluster")
+@Tag("alone")
+class ReleaseUpgradeCase {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final int ROUNDS_PER_STEP = 20;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void rollingUpgradeLosesNoAcknowledgedWrite() throws Exception {
+        Distribution released = Distribution.lastRelease();
+        Distribution current = Distribution.assemble();
+        try (var cluster = ProcessCluster.start("ReleaseUpgradeCase", released);
+                var oldClient = new Writer("old", released, cluster);
+                var newClient = new Writer("new", current, cluster)) {
+            List<Writer> writers = List.of(oldClient, newClient);
+            writers.forEach(Writer::awaitProgress);
+            int releasedLevel = featureLevel(cluster);
+
+            for (NodeProcess node : cluster.nodes()) {
+                assertThat(version(cluster, node)).isNotEqualTo(BuildInfo.read().version());
+                assertThat(featureLevel(cluster)).isEqualTo(releasedLevel);
+                replace(cluster, node, current);
+                assertThat(version(cluster, node)).isEqualTo(BuildInfo.read().version());
+                // Old and new nodes each lead the mixed cluster.
+                for (NodeProcess leader : List.of(node, cluster.nodes().getLast())) {
+                    cluster.change(admin -> admin.transferLeadership(leader.id()));
+                    writers.forEach(Writer::awaitProgress);
+                }
+            }
+            Await.until("the feature level rises", TIMEOUT, () -> featureLevel(cluster) == FeatureLevel.LATEST);
+            writers.forEach(Writer::awaitProgress);
+
+            for (Writer writer : writers) {
+                int rounds = writer.stop();
+                cluster.nodes().forEach(node -> assertHasEachWriteOnce(cluster, node, writer.name, rounds));
+            }
+            var get = released.command(
+                    "statehousectl", "get", "old", "round/7", "--json", "--address", cluster.endpoints());
+            assertThat(Shell.run(get, TIMEOUT)).containsPattern("\"value\": ?7\\b");
+        }
+    }
+
+    /** The first node is killed, so that the new binary also recovers from the log of the old one. */
+    private static void replace(ProcessCluster cluster, NodeProcess node, Distribution current) {
+        if (cluster.numberOf(node) == 1) {
+            node.kill();
+        } else {
+            int unused = node.terminate();
+        }
+        node.restartWith(current);
+        node.awaitReady();
+    }
+
+    private static void assertHasEachWriteOnce(ProcessCluster cluster, NodeProcess node, String writer, int rounds) {
+        try (StatehouseClient client = cluster.clientOf(node)) {
+            Map<String, Json> stored = new HashMap<>();
+            client.scan(Range.of(writer).prefix("round/")).forEach(entry -> stored.put(entry.key(), entry.value()));
+
+            assertThat(stored)
+                    .isEqualTo(IntStream.rangeClosed(1, rounds)
+                            .boxed()
+                            .collect(Collectors.toMap(round -> "round/" + round, round -> Json.of(round))));
+            assertThat(client.get(writer, "last").version()).isEqualTo(rounds);
+            assertThat(client.agentLayer()
+                            .query("events.get_session", Map.of("id", writer))
+                            .toString())
+                    .contains("\"event_count\":" + rounds + ",");
+            for (int round = 1; round <= rounds; round += ROUNDS_PER_STEP) {
+                assertThat(client.agentLayer()
+                                .tools("checker")
+                                .once(writer, Json.of(round), () -> Json.of("ran again")))
+                        .isEqualTo(Json.of("done"));
+            }
+            assertThat(client.withTimeout(TIMEOUT)
+                            .admin()
+                            .verify(node.api(), 0, (done, all) -> {})
+                            .intact())
+                    .isTrue();
+        }
+    }
+
+    private static int featureLevel(ProcessCluster cluster) {
+        return Await.value("a leader", TIMEOUT, cluster::leaderStatus).featureLevel();
+    }
+
+    private static String version(ProcessCluster cluster, NodeProcess node) {
+        try (StatehouseClient client = cluster.clientOf(node)) {
+            return client.version().version();
+        }
+    }
+
+    /** A process that runs {@link UpgradeLoad} with the client of a distribution. */
+    private final class Writer implements AutoCloseable {
+        private final String name;
+        private final Path output;
+        private final Path stopFile;
+        private final Process process;
+
+        Writer(String name, Distribution client, ProcessCluster cluster) throws IOException {
+            this.name = name;
+            output = directory.resolve(name + ".out");
+            stopFile = directory.resolve(name + ".stop");
+            String classPath = Files.readAllLines(client.jars().resolve("statehousectl.classpath")).stream()
+                    .map(jar -> client.jars().resolve(jar) + ":")
+                    .collect(Collectors.joining(
+                            "",
+                            "",
+                            Path.of("target/test-classes").toAbsolutePath().toString()));
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            process = new ProcessBuilder(
+                            java,
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            classPath,
+                            UpgradeLoad.class.getName(),
+                            cluster.endpoints(),
+                            name,
+                            stopFile.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
+        }
+
+        void awaitProgress() {
+            int target = acknowledged() + ROUNDS_PER_STEP;
+            Await.until("the " + name + " client makes progress", TIMEOUT, () -> {
+                assertThat(process.isAlive()).as(this::printed).isTrue();
+                return acknowledged() >= target;
+            });
+        }
+
+        /** Returns the number of acknowledged rounds. */
+        int stop() throws IOException, InterruptedException {
+            Files.createFile(stopFile);
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.exitValue()).as(this::printed).isZero();
+            return acknowledged();
+        }
+
+        private int acknowledged() {
+            return (int) printed()
+                    .lines()
+                    .filter(line -> line.startsWith(UpgradeLoad.ACKNOWLEDGED))
+                    .count();
+        }
+
+        private String printed() {
+            return Io.read(() -> Files.readString(output));
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,216 @@
+"""Records what a release promises: its public API, its stored data and its responses.
+
+Needs Python 3.12 (the only version that all adapters support), Node, a JDK, and compiled tests (./scripts/dev).
+"""
+
+import argparse
+import json
+import shutil
+import socket
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+import urllib.request
+import zipfile
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+import agent_methods
+import key_values
+from transcript import Transcript
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+JAVA_ADAPTERS = ("integrations/langchain4j", "integrations/langgraph4j", "integrations/spring-ai")
+NPM_PACKAGES = (
+    "clients/typescript",
+    "integrations/langgraph-js",
+    "integrations/openai-agents-js",
+    "integrations/openclaw",
+)
+READY_SECONDS = 120
+
+
+@dataclass(frozen=True)
+class Node:
+    api: str
+    http: str
+    process: subprocess.Popen[bytes]
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("commit", help="the commit of the release")
+    parser.add_argument("format", type=int, help="the number of its stored format")
+    arguments = parser.parse_args()
+    output = HERE.parent / f"format-{arguments.format}"
+    if output.exists():
+        sys.exit(f"{output} exists; the fixtures of a release are never rewritten")
+    if sys.version_info[:2] != (3, 12):
+        sys.exit("run this with Python 3.12")
+    release = Path(run(ROOT / "scripts/build-release", arguments.commit))
+    build_adapters(release)
+    with tempfile.TemporaryDirectory() as scratch:
+        recorded = Path(scratch, "recorded")
+        recorded.mkdir()
+        build_reducer(release, Path(scratch, "classes"), recorded / "reducers")
+        record_agent_methods(release, Path(scratch, "empty"), recorded)
+        record_data(release, Path(scratch), recorded)
+        record_api(release)
+        shutil.copytree(recorded, output)
+    (HERE.parent / "last-release").write_text(f"{release.name}\n")
+
+
+def build_adapters(release: Path) -> None:
+    goals = (
+        "package",
+        "dependency:build-classpath",
+        "-Dmdep.outputFile=target/compile.classpath",
+        "-DincludeScope=compile",
+    )
+    library(release, "maven", "-q", "-Dquick", "-DskipTests", "-pl", ",".join(JAVA_ADAPTERS), "-am", *goals)
+    for package in NPM_PACKAGES:
+        run("node", release / "clients/typescript/tools/install.js", release / package)
+        run("npm", "--prefix", release / package, "run", "prepack")
+    # The quickest check that installs the release's Python environment.
+    run(
+        "env",
+        f"PYTHON={sys.executable}",
+        release / "scripts/check-python",
+        "--static",
+        release / "integrations/rustic-ai",
+    )
+
+
+def build_reducer(release: Path, classes: Path, output: Path) -> None:
+    node = library(release, "class_path", "statehoused")
+    run(java().with_name("javac"), "--release", "21", "-cp", node, "-d", classes, HERE / "CountingReducer.java")
+    output.mkdir()
+    with zipfile.ZipFile(output / "count.jar", "w") as jar:
+        jar.write(classes / "CountingReducer.class", "CountingReducer.class")
+        jar.writestr("META-INF/services/io.statehouse.node.reducer.SessionReducer", "CountingReducer\n")
+
+
+def record_agent_methods(release: Path, data: Path, output: Path) -> None:
+    with running(release, data, output) as node:
+        transcript = Transcript(node.http, "agents")
+        agent_methods.call_all(transcript)
+    transcript.mask(stored=json.dumps(agent_methods.IMPORTED))
+    transcript.save(output / "agent-methods.jsonl")
+
+
+def record_data(release: Path, scratch: Path, output: Path) -> None:
+    data, backup = scratch / "data", scratch / "backup"
+    with running(release, data, output) as node:
+        ctl = (release / "scripts/statehousectl", "--address", node.api)
+        writes, reads = Transcript(node.http, "agents"), Transcript(node.http, "agents")
+        timelines = key_values.write(writes)
+        write_through_adapters(release, node)
+        tokens = {name: run(*ctl, "token", "create", name, "--grant", "admin:*") for name in ("admin", "revoked")}
+        run(*ctl, "token", "revoke", "revoked")
+        work = agent_methods.call_all(writes)
+        marker = {"operations": [{"agentId": "ada", "key": "last", "json": True}]}
+        last = writes.write("StatehouseService/Commit", transaction=marker)
+        key_values.read_permanent(reads, timelines, int(last["commitTs"]))
+        agent_methods.read_permanent(reads, work)
+        reads.save(output / "reads.jsonl")
+        run(*ctl, "backup", backup)
+        node.process.kill()
+    pack(backup, output / "backup.tar.gz")
+    pack(data, output / "killed.tar.gz")
+    with running(release, data, output):
+        pass
+    pack(data, output / "stopped.tar.gz")
+    with running(release, data, output) as node:
+        resumed = Transcript(node.http, "agents")
+        key_values.resume(resumed, timelines)
+        agent_methods.resume(resumed, work)
+    resumed.mask(stored="\n".join(writes.steps + reads.steps))
+    resumed.save(output / "resume.jsonl")
+    facts = {"last.commit": last["commitTs"], "last.millis": last["wallTimeMs"]}
+    facts |= {f"token.{name}": secret for name, secret in tokens.items()}
+    (output / "recorded.properties").write_text("".join(f"{name}={value}\n" for name, value in facts.items()))
+
+
+def write_through_adapters(release: Path, node: Node) -> None:
+    run(python_of(release), "-B", HERE / "python_adapters.py", node.api)
+    run("node", HERE / "typescript-adapters.mjs", release, node.http)
+    built = [release / adapter / "target" for adapter in JAVA_ADAPTERS]
+    class_path = ":".join(f"{target}/classes:{(target / 'compile.classpath').read_text()}" for target in built)
+    client = library(release, "class_path", "statehousectl")
+    run(java(), "-cp", f"{client}:{class_path}", HERE / "JavaAdapters.java", node.api)
+
+
+def record_api(release: Path) -> None:
+    run(python_of(release), "-B", ROOT / "clients/python/tools/check_api.py", "--record", release)
+    run("node", ROOT / "clients/typescript/tools/check-api.js", "--record", release)
+    jars = [library(release, "class_path", program) for program in ("statehoused", "statehousectl")]
+    class_path = ":".join([*jars, f"{ROOT}/cluster-tests/target/test-classes", f"{ROOT}/cluster-tests/target/classes"])
+    run(java(), "-cp", class_path, "io.statehouse.cluster.release.ApiSurface", release, HERE.parent / "api")
+
+
+@contextmanager
+def running(release: Path, data: Path, output: Path) -> Iterator[Node]:
+    """Runs a single node of the release, and stops it gracefully."""
+    with ExitStack() as sockets:
+        listeners = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
+        api, raft, http = (f"127.0.0.1:{listener.getsockname()[1]}" for listener in listeners)
+    flags = ["--init", "--data-dir", str(data), "--addr", api, "--raft-addr", raft, "--http-addr", http]
+    flags += ["--agent-reducers-dir", str(output / "reducers")]
+    with subprocess.Popen([release / "scripts/statehoused", *flags], stdout=subprocess.DEVNULL) as process:
+        try:
+            deadline = time.monotonic() + READY_SECONDS
+            while not is_ready(http):
+                if process.poll() is not None or time.monotonic() > deadline:
+                    sys.exit("the node of the release did not start")
+                time.sleep(0.1)
+            yield Node(api, http, process)
+        finally:
+            process.terminate()
+
+
+def is_ready(http: str) -> bool:
+    try:
+        with urllib.request.urlopen(f"http://{http}/readyz", timeout=2):
+            return True
+    except OSError:
+        return False
+
+
+def pack(directory: Path, archive: Path) -> None:
+    """Archives a directory without its owner, and without the diagnostic logs and reserved space that a node recreates."""
+
+    def anonymized(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
+        entry.uid, entry.gid, entry.uname, entry.gname = 0, 0, "", ""
+        return None if Path(entry.name).name.startswith(("LOG", "in_use.lock", "ballast")) else entry
+
+    with tarfile.open(archive, "w:gz") as tar:
+        tar.add(directory, ".", filter=anonymized)
+
+
+def python_of(release: Path) -> Path:
+    return release / "target/python3.12/bin/python"
+
+
+def java() -> Path:
+    return Path(library(ROOT, "require_jdk"), "bin/java")
+
+
+def library(root: Path, *command: str) -> str:
+    """Calls a function of scripts/lib.sh."""
+    return run("bash", "-c", '. "$0/scripts/lib.sh" && "$@"', root, *command)
+
+
+def run(*command: str | Path) -> str:
+    done = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+    if done.returncode != 0:
+        sys.exit(f"{done.stdout}{' '.join(map(str, command))} failed")
+    return done.stdout.strip()
+
+
+if __name__ == "__main__":
+    main()
