@@ -1,9 +1,7 @@
-"""What the tests of all adapters share beside the nodes: what goes wrong on every framework alike.
-
-Their `conftest.py` loads it as a plugin.
-"""
+"""Test cases and helpers that all adapters share. Each adapter's `conftest.py` loads this module as a plugin."""
 
 import asyncio
+import os
 import signal
 import socket
 import threading
@@ -14,14 +12,18 @@ from typing import Any
 
 import pytest
 from nodes import Cluster, leader
-from statehouse import AsyncClient, OutcomeUnknown, Refused, Retry, StatehouseError, Unavailable
+from statehouse import AsyncClient, Client, OutcomeUnknown, Refused, Retry, StatehouseError, Unavailable
 
 pytest_plugins = ["common"]
+pytest.register_assert_rewrite("differential")
+
+# No framework may send traces or telemetry from a test.
+os.environ.update(OPENAI_AGENTS_DISABLE_TRACING="1", DISABLE_TELEMETRY="1", DO_NOT_TRACK="1")
 
 
 @contextmanager
 def leader_killed(cluster: Cluster) -> Iterator[threading.Event]:
-    """Kills the leader soon after the body has begun, and starts it again in the end; the event says that it is dead."""
+    """Kills the leader shortly after the body starts, and restarts it at the end. The event is set once it is dead."""
     node = leader(cluster)
     is_dead = threading.Event()
 
@@ -39,13 +41,13 @@ def leader_killed(cluster: Cluster) -> Iterator[threading.Event]:
 
 
 PATIENCE = 60
-"""How long a call may take, in seconds: elections are slow on a busy machine."""
+"""The timeout of a call, in seconds: elections are slow on a busy machine."""
 STEPS = 10
-"""That workers take after the leader has died."""
+"""How many steps workers take after the leader has died."""
 
 
 class Rendezvous:
-    """Lets callers go on when so many have come. Python 3.10 has no `asyncio.Barrier`."""
+    """A barrier for a fixed number of tasks. Python 3.10 has no `asyncio.Barrier`."""
 
     def __init__(self, size: int) -> None:
         self._missing = size
@@ -60,18 +62,18 @@ class Rendezvous:
 
 
 class WorkerCases(ABC):
-    """Two workers go on with one conversation while the leader dies: what is left is the complete run of one."""
+    """Two workers continue one conversation while the leader dies. Exactly one run must be stored, in full."""
 
     refusal: type[Exception]
-    """What the other's run ends with."""
+    """The error of the losing worker."""
 
     @abstractmethod
     async def join(self, client: AsyncClient) -> Callable[[str], Awaitable[object]]:
-        """Reads the conversation, and answers what adds a text to it."""
+        """Reads the conversation, and returns a function that appends a text to it."""
 
     @abstractmethod
     async def texts(self, client: AsyncClient) -> Sequence[str | None]:
-        """What the conversation holds."""
+        """Returns the stored texts."""
 
     @pytest.mark.long
     async def test_one_of_two_workers_outlives_the_leader(self, cluster: Cluster, namespace: str) -> None:
@@ -98,20 +100,54 @@ class WorkerCases(ABC):
         return said
 
 
+class ConstructorCases(ABC):
+    """Every adapter accepts addresses or an existing client, and a timeline."""
+
+    @abstractmethod
+    def open(self, client: Any, **options: Any) -> Any:
+        """Returns the adapter."""
+
+    @abstractmethod
+    async def add(self, adapter: Any, text: str) -> None:
+        """Appends a text to a fixed conversation."""
+
+    @abstractmethod
+    async def texts(self, adapter: Any) -> Sequence[str | None]:
+        """Returns the texts of that conversation."""
+
+    async def test_a_timeline_is_isolated_until_it_is_merged(self, address: str, namespace: str) -> None:
+        async with AsyncClient(address, namespace=namespace) as client:
+            async with self.open(client, namespace=namespace) as main:
+                await self.add(main, "main")
+            # Closing the adapter left the client open.
+            await client.timelines.create("try")
+            async with self.open(address, namespace=namespace, timeline="try") as branch:
+                await self.add(branch, "try")
+            inherited = self.open(client.with_options(timeline="try"), namespace=namespace)
+            assert (await self.texts(main), await self.texts(inherited)) == (["main"], ["main", "try"])
+            await client.timelines.merge("try")
+            await self.add(main, "merged")
+            assert await self.texts(main) == ["main", "try", "merged"]
+
+    def test_a_synchronous_client_is_rejected_by_name(self, address: str) -> None:
+        with Client(address) as client, pytest.raises(TypeError, match=r"pass a statehouse\.AsyncClient"):
+            self.open(client)
+
+
 class ErrorCases(ABC):
-    """What goes wrong is told as one typed error, in one line that says what to do."""
+    """Each failure is one typed error, with a one-line message that names the remedy."""
 
     unserializable: Any = object()
-    """Something that the framework takes and JSON does not."""
-    value_bytes_max: int = 1 << 20
-    """What is larger cannot be stored."""
+    """A value that the framework accepts but JSON cannot represent."""
+    value_bytes_max: int = 64 << 20
+    """The size limit of one item."""
 
     @abstractmethod
     async def write(self, client: AsyncClient, value: Any) -> None:
         """Stores a value through the adapter."""
 
-    async def told(self, client: AsyncClient, value: Any = "x") -> StatehouseError:
-        """The error that a write ends with."""
+    async def error_of(self, client: AsyncClient, value: Any = "x") -> StatehouseError:
+        """Returns the error of a write."""
         async with client:
             with pytest.raises(StatehouseError) as raised:
                 await self.write(client, value)
@@ -122,29 +158,32 @@ class ErrorCases(ABC):
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
             address = f"127.0.0.1:{free.getsockname()[1]}"
-            error = await self.told(AsyncClient(address, retry=Retry(connect_timeout=0.3)))
+            error = await self.error_of(AsyncClient(address, retry=Retry(connect_timeout=0.3)))
         assert isinstance(error, Unavailable)
         assert "does a node listen there?" in str(error)
 
     async def test_a_deadline(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            error = await self.told(AsyncClient(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.5))
+            error = await self.error_of(AsyncClient(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.5))
         assert isinstance(error, Unavailable | OutcomeUnknown)
         assert "within 0.5 s" in str(error)
 
     async def test_a_wrong_token(self, guarded: str) -> None:
-        # A node too busy to answer the first try leaves in doubt what became of that.
+        # If a busy node let the first attempt time out, the outcome would be unknown.
         patient = Retry(try_timeout=PATIENCE)
-        error = await self.told(AsyncClient(guarded, token="sh1.root.wrong", timeout=PATIENCE, retry=patient))
+        error = await self.error_of(AsyncClient(guarded, token="sh1.root.wrong", timeout=PATIENCE, retry=patient))
         assert isinstance(error, Refused)
         assert "pass token=" in str(error)
 
+    @pytest.mark.long
     async def test_a_value_that_is_too_large(self, address: str, namespace: str) -> None:
-        error = await self.told(AsyncClient(address, namespace=namespace, timeout=PATIENCE), "x" * self.value_bytes_max)
+        error = await self.error_of(
+            AsyncClient(address, namespace=namespace, timeout=PATIENCE), "x" * self.value_bytes_max
+        )
         assert isinstance(error, Refused)
         assert f"alueBytesMax is {self.value_bytes_max}" in str(error)
 
     async def test_a_value_that_is_no_json(self, address: str, namespace: str) -> None:
-        error = await self.told(AsyncClient(address, namespace=namespace), self.unserializable)
+        error = await self.error_of(AsyncClient(address, namespace=namespace), self.unserializable)
         assert isinstance(error, TypeError)
         assert "JSON" in str(error)

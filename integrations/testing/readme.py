@@ -8,7 +8,7 @@ _EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
 def run(test: str, address: str) -> dict[str, Any]:
-    """Runs them one after another on this node, and answers the names that they have made. `test` is the caller's file."""
+    """Runs the examples in order against this node, and returns the names they define. `test` is the caller's file."""
     names: dict[str, Any] = {"__name__": "readme"}
     for example in _EXAMPLE.findall((Path(test).resolve().parent.parent / "README.md").read_text()):
         exec(compile(example.replace("localhost:50051", address), "README.md", "exec"), names)

@@ -1,0 +1,124 @@
+"""Building blocks shared by the framework adapters. Applications do not need this module."""
+
+import asyncio
+import json
+import math
+from collections.abc import Awaitable, Callable, Hashable, Sequence
+from typing import Any, TypeVar
+from weakref import WeakValueDictionary
+
+from .aio.client import AsyncClient
+from .aio.transactions import AsyncClientTransaction
+from .changes import Condition, Delete, Operation
+from .exceptions import OutcomeUnknown
+from .sync._conflicts import until_no_conflict
+from .values import Commit
+
+__all__ = ["AsyncAdapter", "KeyedLocks", "pack", "unpack", "until_no_conflict"]
+
+_T = TypeVar("_T")
+_Self = TypeVar("_Self", bound="AsyncAdapter")
+
+_DELETE_BATCH = 1000
+_PACKED = "$json"
+_DEPTH_MAX = 180
+"""The server accepts 200 levels of nesting; the rest is headroom for the adapters' envelopes."""
+
+
+class AsyncAdapter:
+    """Base class that opens or borrows a client, and closes it only if it opened it."""
+
+    def __init__(self, client: AsyncClient | str | None, namespace: str, timeline: str | None) -> None:
+        if not isinstance(client, AsyncClient | str | None):
+            raise TypeError(
+                f"client is a {type(client).__name__}; pass a statehouse.AsyncClient or comma-separated addresses"
+            )
+        self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
+        self._owns_client = self._client is not client
+        self._db = self._client.with_options(namespace=namespace, timeline=timeline)
+
+    async def close(self) -> None:
+        """Closes the connections. A client that was passed in stays open."""
+        if self._owns_client:
+            await self._client.close()
+
+    async def __aenter__(self: _Self) -> _Self:
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self.close()
+
+    async def _commit(self, *operations: Operation, require: Sequence[Condition] = ()) -> Commit:
+        """Commits, and resolves an unknown outcome: a framework would retry a write that was applied."""
+        try:
+            return await self._db.commit(*operations, require=require)
+        except OutcomeUnknown as error:
+            return await self._resolve(error)
+
+    async def _transact(self, work: Callable[[AsyncClientTransaction], Awaitable[_T]]) -> tuple[_T, Commit | None]:
+        """Runs `work` until it commits without a conflict. Returns its result and the commit, if it made one."""
+        attempts: list[tuple[_T, AsyncClientTransaction]] = []
+
+        async def attempt(tx: AsyncClientTransaction) -> None:
+            attempts[:] = [(await work(tx), tx)]
+
+        try:
+            await self._db.transact(attempt)
+        except OutcomeUnknown as error:
+            commit = await self._resolve(error)
+            return attempts[0][0], commit
+        return attempts[0][0], attempts[0][1].commit_result
+
+    async def _resolve(self, error: OutcomeUnknown) -> Commit:
+        fate = await self._db.resolve(error.id)
+        if fate.commit is None:
+            raise error
+        return fate.commit
+
+    async def _delete_keys(self, agent: str, keys: Sequence[str]) -> None:
+        """Deletes keys that readers already ignore, in batches."""
+        for start in range(0, len(keys), _DELETE_BATCH):
+            await self._db.commit(*(Delete(agent, key) for key in keys[start : start + _DELETE_BATCH]))
+
+
+class KeyedLocks:
+    """One `asyncio.Lock` per key and event loop, kept only while it is in use."""
+
+    def __init__(self) -> None:
+        self._locks: WeakValueDictionary[Hashable, asyncio.Lock] = WeakValueDictionary()
+
+    def __getitem__(self, key: Hashable) -> asyncio.Lock:
+        return self._locks.setdefault((asyncio.get_running_loop(), key), asyncio.Lock())
+
+
+def pack(value: Any) -> Any:
+    """Returns a storable form of any value that `json.dumps` accepts; `unpack` reverses it.
+
+    Most values are returned unchanged. One that contains NaN or an infinity, or nests deeper than the server allows,
+    becomes `{"$json": TEXT}`.
+    """
+    if not _is_packed(value) and _is_storable(value, _DEPTH_MAX):
+        return value
+    try:
+        return {_PACKED: json.dumps(value, separators=(",", ":"))}
+    except (RecursionError, TypeError, ValueError):
+        # The client rejects it with an error that names the offending part.
+        return value
+
+
+def unpack(stored: Any) -> Any:
+    """Returns the value that was passed to `pack`."""
+    return json.loads(stored[_PACKED]) if _is_packed(stored) else stored
+
+
+def _is_packed(value: Any) -> bool:
+    return isinstance(value, dict) and len(value) == 1 and isinstance(value.get(_PACKED), str)
+
+
+def _is_storable(value: Any, depth: int) -> bool:
+    if isinstance(value, float):
+        return math.isfinite(value)
+    if not isinstance(value, dict | list | tuple):
+        return True
+    parts = value.values() if isinstance(value, dict) else value
+    return depth > 0 and all(_is_storable(part, depth - 1) for part in parts)
