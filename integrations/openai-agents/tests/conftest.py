@@ -1,5 +1,19 @@
+from collections.abc import AsyncIterator, Callable
+from functools import partial
+
 import agents
+import pytest
+from statehouse import AsyncClient
+
+from statehouse_openai_agents import StatehouseSession
 
 pytest_plugins = ["adapters"]
 
 agents.set_tracing_disabled(True)
+
+
+@pytest.fixture
+async def worker(address: str, namespace: str) -> AsyncIterator[Callable[..., StatehouseSession]]:
+    """Opens the same session as a new object on each call."""
+    async with AsyncClient(address) as client:
+        yield partial(StatehouseSession, "s", client, namespace=namespace)

@@ -1,23 +1,22 @@
-"""What the SDK asks of a session, of its own in-memory class too, and what only this one promises."""
+"""The session contract, checked on SQLiteSession too, and this adapter's own guarantees."""
 
 import asyncio
+import json
+import math
 import threading
 from collections.abc import AsyncIterator
 from typing import Any
 
 import pytest
-from adapters import PATIENCE, STEPS, ErrorCases, Rendezvous, leader_killed
+import released
+from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, Rendezvous, leader_killed
 from agents import Agent, Runner, RunState, SessionSettings, SQLiteSession, function_tool
 from agents.memory import SessionABC
 from nodes import Cluster
-from scripted import Clerk, agent, texts
+from scripted import Clerk, agent, said, texts
 from statehouse import AsyncClient, OutcomeUnknown
 
 from statehouse_openai_agents import SessionChanged, StatehouseSession
-
-
-def said(*texts: str) -> list[Any]:
-    return [{"role": "user", "content": text} for text in texts]
 
 
 @pytest.fixture(params=["statehouse", "sqlite"])
@@ -201,6 +200,49 @@ async def test_runs_of_two_workers_stay_whole_while_the_leader_dies(cluster: Clu
         left = texts(await sessions[0].get_items())
     assert left[1::2] == [f"echo: {text}" for text in left[::2]]
     assert sorted(left[::2]) == sorted(ended)
+
+
+async def test_settings_may_be_a_dict(address: str, namespace: str) -> None:
+    async with StatehouseSession("s", address, namespace=namespace, session_settings={"limit": 2}) as session:
+        for text in ("one", "two"):
+            await Runner.run(agent(), text, session=session)
+        assert texts(await session.get_items()) == ["two", "echo: two"]
+
+
+async def test_unusual_values_round_trip(session: SessionABC) -> None:
+    deep = json.loads("[" * 300 + "]" * 300)
+    values = ["cut \ud83d", {"\udc00": 1}, math.nan, -math.inf, deep, 2**80]
+    items: list[Any] = [*({"role": "user", "content": value} for value in values), {"$json": "1"}]
+    await session.add_items(items)
+    assert json.dumps(await session.get_items()) == json.dumps(items)
+
+
+async def test_large_items_and_long_batches_are_one_commit(address: str, namespace: str) -> None:
+    items = said("x" * 1_500_000, *map(str, range(1100)))
+    async with AsyncClient(address, namespace=namespace) as db:
+        session = StatehouseSession("s", db, namespace=namespace)
+        await session.add_items(items)
+        assert await session.get_items() == items
+        assert len({entry.commit_ts async for entry in db.scan("s")}) == 1
+
+
+async def test_a_session_of_the_previous_release_resumes(address: str, namespace: str) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        await released.restore(__file__, db)
+        session = StatehouseSession("@ada", db, namespace=namespace)
+        await Runner.run(agent(), "c", session=session)
+        assert texts(await session.get_items()) == ["a", "b", "c", "echo: c"]
+
+
+class TestConstructor(ConstructorCases):
+    def open(self, client: Any, **options: Any) -> StatehouseSession:
+        return StatehouseSession("s", client, **options)
+
+    async def add(self, adapter: StatehouseSession, text: str) -> None:
+        await adapter.add_items(said(text))
+
+    async def texts(self, adapter: StatehouseSession) -> list[str]:
+        return texts(await adapter.get_items())
 
 
 class TestErrors(ErrorCases):

@@ -1,4 +1,4 @@
-"""Sessions of the OpenAI Agents SDK in Statehouse."""
+"""OpenAI Agents SDK sessions stored in Statehouse."""
 
 from .session import PastSession, SessionChanged, StatehouseSession
 

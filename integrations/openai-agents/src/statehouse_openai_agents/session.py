@@ -1,41 +1,77 @@
-"""A session as a list of items.
+"""A session stored as a list of items.
 
-It is an agent whose list `items` has the items, numbered by the server, whose key `cleared` has the number of the last one
-that was there when the session was cleared, and whose key `popped` has the number of the last one that was popped.
+Each session is an agent with three head keys. `items` is the list, numbered by the server. Items up to the number in `cleared`
+are hidden, and deleted afterwards. `popped` is written whenever items are removed from the end. Numbers are never reused.
 """
 
+import logging
 import re
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
-from weakref import WeakKeyDictionary
+from typing import Any, TypeVar
 
 from agents import RunContextWrapper, SessionSettings, TResponseInputItem
-from agents.memory import SessionABC, await_session_mutation, resolve_session_limit
+from agents.memory import SessionABC, await_session_mutation, coerce_session_settings, resolve_session_limit
+from agents.memory.session import _CompactionSnapshot
 from statehouse import (
     Append,
     AsyncClient,
     AsyncClientTransaction,
+    Commit,
     Conflict,
     Delete,
     Entry,
-    OutcomeUnknown,
-    Unchanged,
+    Put,
+    StatehouseError,
+    VersionIs,
     item_key,
 )
+from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
 
-_OPERATIONS_MAX = 1000
+from ._runs import Run, Runs
+
+_T = TypeVar("_T")
+_Wrapper = RunContextWrapper[Any] | None
+_Change = Append | Put | Delete
+
+_HEAD_KEYS = ("items", "cleared", "popped")
+_NOT_TOOLS = (None, "message", "reasoning", "compaction")
+"""Item types that record no tool call."""
+_log = logging.getLogger(__name__)
+_write_locks = KeyedLocks()
 
 
 class SessionChanged(Conflict):
-    """Another run has written to the session since this one read it. Nothing of this one is kept; run again to go on."""
+    """Another run wrote to the session after this run read it.
+
+    The tool calls of the rejected run are stored, but its answer is not. Run again to continue from the current history.
+    """
 
 
-class StatehouseSession(SessionABC):
-    """The memory of a talk, for `Runner.run(…, session=…)`.
+@dataclass(frozen=True)
+class _Head:
+    """The head keys of a session at one commit."""
 
-    `client` is the addresses of the nodes, or an `AsyncClient`, which many sessions can share. A run whose session another one
-    has changed meanwhile ends with `SessionChanged`, so no run answers to items that it has not seen; with
-    `single_writer=False` the items of both are kept in the order in which they came.
+    versions: dict[str, int]
+    cleared: int
+    read_ts: int
+
+    @property
+    def last(self) -> int:
+        return self.versions["items"]
+
+
+class StatehouseSession(AsyncAdapter, SessionABC):
+    """Conversation history for `Runner.run(..., session=...)`.
+
+    Args:
+        session_id: Identifies the conversation.
+        client: Node addresses, or an `AsyncClient` that many sessions can share.
+        namespace: The namespace that stores the session, whichever one the client uses.
+        timeline: The timeline to work on. Defaults to the client's.
+        session_settings: Default read settings, as an object or a dict.
+        single_writer: Whether a run fails with `SessionChanged` if another run has written since it read the history.
     """
 
     def __init__(
@@ -44,145 +80,237 @@ class StatehouseSession(SessionABC):
         client: AsyncClient | str | None = None,
         *,
         namespace: str = "openai-agents",
-        session_settings: SessionSettings | None = None,
+        timeline: str | None = None,
+        session_settings: SessionSettings | dict[str, Any] | None = None,
         single_writer: bool = True,
     ) -> None:
         self.session_id = session_id
-        self.session_settings = session_settings
-        self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
-        self._owns_client = self._client is not client
-        self._db = self._client.with_options(namespace=namespace)
-        # An @ in front is the server's.
-        self._agent = re.sub("^[@%]", lambda found: f"%{ord(found[0]):02X}", session_id)
+        self.session_settings = coerce_session_settings(session_settings or SessionSettings())
+        super().__init__(client, namespace, timeline)
+        # Agent IDs cannot be empty, and those that start with @ are reserved.
+        self._agent = re.sub("^[@%]", lambda found: f"%{ord(found[0]):02X}", str(session_id)) or "%"
         self._single_writer = single_writer
-        self._seen: WeakKeyDictionary[RunContextWrapper[Any], int] = WeakKeyDictionary()
-        self._added: WeakKeyDictionary[RunContextWrapper[Any], list[str]] = WeakKeyDictionary()
+        options = self._db.options
+        self._runs = Runs.of((tuple(options.addresses), options.namespace, options.timeline, self._agent))
 
-    async def get_items(
-        self, limit: int | None = None, *, wrapper: RunContextWrapper[Any] | None = None
-    ) -> list[TResponseInputItem]:
-        """The newest items, or all, the oldest first. The runner names itself by `wrapper`, here and below."""
-        items, moment = await self._read(resolve_session_limit(limit, self.session_settings))
-        self._note(wrapper, moment)
+    async def get_items(self, limit: int | None = None, *, wrapper: _Wrapper = None) -> list[TResponseInputItem]:
+        """Returns the latest `limit` items, or all of them, oldest first. The runner passes `wrapper`."""
+        window = self._take_history_window()
+        limit = resolve_session_limit(limit, self.session_settings)
+        if window is not None:
+            window.limit = limit
+        head = await self._head()
+        items = _items(await self._entries(head, limit))
+        if wrapper is not None:
+            self._runs.record_read(self, wrapper, head.versions)
         return items
 
-    async def _read(self, limit: int | None, at: int | datetime | None = None) -> tuple[list[TResponseInputItem], int]:
-        """Items, and the commit as of which they were read."""
-        cleared = await self._db.get(self._agent, "cleared", at=at)
-        moment, first = cleared.read_ts, cleared.value or 0
-        if moment == 0 or (limit is not None and limit <= 0):
-            return [], moment
-        if limit is not None:
-            return [one.value for one in await self._newest(limit, first, moment)], moment
-        found = self._db.scan(self._agent, "items/", at=moment, fresh=moment)
-        return [one.value async for one in found if one.key > item_key("items", first)], moment
+    _windowed_get_items = get_items
 
-    async def _newest(self, limit: int, first: int, moment: int) -> list[Entry]:
-        found: list[Entry] = []
-        last = (await self._db.get(self._agent, "items", at=moment, fresh=moment)).version
-        while last > first and len(found) < limit:
-            # Popped items leave gaps, so this may take more than one round.
-            start = max(first, last - limit + len(found))
-            keys = [item_key("items", number + 1) for number in range(start, last)]
-            page = await self._db.get_many(self._agent, keys, at=moment, fresh=moment)
-            found = [one for one in page if one.exists] + found
-            last = start
-        return found
-
-    async def add_items(
-        self, items: list[TResponseInputItem], *, wrapper: RunContextWrapper[Any] | None = None
-    ) -> None:
-        """Adds items, all or none."""
+    async def add_items(self, items: list[TResponseInputItem], *, wrapper: _Wrapper = None) -> None:
+        """Appends items atomically. Raises `SessionChanged` if the calling run was overtaken."""
         if items:
             await await_session_mutation(self._add(items, wrapper))
 
-    async def _add(self, items: list[TResponseInputItem], wrapper: RunContextWrapper[Any] | None) -> None:
-        seen = self._seen.get(wrapper) if wrapper is not None and self._single_writer else None
-        require = [] if seen is None else [Unchanged(self._agent, key, seen) for key in ("items", "cleared", "popped")]
-        try:
-            commit = await self._db.commit(*(Append(self._agent, "items", item) for item in items), require=require)
-        except OutcomeUnknown as error:
-            # Stored and taken for lost, they would stand there twice, or as a question without an answer.
-            fate = await self._db.resolve(error.id)
-            if fate.commit is None:
-                raise
-            commit = fate.commit
-        except Conflict as error:
-            # What the run has stored so far would be a question without an answer. Who overtook it is not disturbed.
-            if wrapper is not None and (own := self._added.pop(wrapper, [])):
-                await self._db.commit(*(Delete(self._agent, key) for key in own))
-            told = f"another run has changed session {self.session_id!r} since this one read it; run again"
-            raise SessionChanged(told, error.code, error.details) from error
-        self._note(wrapper, commit.commit_ts)
-        if wrapper is not None:
-            self._added.setdefault(wrapper, []).extend(item_key("items", number) for number in commit.versions)
-
-    async def pop_item(self, *, wrapper: RunContextWrapper[Any] | None = None) -> TResponseInputItem | None:
-        """Takes the newest item away and answers it; None when there is none."""
+    async def pop_item(self, *, wrapper: _Wrapper = None) -> TResponseInputItem | None:
+        """Removes and returns the latest item, or returns None if the session is empty."""
         return await await_session_mutation(self._pop(wrapper))
 
-    async def _pop(self, wrapper: RunContextWrapper[Any] | None) -> TResponseInputItem | None:
-        async def work(tx: AsyncClientTransaction) -> tuple[AsyncClientTransaction, TResponseInputItem | None]:
-            first = (await tx.get(self._agent, "cleared")).value or 0
-            for number in range((await tx.get(self._agent, "items")).version, first, -1):
-                newest = await tx.get(self._agent, item_key("items", number))
-                if newest.exists:
-                    tx.delete(self._agent, newest.key)
-                    tx.put(self._agent, "popped", number)
-                    return tx, newest.value
-            tx.discard()
-            return tx, None
+    async def clear_session(self, *, wrapper: _Wrapper = None) -> None:
+        """Removes all items atomically. They stay readable through `at` until retention removes them."""
 
-        tx, item = await self._db.transact(work)
-        if tx.commit_result:
-            self._note(wrapper, tx.commit_result.commit_ts)
-        return item
+        async def clear() -> None:
+            await self._delete_hidden(await self._replace_all([], wrapper))
 
-    async def clear_session(self, *, wrapper: RunContextWrapper[Any] | None = None) -> None:
-        """Takes all items away, at once however many there are; the history keeps them until its retention lets go."""
-        await await_session_mutation(self._clear(wrapper))
-
-    async def _clear(self, wrapper: RunContextWrapper[Any] | None) -> None:
-        async def work(tx: AsyncClientTransaction) -> int:
-            last = (await tx.get(self._agent, "items")).version
-            tx.put(self._agent, "cleared", last)
-            return last
-
-        end = item_key("items", await self._db.transact(work))
-        old = [key async for key in self._db.keys(self._agent, "items/") if key <= end]
-        for start in range(0, len(old), _OPERATIONS_MAX):
-            await self._db.commit(*(Delete(self._agent, key) for key in old[start : start + _OPERATIONS_MAX]))
+        await await_session_mutation(clear())
         if wrapper is not None:
-            # The run goes on with what is there now.
-            await self.get_items(1, wrapper=wrapper)
-
-    def _note(self, wrapper: RunContextWrapper[Any] | None, moment: int) -> None:
-        if wrapper is not None:
-            self._seen[wrapper] = moment
+            self._runs.record_read(self, wrapper, (await self._head()).versions)
 
     def at(self, moment: int | datetime) -> "PastSession":
-        """The session as it was at a time, or right after a commit."""
+        """Returns a read-only view of the session at a time or a `commit_ts`."""
         return PastSession(self, moment)
 
-    async def close(self) -> None:
-        """Closes the connections, unless they are those of a client that was given."""
-        if self._owns_client:
-            await self._client.close()
+    async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
+        """SDK hook for manual compaction: replaces the whole history in one commit."""
+        if self._is_customized():
+            return False
+        await self._try_delete_hidden(await self._replace_all(items, None))
+        return True
 
-    async def __aenter__(self) -> "StatehouseSession":
-        return self
+    async def _get_compaction_snapshot(
+        self, limit: int, *, prune_prefix: Callable[[TResponseInputItem], bool] | None = None
+    ) -> _CompactionSnapshot | None:
+        """SDK hook for automatic compaction: the latest items, and a way to replace them if they are still the latest."""
+        if self._is_customized():
+            return None
+        head = await self._head()
+        entries = await self._entries(head, limit + 1)
+        is_complete = len(entries) <= limit
+        entries = entries if is_complete else entries[1:]
+        keys = [entry.key for entry in entries]
 
-    async def __aexit__(self, *error: object) -> None:
-        await self.close()
+        async def replace_suffix(start: int, output: list[TResponseInputItem]) -> bool:
+            if not keys[start:]:
+                return False
+            return await await_session_mutation(self._replace_suffix(head, keys[start:], output, prune_prefix))
+
+        return _CompactionSnapshot(_items(entries), is_complete, replace_suffix)
+
+    def _is_customized(self) -> bool:
+        """Whether a subclass transforms items on their way in or out, which the compaction hooks would bypass."""
+        names = ("get_items", "add_items", "clear_session")
+        return any(getattr(type(self), name) is not getattr(StatehouseSession, name) for name in names)
+
+    async def _add(self, items: list[TResponseInputItem], wrapper: _Wrapper) -> None:
+        async with _write_locks[self._runs]:
+            run = self._runs.get(wrapper) if self._single_writer else None
+            require = [] if run is None else self._unchanged(run.versions)
+            appends = self._appends(items)
+            try:
+                commit = await self._commit(*appends, require=require)
+            except Conflict as error:
+                if run is None:
+                    raise
+                await self._settle_overtaken(run, items)
+                message = f"another run changed session {self.session_id!r} after this run read it; run again"
+                raise SessionChanged(message, error.code, error.details) from error
+            self._record(wrapper, appends, commit)
+            if run is not None:
+                is_input = all(_field(item, "role") in ("user", "system", "developer") for item in items)
+                run.unanswered = [item_key("items", number) for number in commit.versions] if is_input else []
+
+    async def _settle_overtaken(self, run: Run, items: list[TResponseInputItem]) -> None:
+        """Stores a rejected run's tool calls, so that a retry does not repeat them, or else retracts its input."""
+        unanswered, run.unanswered = run.unanswered, []
+        tools = [index for index, item in enumerate(items) if _field(item, "type") not in _NOT_TOOLS]
+        if tools:
+            await self._commit(*self._appends(items[: tools[-1] + 1]))
+        elif unanswered:
+            # No head key is written, so the other run is not disturbed.
+            await self._commit(*(Delete(self._agent, key) for key in unanswered))
+
+    async def _pop(self, wrapper: _Wrapper) -> TResponseInputItem | None:
+        async def plan(head: _Head) -> tuple[list[_Change], TResponseInputItem | None]:
+            entries = await self._entries(head, 1)
+            return (self._removals([entries[0].key]), _items(entries)[0]) if entries else ([], None)
+
+        return await self._change(wrapper, plan)
+
+    async def _replace_all(self, items: list[TResponseInputItem], wrapper: _Wrapper) -> int:
+        """Returns the number of the last item that is now hidden."""
+
+        async def plan(head: _Head) -> tuple[list[_Change], int]:
+            return [Put(self._agent, "cleared", head.last), *self._appends(items)], head.last
+
+        return await self._change(wrapper, plan)
+
+    async def _replace_suffix(
+        self,
+        seen: _Head,
+        keys: list[str],
+        items: list[TResponseInputItem],
+        is_expired: Callable[[TResponseInputItem], bool] | None,
+    ) -> bool:
+        async def plan(head: _Head) -> tuple[list[_Change], int | None]:
+            if head.versions != seen.versions and [one.key for one in await self._entries(head, len(keys))] != keys:
+                return [], None
+            expired = await self._expired_prefix(head, keys[0], is_expired) if is_expired else 0
+            hide = [Put(self._agent, "cleared", expired)] if expired else []
+            return [*hide, *self._removals(keys), *self._appends(items)], expired
+
+        hidden = await self._change(None, plan)
+        if hidden:
+            await self._try_delete_hidden(hidden)
+        return hidden is not None
+
+    async def _expired_prefix(self, head: _Head, end: str, is_expired: Callable[[TResponseInputItem], bool]) -> int:
+        """Returns the number of the last item of the expired prefix before the key `end`, or 0."""
+        last = 0
+        async for entry in self._db.scan(self._agent, "items/", at=head.read_ts, fresh=head.read_ts):
+            if _number(entry.key) > head.cleared:
+                if entry.key >= end or not is_expired(unpack(entry.value)):
+                    break
+                last = _number(entry.key)
+        return last
+
+    async def _change(self, wrapper: _Wrapper, plan: Callable[[_Head], Awaitable[tuple[list[_Change], _T]]]) -> _T:
+        """Commits the changes planned for the current head, and plans again if the head has moved."""
+
+        async def work(tx: AsyncClientTransaction) -> tuple[list[_Change], _T]:
+            head = await self._head()
+            changes, result = await plan(head)
+            tx.require(*self._unchanged(head.versions))
+            tx.add(*changes)
+            if not changes:
+                tx.discard()
+            return changes, result
+
+        async with _write_locks[self._runs]:
+            (changes, result), commit = await self._transact(work)
+            if commit is not None:
+                self._record(wrapper, changes, commit)
+        return result
+
+    def _record(self, wrapper: _Wrapper, changes: Sequence[_Change], commit: Commit) -> None:
+        moved: dict[str, tuple[int, int]] = {}
+        for change, version in zip(changes, commit.versions, strict=True):
+            if change.key in _HEAD_KEYS:
+                moved[change.key] = (moved[change.key][0] if change.key in moved else version - 1, version)
+        self._runs.record_write(self, wrapper, moved)
+
+    def _unchanged(self, versions: dict[str, int]) -> list[VersionIs]:
+        return [VersionIs(self._agent, key, version) for key, version in versions.items()]
+
+    def _appends(self, items: list[TResponseInputItem]) -> list[_Change]:
+        return [Append(self._agent, "items", pack(item)) for item in items]
+
+    def _removals(self, keys: list[str]) -> list[_Change]:
+        return [Put(self._agent, "popped", _number(keys[0])), *(Delete(self._agent, key) for key in keys)]
+
+    async def _head(self, at: int | datetime | None = None) -> _Head:
+        items, cleared, popped = await self._db.get_many(self._agent, _HEAD_KEYS, at=at)
+        versions = {"items": items.version, "cleared": cleared.version, "popped": popped.version}
+        return _Head(versions, cleared.value or 0, items.read_ts)
+
+    async def _entries(self, head: _Head, limit: int | None) -> list[Entry]:
+        """Reads the latest visible items, oldest first."""
+        most = head.last - head.cleared if limit is None else min(limit, head.last - head.cleared)
+        if most <= 0:
+            return []
+        found = self._db.scan(self._agent, "items/", at=head.read_ts, fresh=head.read_ts, order="last_key", limit=most)
+        return [entry async for entry in found if _number(entry.key) > head.cleared][::-1]
+
+    async def _delete_hidden(self, last: int) -> None:
+        keys = [key async for key in self._db.keys(self._agent, "items/") if _number(key) <= last]
+        await self._delete_keys(self._agent, keys)
+
+    async def _try_delete_hidden(self, last: int) -> None:
+        """The compaction has committed, so a failed cleanup must not be reported as its failure."""
+        try:
+            await self._delete_hidden(last)
+        except StatehouseError as error:
+            _log.warning("could not delete the replaced items of session %r: %s", self.session_id, error)
 
 
 class PastSession:
-    """A session as it was."""
+    """A read-only view of a session at an earlier moment."""
 
     def __init__(self, session: StatehouseSession, moment: int | datetime) -> None:
         self._session = session
         self._moment = moment
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
-        """The newest items of then, or all, the oldest first."""
-        return (await self._session._read(limit, self._moment))[0]
+        """Returns the latest `limit` items at that moment, or all of them, oldest first."""
+        return _items(await self._session._entries(await self._session._head(self._moment), limit))
+
+
+def _items(entries: list[Entry]) -> list[TResponseInputItem]:
+    return [unpack(entry.value) for entry in entries]
+
+
+def _number(key: str) -> int:
+    return int(key.removeprefix("items/"))
+
+
+def _field(item: object, name: str) -> object:
+    return item.get(name) if isinstance(item, dict) else None
