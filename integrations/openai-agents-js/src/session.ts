@@ -1,11 +1,22 @@
 /**
- * The session.
+ * A session stored as numbered items.
  *
- * It is an agent with a key for each item, `items/1` and so on, and the key `span`, which every change of the items writes too. So
- * a run that has read one version of `span` has seen all items that there were at that version.
+ * Each session is an agent with the keys `items/N` and the key `span`, which holds the range of visible numbers and is written by
+ * every change. The keys `operations/FIRST/ID` record the history transactions that were applied since the span began at `FIRST`.
+ * Keys below the span are ignored, and deleted after the commit that hid them.
  */
 
-import type { AgentInputItem, RunContext, RunContextAwareSession } from "@openai/agents";
+import {
+  type AgentInputItem,
+  applySessionHistoryMutations,
+  type RunContext,
+  type RunContextAwareSession,
+  type SessionHistoryRewriteArgs,
+  type SessionHistoryRewriteAwareSession,
+  type SessionHistoryTransactionArgs,
+  type SessionHistoryTransactionAwareSession,
+  UserError,
+} from "@openai/agents";
 import {
   type Commit,
   type Entry,
@@ -13,192 +24,247 @@ import {
   type Moment,
   newId,
   OutcomeUnknown,
-  removeAll,
+  remove,
   Statehouse,
   type StatehouseOptions,
   type Transaction,
 } from "statehouse-client";
+import { canonical, decodeItem, encodeItem } from "./codec.js";
 import { SessionChanged } from "./errors.js";
+import { Runs } from "./runs.js";
+import { digest, parseTransaction } from "./transactions.js";
 
-/** What a session is opened with, beside what the client takes. It lives in the namespace `openai-agents-js` unless another is given. */
+/** Options of a session, in addition to the client's. The default namespace is `openai-agents-js`. */
 export interface StatehouseSessionOptions extends StatehouseOptions {
-  /** The name under which the talk goes on; a new one unless given. */
+  /** Identifies the conversation. Defaults to a new ID. */
   sessionId?: string | undefined;
-  /** Whether a run that was overtaken by another one is refused with `SessionChanged`; true unless said. */
+  /** An existing client. Of the client options, only `namespace`, `timeline`, `timeoutMs` and `actor` apply to it. */
+  client?: Statehouse | undefined;
+  /** Whether a run fails with `SessionChanged` if another run has written since it read the history. Defaults to true. */
   singleWriter?: boolean | undefined;
 }
 
-/** The numbers of the items: from `first` on, before `next`. */
+/** The numbers of the visible items: `first` is inclusive and never decreases, `next` is exclusive. */
 interface Span {
   readonly first: number;
   readonly next: number;
 }
 
+/** Stages a change and returns the new span, or returns nothing to leave the session as it is. */
+type Work = (span: Span, tx: Transaction, entry: Entry<Span>) => Promise<Span | undefined> | Span | undefined;
+
 const SPAN = "span";
-const NONE: Span = { first: 1, next: 1 };
-/** How many keys one commit can take away by their prefix, and how many one by one. */
-const PREFIX_MAX = 10_000;
-const OPERATIONS_MAX = 999;
+const EMPTY: Span = { first: 1, next: 1 };
+const DELETE_BATCH = 1000;
+/** Item types that record no tool call. */
+const NOT_TOOLS = new Set([undefined, "message", "reasoning", "compaction"]);
 
-/** An item, or the text of one that has half of a surrogate pair, such as a text that was cut through an emoji. */
-type Kept = AgentInputItem | { readonly text: string };
-
-/** The memory of a talk, for `run(…, { session })`. */
-export class StatehouseSession implements RunContextAwareSession {
+/** Conversation history for `run(..., { session })`. Every method that changes it is atomic. */
+export class StatehouseSession
+  implements RunContextAwareSession, SessionHistoryRewriteAwareSession, SessionHistoryTransactionAwareSession
+{
   readonly acceptsRunContext = true;
   private readonly id: string;
   private readonly agent: string;
   private readonly singleWriter: boolean;
   private readonly db: Statehouse;
-  /** The version of the span that each run has seen. */
-  private readonly seen = new WeakMap<object, number>();
-  /** The one that each run has read first since it wrote: its model knows no later items. */
-  private readonly known = new WeakMap<object, number>();
+  private readonly runs: Runs;
 
-  constructor({ sessionId = newId(), singleWriter = true, ...options }: StatehouseSessionOptions = {}) {
+  constructor({ sessionId = newId(), singleWriter = true, client, ...given }: StatehouseSessionOptions = {}) {
+    const options = { ...given, namespace: given.namespace ?? "openai-agents-js" };
     this.id = sessionId;
-    // Names of agents that begin with @ are not for everybody.
-    this.agent = sessionId.replace(/^[@%]/, encodeURIComponent);
+    // Agent IDs cannot be empty, and those that start with @ are reserved.
+    this.agent = String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
     this.singleWriter = singleWriter;
-    this.db = new Statehouse({ ...options, namespace: options.namespace ?? "openai-agents-js" });
+    this.db = client?.with(options) ?? new Statehouse(options);
+    this.runs = new Runs(JSON.stringify([options.addresses, options.namespace, options.timeline, this.agent]));
   }
 
   async getSessionId(): Promise<string> {
     return this.id;
   }
 
-  /** The newest items, or all, the oldest first. */
+  /** Returns the latest `limit` items, or all of them, oldest first. */
   async getItems(limit?: number, run?: RunContext): Promise<AgentInputItem[]> {
     const span = await this.db.get<Span>(this.agent, SPAN);
     if (run !== undefined) {
-      this.seen.set(run, span.version);
-      this.known.set(run, this.known.get(run) ?? span.version);
+      this.runs.recordRead(run, span.version);
     }
-    return this.newest(span, limit);
+    return this.latest(span, limit);
   }
 
-  /** The items as they were at a time, or right after a commit. */
+  /** Returns the items as they were at a time or a `commitTs`. */
   async itemsAt(moment: Moment): Promise<AgentInputItem[]> {
-    return this.newest(await this.db.get<Span>(this.agent, SPAN, { at: moment }));
+    return this.latest(await this.db.get<Span>(this.agent, SPAN, { at: moment }));
   }
 
-  private async newest({ value = NONE, readTs }: Entry<Span>, limit = Number.POSITIVE_INFINITY): Promise<AgentInputItem[]> {
-    const { first, next } = value;
-    const start = Math.min(next, Math.max(first, next - limit));
-    const keys = Array.from({ length: next - start }, (_, index) => itemKey("items", start + index));
-    return (await this.db.getMany<Kept>(this.agent, keys, { at: readTs, fresh: readTs })).map(item);
-  }
-
-  /** Adds items, all or none. */
+  /** Appends items. Throws `SessionChanged` if the calling run was overtaken. */
   async addItems(items: AgentInputItem[], run?: RunContext): Promise<void> {
-    if (items.length > 0) {
-      await this.change(run, ({ value = NONE }, tx) => this.append(items, value, tx));
+    if (items.length === 0) {
+      return;
+    }
+    const encoded = items.map(encodeItem);
+    try {
+      await this.checkedChange(run, (span, tx) => this.rewrite(span, span.next, encoded, tx));
+    } catch (error) {
+      const tools = items.map(({ type }) => !NOT_TOOLS.has(type)).lastIndexOf(true) + 1;
+      if (error instanceof SessionChanged && tools > 0) {
+        // These tools have run. Without their record, running again would repeat them.
+        await this.change(run, (span, tx) => this.rewrite(span, span.next, encoded.slice(0, tools), tx));
+      }
+      throw error;
     }
   }
 
-  private append(items: readonly AgentInputItem[], { first, next }: Span, tx: Transaction): Span {
-    for (const [index, one] of items.entries()) {
-      tx.put(this.agent, itemKey("items", next + index), kept(one));
-    }
-    return { first, next: next + items.length };
-  }
-
-  /** Takes the newest item away. */
+  /** Removes and returns the latest item. */
   async popItem(run?: RunContext): Promise<AgentInputItem | undefined> {
     let popped: AgentInputItem | undefined;
-    await this.change(run, async (span, tx) => {
-      [popped] = await this.newest(span, 1);
-      const { first, next } = span.value ?? NONE;
-      if (popped === undefined) {
-        return undefined;
-      }
-      tx.delete(this.agent, itemKey("items", next - 1));
-      return { first, next: next - 1 };
+    await this.checkedChange(run, async (span, tx, entry) => {
+      [popped] = await this.latest(entry, 1);
+      return span.next === span.first ? undefined : this.rewrite(span, span.next - 1, [], tx);
     });
     return popped;
   }
 
-  /** Takes all items away; the history keeps them until its retention lets go. */
-  clearSession(run?: RunContext): Promise<void> {
-    return this.replace([], run);
+  /** Removes all items. They stay readable through `itemsAt` until retention removes them. */
+  async clearSession(run?: RunContext): Promise<void> {
+    await this.deleteBelow(await this.replaceAll([], run));
   }
 
-  /** Puts a summary in the place of all items. */
-  replaceHistoryWithCompaction(items: AgentInputItem[], run?: RunContext): Promise<void> {
-    return this.replace(items, run);
+  /** Replaces all items with a compacted history. */
+  async replaceHistoryWithCompaction(items: AgentInputItem[], run?: RunContext): Promise<void> {
+    // The replacement has committed even if the cleanup fails, and the next cleanup deletes what is left.
+    await this.deleteBelow(await this.replaceAll(items, run)).catch(() => undefined);
   }
 
-  /** In one commit; only what is too much for one is taken away before, the oldest first. */
-  private async replace(items: readonly AgentInputItem[], run: RunContext | undefined): Promise<void> {
-    const known = run && this.known.get(run);
-    if (run !== undefined && known !== undefined) {
-      // The SDK reads again right before it replaces them, when the summary is made already.
-      this.seen.set(run, known);
-      // A program may run again with the same context, and reads again then.
-      this.known.delete(run);
+  /** Rewrites stored function calls. */
+  async applyHistoryMutations({ mutations }: SessionHistoryRewriteArgs): Promise<void> {
+    if (mutations.length === 0) {
+      return;
     }
-    let isDone = false;
-    while (!isDone) {
-      await this.change(run, ({ value = NONE }, tx) => {
-        const { first, next } = value;
-        isDone = next - first <= PREFIX_MAX;
-        if (isDone) {
-          tx.add(removeAll(this.agent, "items/"));
-          return this.append(items, { first: next, next }, tx);
+    await this.change(undefined, async (span, tx, entry) => {
+      const before = await this.latest(entry);
+      const after = applySessionHistoryMutations(before, mutations);
+      const start = before.findIndex((item, index) => canonical(item) !== canonical(after[index]));
+      return start < 0 ? undefined : this.rewrite(span, span.first + start, after.slice(start).map(encodeItem), tx);
+    });
+  }
+
+  /**
+   * Appends items or replaces a suffix, once per `operationId`. Throws `UserError` if the suffix does not match, or if the ID was
+   * used for a different transaction.
+   *
+   * The single-writer check does not apply: the SDK uses transactions to record tools that have already run.
+   */
+  async applyHistoryTransaction(args: SessionHistoryTransactionArgs, run?: RunContext): Promise<void> {
+    const { expected, replacement } = parseTransaction(args);
+    const hashes = Promise.all([digest(args.operationId), digest(args.transaction)]);
+    await this.change(run, async (span, tx, entry) => {
+      const [id, fingerprint] = await hashes;
+      const key = `${itemKey("operations", span.first)}/${id}`;
+      const applied = await tx.get<string>(this.agent, key);
+      if (applied.exists) {
+        if (applied.value !== fingerprint) {
+          throw new UserError("Session history operation was already applied with a different transaction.");
         }
-        for (let number = first; number < first + OPERATIONS_MAX; number++) {
-          tx.delete(this.agent, itemKey("items", number));
-        }
-        return { first: first + OPERATIONS_MAX, next };
-      });
+        return undefined;
+      }
+      if (canonical(await this.latest(entry, expected.length)) !== canonical(expected)) {
+        throw new UserError("Session history suffix no longer matches the transaction precondition.");
+      }
+      tx.put(this.agent, key, fingerprint);
+      return this.rewrite(span, span.next - expected.length, replacement.map(encodeItem), tx);
+    });
+  }
+
+  private async latest({ value = EMPTY, readTs }: Entry<Span>, limit = Number.POSITIVE_INFINITY): Promise<AgentInputItem[]> {
+    const { first, next } = value;
+    const start = Math.min(next, Math.max(first, Math.floor(next - limit)));
+    const keys = Array.from({ length: next - start }, (_, index) => itemKey("items", start + index));
+    return (await this.db.getMany(this.agent, keys, { at: readTs, fresh: readTs })).map((entry) => decodeItem(entry.value));
+  }
+
+  /** Stages the replacement of the items from the number `start` on, and returns the new span. */
+  private rewrite({ first, next }: Span, start: number, encoded: readonly unknown[], tx: Transaction): Span {
+    for (const [index, item] of encoded.entries()) {
+      tx.put(this.agent, itemKey("items", start + index), item);
+    }
+    for (let number = start + encoded.length; number < next; number++) {
+      tx.delete(this.agent, itemKey("items", number));
+    }
+    return { first, next: start + encoded.length };
+  }
+
+  /** Starts a new span with these items, and returns its first number. */
+  private async replaceAll(items: readonly AgentInputItem[], run: RunContext | undefined): Promise<number> {
+    const view = this.runs.get(run);
+    if (view?.known !== undefined) {
+      // The SDK reads again just before the replacement, but the summary was made from the earlier read.
+      view.seen = view.known;
+      view.known = undefined;
+    }
+    const encoded = items.map(encodeItem);
+    let first = 0;
+    await this.checkedChange(run, ({ next }, tx) => {
+      // Skips a number, so that clearing an empty session also forgets its operation IDs.
+      first = next + 1;
+      return this.rewrite({ first, next: first }, first, encoded, tx);
+    });
+    return first;
+  }
+
+  private async deleteBelow(first: number): Promise<void> {
+    const hidden: string[] = [];
+    for await (const key of this.db.keys(this.agent)) {
+      if (Number(key.split("/")[1]) < first) {
+        hidden.push(key);
+      }
+    }
+    for (let start = 0; start < hidden.length; start += DELETE_BATCH) {
+      await this.db.commit(hidden.slice(start, start + DELETE_BATCH).map((key) => remove(this.agent, key)));
     }
   }
 
-  /** Changes the items in one commit, if the run has seen all of them. `work` answers their new span, or nothing to leave them. */
-  private async change(
-    run: RunContext | undefined,
-    work: (span: Entry<Span>, tx: Transaction) => Promise<Span | undefined> | Span | undefined,
-  ): Promise<void> {
-    const seen = this.singleWriter && run !== undefined ? this.seen.get(run) : undefined;
-    const commit = await this.db
-      .transact(async (tx) => {
-        const span = await tx.get<Span>(this.agent, SPAN);
-        if (seen !== undefined && seen !== span.version) {
-          throw new SessionChanged(this.id);
-        }
-        const changed = await work(span, tx);
-        if (changed !== undefined) {
-          tx.put(this.agent, SPAN, changed);
-        }
-        return tx;
-      })
-      .then(
-        ({ result }) => result,
-        (error: unknown) => this.applied(error),
-      );
-    const version = commit?.versions.at(-1);
-    if (run !== undefined && version !== undefined) {
-      this.seen.set(run, version);
-      this.known.delete(run);
-    }
+  /** Like `change`, but throws `SessionChanged` if the run has not seen the current version. */
+  private checkedChange(run: RunContext | undefined, work: Work): Promise<void> {
+    const view = this.singleWriter ? this.runs.get(run) : undefined;
+    return this.change(run, (span, tx, entry) => {
+      if (view !== undefined && view.seen !== entry.version) {
+        throw new SessionChanged(this.id);
+      }
+      return work(span, tx, entry);
+    });
   }
 
-  /** The commit that was applied and not answered. Taken for lost, its items would be added again. */
-  private async applied(error: unknown): Promise<Commit> {
+  /** Commits what `work` stages, and runs it again if the span changed meanwhile. */
+  private change(run: RunContext | undefined, work: Work): Promise<void> {
+    return this.runs.exclusively(async () => {
+      const commit = await this.db
+        .transact(async (tx) => {
+          const entry = await tx.get<Span>(this.agent, SPAN);
+          const changed = await work(entry.value ?? EMPTY, tx, entry);
+          if (changed !== undefined) {
+            tx.put(this.agent, SPAN, changed);
+          }
+          return tx;
+        })
+        .then(
+          ({ result }) => result,
+          (error: unknown) => this.resolve(error),
+        );
+      const version = commit?.versions.at(-1);
+      if (version !== undefined) {
+        this.runs.recordWrite(run, version);
+      }
+    });
+  }
+
+  /** Returns the commit behind an unknown outcome, if it was applied: the caller would otherwise add its items again. */
+  private async resolve(error: unknown): Promise<Commit> {
     const fate = error instanceof OutcomeUnknown ? await this.db.resolve(error.id).catch(() => undefined) : undefined;
     if (fate?.status !== "committed") {
       throw error;
     }
     return fate.commit;
   }
-}
-
-function kept(one: AgentInputItem): Kept {
-  const text = JSON.stringify(one);
-  return /\\ud[89a-f]/i.test(text) ? { text } : one;
-}
-
-function item({ value }: Entry<Kept>): AgentInputItem {
-  const one = value as Kept;
-  return "text" in one ? JSON.parse(one.text) : one;
 }

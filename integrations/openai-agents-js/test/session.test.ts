@@ -1,4 +1,4 @@
-/** What the SDK asks of a session, of its own in-memory class too, and what only this one promises. */
+/** The session contract, checked on MemorySession too, and this adapter's own guarantees. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,23 +7,22 @@ import {
   type AgentInputItem,
   MemorySession,
   type Model,
+  OpenAIResponsesCompactionSession,
   RunContext,
   run,
   type Session,
   setTracingDisabled,
 } from "@openai/agents";
 import { assistantMessage, modelResponder, ScriptedModel } from "@openai/agents/testing";
-import { OutcomeUnknown, type Statehouse, type Transaction } from "statehouse-client";
+import { itemKey, OutcomeUnknown, put, Statehouse, type Transaction } from "statehouse-client";
 import { SessionChanged, StatehouseSession } from "../src/index.js";
-import { options } from "./common.js";
+import { options, said } from "./common.js";
 
 setTracingDisabled(true);
 
-const said = (...texts: string[]): AgentInputItem[] => texts.map((content) => ({ type: "message", role: "user", content }));
-
 const numbers = (from: number, to: number): string[] => Array.from({ length: to - from }, (_, index) => String(from + index));
 
-/** An agent that says this, after it has thought. */
+/** Returns an agent that calls `think` and then answers with the text. */
 const agent = (text: string, think = async (): Promise<void> => undefined): Agent =>
   new Agent({
     name: "scripted",
@@ -35,7 +34,7 @@ const agent = (text: string, think = async (): Promise<void> => undefined): Agen
     ]) as Model,
   });
 
-/** What was said, by both sides. */
+/** Returns the texts of user and assistant messages. */
 const texts = (items: AgentInputItem[]): unknown[] =>
   items.map((one) =>
     "content" in one && Array.isArray(one.content)
@@ -164,4 +163,74 @@ test("the past stays readable", async () => {
   const before = new Date();
   await session.clearSession();
   assert.deepEqual([await session.getItems(), await session.itemsAt(before)], [[], said("a", "b")]);
+});
+
+test("large items and long batches are one commit", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const items = said("x".repeat(1_500_000), ...numbers(0, 1100));
+  await new StatehouseSession(opened).addItems(items);
+  assert.deepEqual(await new StatehouseSession(opened).getItems(), items);
+  const commits = new Set<number>();
+  for await (const { commitTs } of new Statehouse(opened).scan("s")) {
+    commits.add(commitTs);
+  }
+  assert.equal(commits.size, 1);
+});
+
+test("the SDK's compaction keeps more than a small commit holds", async () => {
+  const underlyingSession = new StatehouseSession(options());
+  const photos = said(...numbers(0, 24).map((number) => number.padEnd(200_000, "x")));
+  await underlyingSession.addItems(said("replaced"));
+  const output = photos.map((one) => ({
+    ...one,
+    content: [{ type: "input_text", text: (one as { content: string }).content }],
+  }));
+  const client = { responses: { compact: async () => ({ output }) } } as never;
+  await new OpenAIResponsesCompactionSession({ underlyingSession, client }).runCompaction({ force: true });
+  assert.deepEqual(texts(await underlyingSession.getItems()), texts(photos));
+});
+
+test("values that JSON lacks round-trip", async () => {
+  const session = new StatehouseSession(options());
+  const providerData = {
+    values: [new Uint8Array([0, 255]), Number.NaN, -0, 7n, undefined, new Date(7), new Map([[1, new Set([2])]])],
+    lookalike: { $type: "number", $value: "1" },
+    deep: JSON.parse("[".repeat(300) + "]".repeat(300)),
+  };
+  const items = [{ role: "user", content: "a", providerData }, { text: "not an envelope" }] as AgentInputItem[];
+  await session.addItems(items);
+  assert.deepEqual(await session.getItems(), items);
+});
+
+test("clearing a session leaves only its span", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const session = new StatehouseSession(opened);
+  await session.applyHistoryTransaction({ operationId: "1", transaction: { type: "append_items", items: said("a") } });
+  await session.clearSession();
+  for await (const key of new Statehouse(opened).keys("s")) {
+    assert.equal(key, "span");
+  }
+});
+
+test("a session of the previous release resumes", async () => {
+  const opened = { ...options(), sessionId: "@ada" };
+  await new Statehouse(opened).commit([
+    put("%40ada", "span", { first: 3, next: 5 }),
+    put("%40ada", itemKey("items", 3), { type: "message", role: "user", content: "a" }),
+    put("%40ada", itemKey("items", 4), { text: '{"type":"message","role":"user","content":"cut \\ud83d"}' }),
+  ]);
+  const session = new StatehouseSession(opened);
+  await run(agent("c"), "b", { session });
+  assert.deepEqual(texts(await session.getItems()), ["a", "cut \ud83d", "b", "c"]);
+});
+
+test("an existing client and a timeline", async () => {
+  const { namespace, ...rest } = options();
+  const client = new Statehouse(rest);
+  const main = new StatehouseSession({ client, namespace, sessionId: "s" });
+  await main.addItems(said("main"));
+  await client.with({ namespace }).timelines.create("try");
+  const branch = new StatehouseSession({ client, namespace, sessionId: "s", timeline: "try" });
+  await branch.addItems(said("try"));
+  assert.deepEqual([await main.getItems(), await branch.getItems()], [said("main"), said("main", "try")]);
 });

@@ -1,0 +1,91 @@
+/** A run is rejected only if another run overtook it, and the record of its tools survives. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Agent, MemorySession, run, type Session, setTracingDisabled, type Tool, tool } from "@openai/agents";
+import { assistantMessage, functionCall, modelResponder, ScriptedModel } from "@openai/agents/testing";
+import { z } from "zod";
+import { SessionChanged, StatehouseSession } from "../src/index.js";
+import { options, said } from "./common.js";
+
+setTracingDisabled(true);
+
+const answering = (): Agent => new Agent({ name: "answering", model: new ScriptedModel([[assistantMessage("Yes.")]]) });
+
+/** Returns an agent that calls all its tools in parallel, and then answers. */
+const calling = (...tools: Tool[]): Agent =>
+  new Agent({
+    name: "calling",
+    tools,
+    model: new ScriptedModel([
+      tools.map(({ name }) => functionCall(name, { input: "?" }, { callId: name })),
+      [assistantMessage("Done.")],
+    ]),
+  });
+
+const toolThat = (act: () => Promise<unknown>): Tool =>
+  tool({
+    name: "act",
+    description: "Acts.",
+    parameters: z.object({ input: z.string() }),
+    errorFunction: null,
+    execute: () => act().then(() => "receipt"),
+  });
+
+const kinds = async (session: Session): Promise<unknown[]> =>
+  (await session.getItems()).map((item) => ("role" in item ? item.role : item.type));
+
+test("parallel agent tools may share the session", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const session = new StatehouseSession(opened);
+  const tools = [session, new StatehouseSession(opened)].map((shared, index) =>
+    answering().asTool({ toolName: `t${index}`, toolDescription: "Knows.", runOptions: { session: shared } }),
+  );
+  assert.equal((await run(calling(...tools), "Ask", { session })).finalOutput, "Done.");
+  assert.equal((await session.getItems()).length, 10);
+});
+
+for (const [name, act] of Object.entries({
+  add: (session: Session) => session.addItems(said("note")),
+  clear: (session: Session) => session.clearSession(),
+  run: (session: Session) => run(answering(), "nested", { session }),
+})) {
+  test(`a tool may write to the session of its run: ${name}`, async () => {
+    const session = new StatehouseSession(options());
+    assert.equal((await run(calling(toolThat(() => act(session))), "Go", { session })).finalOutput, "Done.");
+  });
+}
+
+test("of two concurrent runs on one session object, one is rejected", async () => {
+  const session = new StatehouseSession(options());
+  const waiting: (() => void)[] = [];
+  const meet = modelResponder(async () => {
+    await new Promise<void>((resolve) => {
+      if (waiting.push(resolve) === 2) {
+        for (const release of waiting) {
+          release();
+        }
+      }
+    });
+    return [assistantMessage("Yes.")];
+  });
+  const runs = ["a", "b"].map((text) => run(new Agent({ name: text, model: new ScriptedModel([meet]) }), text, { session }));
+  assert.deepEqual((await Promise.allSettled(runs)).map(({ status }) => status).sort(), ["fulfilled", "rejected"]);
+});
+
+test("an overtaken run keeps the tools that it ran", async () => {
+  const opened = { ...options(), sessionId: "s" };
+  const session = new StatehouseSession(opened);
+  const overtaken = toolThat(() => new StatehouseSession(opened).addItems(said("Status?")));
+  await assert.rejects(run(calling(overtaken), "Buy", { session }), SessionChanged);
+  assert.deepEqual(await kinds(session), ["user", "user", "function_call", "function_call_result"]);
+});
+
+for (const open of [() => new MemorySession(), () => new StatehouseSession(options())] as (() => Session)[]) {
+  test(`${open().constructor.name}: a tripped output guardrail keeps the tools that ran`, async () => {
+    const session = open();
+    const outputGuardrails = [{ name: "trip", execute: async () => ({ tripwireTriggered: true, outputInfo: null }) }];
+    await assert.rejects(run(calling(toolThat(async () => undefined)).clone({ outputGuardrails }), "Pay", { session }));
+    assert.deepEqual(await kinds(session), ["user", "function_call", "function_call_result"]);
+  });
+}
