@@ -1,4 +1,4 @@
-"""What ADK asks of a service, of its own in-memory class too, and what only this one promises."""
+"""The service contract, checked on InMemorySessionService too, and this adapter's own guarantees."""
 
 import asyncio
 import math
@@ -6,14 +6,17 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any
 
 import pytest
-from adapters import ErrorCases, Rendezvous, WorkerCases
+import released
+from adapters import ConstructorCases, ErrorCases, Rendezvous, WorkerCases
 from google.adk.errors._stale_session_error import StaleSessionError
 from google.adk.errors.already_exists_error import AlreadyExistsError
 from google.adk.errors.session_not_found_error import SessionNotFoundError
 from google.adk.events import Event, EventActions
+from google.adk.platform import time as platform_time
+from google.adk.platform import uuid as platform_uuid
 from google.adk.sessions import BaseSessionService, InMemorySessionService, Session
 from google.adk.sessions.base_session_service import GetSessionConfig
-from google.genai.types import Blob, Content, Part
+from google.genai.types import Blob, Content, FunctionResponse, Part
 from statehouse import AsyncClient
 
 from statehouse_google_adk import StatehouseSessionService
@@ -209,6 +212,112 @@ async def test_shared_state_takes_writers_at_once(address: str, namespace: str) 
         assert await service.get_user_state(**ADA) == {str(number): number for number in range(10)}
 
 
+async def test_state_that_is_not_json_is_stored_as_text(address: str, namespace: str) -> None:
+    async with StatehouseSessionService(address, namespace=namespace) as service:
+        session = await service.create_session(**S, state={"app:f": len})
+        await service.append_event(session, event("cut \ud83d", f=len, n=math.inf, half="\ud83d"))
+        loaded = await service.get_session(**S)
+    assert loaded is not None
+    assert loaded.state == {"app:f": repr(len), "f": repr(len), "n": math.inf, "half": "\ud83d"}
+    assert texts(loaded) == ["cut \ud83d"]
+
+
+async def test_large_events_and_long_batches_are_one_commit(address: str, namespace: str) -> None:
+    photo = Event(author="a", content=Content(parts=[Part.from_bytes(data=b"\xff" * 900_000, mime_type="image/jpeg")]))
+    async with AsyncClient(address, namespace=namespace) as db:
+        service = StatehouseSessionService(db, namespace=namespace)
+        session = await service.create_session(**S)
+        await service.append_events(session, [photo, *(event(str(number)) for number in range(1001))])
+        loaded = await service.get_session(**S)
+        assert len({entry.commit_ts async for entry in db.scan("shop/ada/s")}) == 1
+    assert loaded is not None
+    assert loaded.events == session.events
+
+
+@pytest.mark.parametrize("scope", ["", "user:", "app:"])
+async def test_state_may_outgrow_the_servers_patches(address: str, namespace: str, scope: str) -> None:
+    state: Any = {f"{scope}a": "a" * 600_000, f"{scope}b": "b" * 600_000, f"{scope}c": None}
+    async with StatehouseSessionService(address, namespace=namespace) as service:
+        session = await service.create_session(**S)
+        outdated = session.model_copy(deep=True)
+        for name, value in state.items():
+            await service.append_event(session, event("x", **{name: value}))
+        with pytest.raises(StaleSessionError):
+            await service.append_event(outdated, event("x", **state))
+        created = await service.create_session(**ADA, state=state)
+        loaded = await service.get_session(**S)
+    assert loaded is not None
+    assert loaded.state == created.state == state
+
+
+async def test_a_rejected_event_changes_neither_the_session_nor_itself(address: str, namespace: str) -> None:
+    async with StatehouseSessionService(address, namespace=namespace) as service:
+        session = await service.create_session(**S)
+        await service.append_event(session.model_copy(deep=True), event("first"))
+        late = event("late", temp_t=1)
+        with pytest.raises(StaleSessionError):
+            await service.append_event(session, late)
+    assert (session.state, late.actions.state_delta) == ({}, {"temp:t": 1})
+
+
+async def test_a_batch_does_not_bypass_a_subclass(address: str, namespace: str) -> None:
+    class Redacting(StatehouseSessionService):
+        async def append_event(self, session: Session, _: Event) -> Event:
+            return await super().append_event(session, event("redacted"))
+
+    async with Redacting(address, namespace=namespace) as service:
+        await service.append_events(await service.create_session(**S), [event("secret")])
+        assert texts(await service.get_session(**S)) == ["redacted"]
+
+
+async def test_ids_and_times_come_from_adks_providers(address: str, namespace: str) -> None:
+    """Deterministic runtimes replace them."""
+    platform_uuid.set_id_provider(lambda: "fixed")
+    platform_time.set_time_provider(lambda: 7.0)
+    try:
+        async with StatehouseSessionService(address, namespace=namespace) as service:
+            session = await service.create_session(**ADA)
+    finally:
+        platform_uuid.reset_id_provider()
+        platform_time.reset_time_provider()
+    assert (session.id, session.last_update_time) == ("fixed", 7.0)
+
+
+async def test_a_uri_names_addresses_namespace_and_timeline(address: str, namespace: str) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        await db.timelines.create("try")
+        uri = f"statehouse://{address},{address}/{namespace}?timeline=try"
+        async with StatehouseSessionService(uri=uri, agents_dir=".") as service:
+            await service.create_session(**S)
+        assert (await db.with_options(timeline="try").get("shop", "sessions/ada/s")).exists
+    with pytest.raises(ValueError, match="unknown option 'timelin'"):
+        StatehouseSessionService(uri="statehouse://?timelin=try")
+
+
+async def test_a_session_of_the_previous_release_resumes(address: str, namespace: str) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        await released.restore(__file__, db)
+        service = StatehouseSessionService(db, namespace=namespace)
+        session = await service.get_session(**S)
+        assert session is not None
+        assert session.state == {"x": 2, "app:a": [1], "user:u": None}
+        assert session.events[0].content == event("one").content
+        assert math.isnan(session.events[0].avg_logprobs or 0)
+        await service.append_event(session, event("two"))
+        assert texts(await service.get_session(**S)) == ["one", "two"]
+
+
+class TestConstructor(ConstructorCases):
+    def open(self, client: Any, **options: Any) -> StatehouseSessionService:
+        return StatehouseSessionService(client, **options)
+
+    async def add(self, adapter: StatehouseSessionService, text: str) -> None:
+        await adapter.append_event(await adapter.get_session(**S) or await adapter.create_session(**S), event(text))
+
+    async def texts(self, adapter: StatehouseSessionService) -> list[str | None]:
+        return texts(await adapter.get_session(**S))
+
+
 class TestWorkers(WorkerCases):
     refusal = StaleSessionError
 
@@ -224,4 +333,5 @@ class TestWorkers(WorkerCases):
 class TestErrors(ErrorCases):
     async def write(self, client: AsyncClient, value: Any) -> None:
         service = StatehouseSessionService(client, namespace=client.options.namespace)
-        await service.create_session(**S, state={"value": value})
+        content = Content(parts=[Part(function_response=FunctionResponse(name="f", response={"value": value}))])
+        await service.append_event(await service.create_session(**S), Event(author="a", content=content))

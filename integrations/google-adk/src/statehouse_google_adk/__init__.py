@@ -1,4 +1,4 @@
-"""Sessions of the Agent Development Kit in Statehouse."""
+"""Google ADK sessions stored in Statehouse."""
 
 from .service import StatehouseSessionService
 

@@ -1,214 +1,220 @@
 """Sessions, their events, and the state that they share.
 
-An app is an agent with the keys `state`, `users/USER` for the state of a user, and `sessions/USER/SESSION`, which holds the
-state of a session and the number of its log. The events are the list `LOG/events` of the agent `APP/USER/SESSION`. A session
-that was deleted and is created anew has another log.
+An app is an agent with the keys `state`, `users/USER` (a user's state) and `sessions/USER/SESSION` (a session's head: its state
+and its log number). The events are the list `LOG/events` of the agent `APP/USER/SESSION`. A session that is deleted and created
+again gets a new log number.
 """
 
 import asyncio
-import math
 import re
-import time
-import uuid
-from base64 import b64encode
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
-from urllib.parse import unquote
-from weakref import WeakValueDictionary
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from google.adk.errors._stale_session_error import StaleSessionError
 from google.adk.errors.already_exists_error import AlreadyExistsError
 from google.adk.errors.session_not_found_error import SessionNotFoundError
 from google.adk.events import Event
+from google.adk.platform import time as platform_time
+from google.adk.platform import uuid as platform_uuid
 from google.adk.sessions import BaseSessionService, Session, State
 from google.adk.sessions.base_session_service import GetSessionConfig, ListSessionsResponse
-from pydantic_core import PydanticSerializationError, to_jsonable_python
 from statehouse import (
     Append,
     AsyncClient,
-    Commit,
+    AsyncClientTransaction,
     Conflict,
-    Delete,
     Entry,
     JsonPatch,
-    OutcomeUnknown,
+    LimitExceeded,
+    NotApplicable,
+    Put,
     UnserializableValue,
     VersionIs,
     item_key,
 )
-from statehouse.changes import Operation
+from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
 
-_OPERATIONS_MAX = 1000
+from ._state import Delta, additions, merged, unpacked
+
+_MARKER = re.compile(r"(\d+)\.(\d+)")
+"""The log number and head version that a `Session` object was read at."""
 
 
-class StatehouseSessionService(BaseSessionService):
-    """Keeps sessions for `Runner(…, session_service=…)`.
+class StatehouseSessionService(AsyncAdapter, BaseSessionService):
+    """Session service for `Runner(..., session_service=...)`.
 
-    `client` is the addresses of the nodes, or an `AsyncClient` with whatever else it needs, such as a token. An event is stored
-    with its changes of state in one commit, and only if the session is still as the caller knows it: else it is a
-    `StaleSessionError`.
+    Args:
+        client: Node addresses, or an existing `AsyncClient`.
+        namespace: The namespace that stores the sessions, whichever one the client uses.
+        timeline: The timeline to work on. Defaults to the client's.
+        uri: `statehouse://ADDRESSES/NAMESPACE?timeline=NAME`, as ADK's server passes it. Every part is optional, and
+            overrides the matching argument.
+        agents_dir: Passed by ADK's server, and ignored.
     """
 
-    def __init__(self, client: AsyncClient | str | None = None, *, namespace: str = "google-adk") -> None:
-        self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
-        self._owns_client = self._client is not client
-        self._db = self._client.with_options(namespace=namespace)
-        self._appending: WeakValueDictionary[tuple[Any, ...], asyncio.Lock] = WeakValueDictionary()
+    def __init__(
+        self,
+        client: AsyncClient | str | None = None,
+        *,
+        namespace: str = "google-adk",
+        timeline: str | None = None,
+        uri: str = "",
+        agents_dir: str | None = None,
+    ) -> None:
+        parts = urlsplit(uri)
+        query = dict(parse_qsl(parts.query))
+        timeline = query.pop("timeline", timeline)
+        if query:
+            raise ValueError(f"the session service URI has the unknown option {min(query)!r}; use only 'timeline'")
+        super().__init__(parts.netloc or client, unquote(parts.path.strip("/")) or namespace, timeline)
+        self._append_locks = KeyedLocks()
         self._storing: set[asyncio.Task[None]] = set()
-        """Held here, for an event loop lets go of a task that nobody holds."""
+        """Strong references to the appends in flight; an event loop keeps only weak ones."""
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        # A batch would bypass the subclass's append_event, so it appends one event at a time, as ADK's services do.
+        own = StatehouseSessionService
+        if cls.append_event is not own.append_event and cls.append_events is own.append_events:
+            cls.append_events = BaseSessionService.append_events  # type: ignore[method-assign]
 
     async def create_session(
         self, *, app_name: str, user_id: str, state: dict[str, Any] | None = None, session_id: str | None = None
     ) -> Session:
-        """Begins a session."""
-        session_id = (session_id or "").strip() or str(uuid.uuid4())
-        app, user, key = _escaped(app_name), _escaped(user_id), _key(user_id, session_id)
+        """Creates a session. Raises `AlreadyExistsError` if the ID is in use."""
+        session_id = (session_id or "").strip() or platform_uuid.new_uuid()
+        app, key = _app(app_name), _head_key(user_id, session_id)
+        delta = Delta.of([state or {}])
         head = await self._db.get(app, key)
-        of_app, of_user, own = _scopes(state or {})
-        value = {"log": head.version + 1, "state": own, "updated": time.time()}
-        shared = _shared(app, user, of_app, of_user)
         taken = AlreadyExistsError(f"Session with id {session_id} already exists.")
         if head.exists:
             raise taken
+        value = {"log": head.version + 1, "state": delta.session, "updated": platform_time.get_time()}
         try:
-            # Events change the state by patches, so it begins as one: a larger state than those can change is refused here.
-            begin = JsonPatch(app, key, [{"op": "add", "path": "", "value": value}])
-            await self._commit(begin, *shared, require=VersionIs(app, key, head.version))
+            await self._write(app_name, user_id, key, head.version, value, delta, [])
         except Conflict:
             raise taken from None
         session = await self.get_session(app_name=app_name, user_id=user_id, session_id=session_id)
         if session is None:
-            raise SessionNotFoundError(f"Session {session_id} was deleted at once.")
+            raise SessionNotFoundError(f"Session {session_id} was deleted while it was being created.")
         return session
 
     async def get_session(
         self, *, app_name: str, user_id: str, session_id: str, config: GetSessionConfig | None = None
     ) -> Session | None:
-        """A session with its events, all as of one moment."""
+        """Returns a session with its events and state from one snapshot, or None."""
         session_id = session_id.strip()
-        app, user = _escaped(app_name), _escaped(user_id)
-        head = await self._db.get(app, _key(user_id, session_id))
+        keys = [_head_key(user_id, session_id), "state", _user_key(user_id)]
+        head, of_app, of_user = await self._db.get_many(_app(app_name), keys)
         if not head.exists:
             return None
-        moment = head.read_ts
-        of_app, of_user, events = await asyncio.gather(
-            self._db.get(app, "state", at=moment, fresh=moment),
-            self._db.get(app, f"users/{user}", at=moment, fresh=moment),
-            self._events(
-                f"{app}/{user}/{_escaped(session_id)}", head.value["log"], config or GetSessionConfig(), moment
-            ),
-        )
+        agent = _log_agent(app_name, user_id, session_id)
+        events = await self._events(agent, f"{head.value['log']}/events", config or GetSessionConfig(), head.read_ts)
         return _session(app_name, user_id, session_id, head, of_app.value, of_user.value, events)
 
-    async def _events(self, agent: str, log: int, config: GetSessionConfig, moment: int) -> list[Event]:
-        newest, since = config.num_recent_events, config.after_timestamp
-        if newest is None or since is not None:
-            found = self._db.scan(agent, f"{log}/events/", at=moment, fresh=moment)
-            events = [Event.model_validate(one.value) async for one in found]
-            events = [event for event in events if since is None or event.timestamp >= since]
-            return events if newest is None else events[len(events) - min(newest, len(events)) :]
-        if newest == 0:
-            return []
-        last = (await self._db.get(agent, f"{log}/events", at=moment, fresh=moment)).version
-        keys = [item_key(f"{log}/events", number) for number in range(max(0, last - newest) + 1, last + 1)]
-        return [
-            Event.model_validate(one.value) for one in await self._db.get_many(agent, keys, at=moment, fresh=moment)
-        ]
-
     async def list_sessions(self, *, app_name: str, user_id: str | None = None) -> ListSessionsResponse:
-        """The sessions of a user, or of all, without their events; the one that was written to last comes last."""
-        app = _escaped(app_name)
+        """Lists the sessions of one user or of all users, without events, least recently updated first."""
+        app = _app(app_name)
         of_app = await self._db.get(app, "state")
         moment = of_app.read_ts
         if moment == 0:
             return ListSessionsResponse()
-        users = {one.key: one.value async for one in self._db.scan(app, "users/", at=moment, fresh=moment)}
-        prefix = "sessions/" if user_id is None else f"sessions/{_escaped(user_id)}/"
-        sessions = []
-        async for head in self._db.scan(app, prefix, at=moment, fresh=moment):
-            _, user, name = head.key.split("/")
-            of_user = users.get(f"users/{user}")
-            sessions.append(_session(app_name, unquote(user), unquote(name), head, of_app.value, of_user, []))
+        prefix = "sessions/" if user_id is None else _head_key(user_id, "")
+        heads = [head async for head in self._db.scan(app, prefix, at=moment, fresh=moment)]
+        names = [[unquote(name) for name in head.key.split("/")[1:]] for head in heads]
+        user_keys = {_user_key(user) for user, _ in names}
+        users = {one.key: one.value for one in await self._db.get_many(app, user_keys, at=moment, fresh=moment)}
+        sessions = [
+            _session(app_name, user, name, head, of_app.value, users[_user_key(user)], [])
+            for head, (user, name) in zip(heads, names, strict=True)
+        ]
         sessions.sort(key=lambda session: (session.last_update_time, session.user_id, session.id))
         return ListSessionsResponse(sessions=sessions)
 
     async def delete_session(self, *, app_name: str, user_id: str, session_id: str) -> None:
-        """Deletes a session. It is gone at once; its events are deleted after that, by another call if this one breaks off."""
+        """Deletes a session atomically, then its events. If the cleanup is interrupted, another call finishes it."""
         session_id = session_id.strip()
-        app, key = _escaped(app_name), _key(user_id, session_id)
+        app, key = _app(app_name), _head_key(user_id, session_id)
         if (await self._db.get(app, key)).exists:
             await self._db.delete(app, key)
         head = await self._db.get(app, key)
-        # A log that was begun after this read has a higher number.
+        # A log that is created after this read has a higher number.
         live = head.value["log"] if head.exists else head.version + 1
-        agent = f"{app}/{_escaped(user_id)}/{_escaped(session_id)}"
-        old = [one async for one in self._db.keys(agent) if int(one.partition("/")[0]) < live]
-        for start in range(0, len(old), _OPERATIONS_MAX):
-            await self._db.commit(*(Delete(agent, one) for one in old[start : start + _OPERATIONS_MAX]))
+        agent = _log_agent(app_name, user_id, session_id)
+        await self._delete_keys(agent, [one async for one in self._db.keys(agent) if int(one.partition("/")[0]) < live])
 
     async def get_user_state(self, *, app_name: str, user_id: str) -> dict[str, Any]:
-        """What all sessions of a user share, without the prefix `user:`."""
-        return (await self._db.get(_escaped(app_name), f"users/{_escaped(user_id)}")).value or {}
+        """Returns the state that a user's sessions share, without the `user:` prefix."""
+        return unpacked((await self._db.get(_app(app_name), _user_key(user_id))).value)
 
     async def append_event(self, session: Session, event: Event) -> Event:
-        """Stores an event and what it changes of the state."""
-        return (await self.append_events(session, [event]))[0]
+        """Stores an event and its state changes atomically. Raises `StaleSessionError` if `session` is out of date."""
+        await self._append_events(session, [event])
+        return event
 
     async def append_events(self, session: Session, events: list[Event]) -> list[Event]:
-        """Stores events, all or none. Partial ones are not stored, nor is one that the session has."""
-        new = [event for event in events if not event.partial and not _has(session, event)]
-        if new:
-            for event in new:
-                self._apply_temp_state(session, event)
-                self._trim_temp_delta_state(event)
-            # The tasks of a live run append to one session at once, and each append needs the version that the last one made.
-            lock = self._lock(session)
-            await lock.acquire()
-            # It cancels them when it connects anew. What was sent then may be stored, so the append is finished all the same.
-            storing = asyncio.create_task(self._store(session, new, lock))
-            self._storing.add(storing)
-            storing.add_done_callback(self._storing.discard)
-            await asyncio.shield(storing)
-        return events
+        """Stores events atomically, skipping partial ones and those that the session already has."""
+        await self._append_events(session, events)
+        return list(events)
 
-    def _lock(self, session: Session) -> asyncio.Lock:
-        """Held while a task appends to a session in this event loop."""
-        key = (asyncio.get_running_loop(), session.app_name, session.user_id, session.id)
-        return self._appending.setdefault(key, asyncio.Lock())
+    async def _events(self, agent: str, log: str, config: GetSessionConfig, moment: int) -> list[Event]:
+        newest, since = config.num_recent_events, config.after_timestamp
+        if newest == 0:
+            return []
+        if newest is None or since is not None:
+            events = [_event(one) async for one in self._db.scan(agent, f"{log}/", at=moment, fresh=moment)]
+            events = [event for event in events if since is None or event.timestamp >= since]
+            return events if newest is None else events[-newest:]
+        last = (await self._db.get(agent, log, at=moment, fresh=moment)).version
+        keys = [item_key(log, number) for number in range(max(0, last - newest) + 1, last + 1)]
+        return [_event(one) for one in await self._db.get_many(agent, keys, at=moment, fresh=moment)]
+
+    async def _append_events(self, session: Session, events: list[Event]) -> None:
+        if all(event.partial for event in events):
+            return
+        # The tasks of a live run append to one session concurrently, and each append needs the previous one's version.
+        lock = self._append_locks[session.app_name, session.user_id, session.id]
+        await lock.acquire()
+        # A live run cancels those tasks when it reconnects. The commit may be in flight by then, so it always finishes.
+        storing = asyncio.create_task(self._store(session, events, lock))
+        self._storing.add(storing)
+        storing.add_done_callback(self._storing.discard)
+        await asyncio.shield(storing)
 
     async def _store(self, session: Session, events: Sequence[Event], lock: asyncio.Lock) -> None:
-        """Appends events in the store and in the session, and lets the next caller do so."""
+        """Stores events, applies them to the `Session` object, and releases the lock."""
         try:
-            await self._append(session, events)
-            for event in events:
-                self._commit_event_to_session(session, event)
+            new = [event for event in events if not event.partial and not _has(session, event)]
+            if new:
+                await self._append(session, new)
+            for event in new:
+                self._apply_temp_state(session, event)
+                self._commit_event_to_session(session, self._trim_temp_delta_state(event))
         finally:
             lock.release()
 
     async def _append(self, session: Session, events: Sequence[Event]) -> None:
-        app, user, key = _escaped(session.app_name), _escaped(session.user_id), _key(session.user_id, session.id)
+        app, key = _app(session.app_name), _head_key(session.user_id, session.id)
         log, version = await self._revision(session, app, key)
-        of_app, of_user, own = _scopes({name: value for event in events for name, value in _delta(event).items()})
-        patch = [*_additions(own, "/state"), {"op": "replace", "path": "/updated", "value": events[-1].timestamp}]
-        agent = f"{app}/{user}/{_escaped(session.id)}"
-        stored = (_finite(event.model_dump(mode="json", exclude_none=True)) for event in events)
-        appends = (Append(agent, f"{log}/events", one) for one in stored)
-        changes = [JsonPatch(app, key, patch), *_shared(app, user, of_app, of_user), *appends]
+        delta = Delta.of(event.actions.state_delta for event in events if event.actions)
+        agent = _log_agent(session.app_name, session.user_id, session.id)
+        appends = [Append(agent, f"{log}/events", _stored(event)) for event in events]
+        updated = events[-1].timestamp
         try:
-            commit = await self._commit(*changes, require=VersionIs(app, key, version))
+            await self._write(session.app_name, session.user_id, key, version, {"updated": updated}, delta, appends)
         except Conflict as error:
             if not (await self._db.get(app, key)).exists:
                 raise SessionNotFoundError(f"Session {session.id} not found.") from error
             raise _stale(session) from error
-        session._storage_update_marker = f"{log}.{commit.versions[0]}"
-        session.last_update_time = events[-1].timestamp
+        session._storage_update_marker = f"{log}.{version + 1}"
+        session.last_update_time = updated
 
     async def _revision(self, session: Session, app: str, key: str) -> tuple[int, int]:
-        """The number of a session's log, and the version of the session that the caller knows."""
-        if session._storage_update_marker is not None:
-            log, version = session._storage_update_marker.split(".")
-            return int(log), int(version)
-        # A session that was not read from here says only when it was written to.
+        """Returns the session's log number and the head version that the caller has seen."""
+        if marker := _MARKER.fullmatch(session._storage_update_marker or ""):
+            return int(marker[1]), int(marker[2])
+        # A session that was not read from this service has only its update time.
         head = await self._db.get(app, key)
         if not head.exists:
             raise SessionNotFoundError(f"Session {session.id} not found.")
@@ -216,50 +222,72 @@ class StatehouseSessionService(BaseSessionService):
             raise _stale(session)
         return head.value["log"], head.version
 
-    async def _commit(self, *changes: Operation, require: VersionIs) -> Commit:
+    async def _write(
+        self,
+        app_name: str,
+        user_id: str,
+        key: str,
+        version: int,
+        fields: dict[str, Any],
+        delta: Delta,
+        appends: list[Append],
+    ) -> None:
+        """Commits fields of a head, state changes and events. Raises `Conflict` unless the head is at `version`."""
+        app = _app(app_name)
+        shared = {
+            name: members for name, members in (("state", delta.app), (_user_key(user_id), delta.user)) if members
+        }
+        steps = additions(fields) + ([] if "state" in fields else additions(delta.session, "/state"))
+        # Patches need no read, and sessions that change shared state at the same time do not conflict.
+        patches = [JsonPatch(app, key, steps), *(JsonPatch(app, name, additions(one)) for name, one in shared.items())]
         try:
-            return await self._db.commit(*changes, require=[require])
-        except OutcomeUnknown as error:
-            # Sent again by the caller, it would meet its own first try and be taken for stale.
-            fate = await self._db.resolve(error.id)
-            if fate.commit is None:
-                raise
-            return fate.commit
+            await self._commit(*patches, *appends, require=[VersionIs(app, key, version)])
+            return
+        except (LimitExceeded, NotApplicable):
+            # The server patches values of up to 1 MiB. Larger state is rewritten whole.
+            pass
 
-    async def close(self) -> None:
-        """Closes the connections, unless they are those of a client that was given."""
-        if self._owns_client:
-            await self._client.close()
+        async def rewrite(tx: AsyncClientTransaction) -> bool:
+            head = await tx.get(app, key)
+            if head.version != version:
+                tx.discard()
+                return False
+            value = (head.value or {}) | fields
+            tx.add(Put(app, key, value | {"state": value["state"] | delta.session}), *appends)
+            for name, members in shared.items():
+                tx.put(app, name, ((await tx.get(app, name)).value or {}) | members)
+            return True
 
-    async def __aenter__(self) -> "StatehouseSessionService":
-        return self
-
-    async def __aexit__(self, *error: object) -> None:
-        await self.close()
+        is_written, _ = await self._transact(rewrite)
+        if not is_written:
+            raise Conflict(f"{key} is no longer at version {version}", "CONFLICT")
 
 
 def _escaped(name: str) -> str:
-    """A name without the characters that have a meaning here; an @ in front is the server's."""
+    """Percent-encodes the separator, and a leading @, which marks reserved agents."""
     return re.sub("^@|[%/]", lambda found: f"%{ord(found[0]):02X}", name)
 
 
-def _key(user_id: str, session_id: str) -> str:
+def _app(app_name: str) -> str:
+    return _escaped(app_name) or "%"
+
+
+def _user_key(user_id: str) -> str:
+    return f"users/{_escaped(user_id)}"
+
+
+def _head_key(user_id: str, session_id: str) -> str:
     return f"sessions/{_escaped(user_id)}/{_escaped(session_id)}"
 
 
+def _log_agent(app_name: str, user_id: str, session_id: str) -> str:
+    return f"{_app(app_name)}/{_escaped(user_id)}/{_escaped(session_id)}"
+
+
 def _session(
-    app_name: str,
-    user_id: str,
-    session_id: str,
-    head: Entry,
-    of_app: Mapping[str, Any] | None,
-    of_user: Mapping[str, Any] | None,
-    events: list[Event],
+    app_name: str, user_id: str, session_id: str, head: Entry, of_app: Any, of_user: Any, events: list[Event]
 ) -> Session:
-    state = dict(head.value["state"])
-    state |= {State.APP_PREFIX + name: value for name, value in (of_app or {}).items()}
-    state |= {State.USER_PREFIX + name: value for name, value in (of_user or {}).items()}
-    updated = head.value["updated"]
+    state, updated = merged(head.value["state"], of_app, of_user), head.value["updated"]
     session = Session(
         id=session_id, app_name=app_name, user_id=user_id, state=state, events=events, last_update_time=updated
     )
@@ -268,64 +296,28 @@ def _session(
 
 
 def _has(session: Session, event: Event) -> bool:
-    return any(one.id == event.id and one == event for one in session.events)
+    return any(one.id == event.id and one == _without_temp(event) for one in session.events)
 
 
-def _finite(value: Any) -> Any:
-    """The JSON of an event with NaN and infinities as text, which is read as the number again."""
-    if isinstance(value, float):
-        return value if math.isfinite(value) else str(value)
-    if isinstance(value, dict):
-        return {name: _finite(part) for name, part in value.items()}
-    return [_finite(part) for part in value] if isinstance(value, list) else value
+def _without_temp(event: Event) -> Event:
+    if not event.actions or not event.actions.state_delta:
+        return event
+    kept = {name: value for name, value in event.actions.state_delta.items() if not name.startswith(State.TEMP_PREFIX)}
+    return event.model_copy(update={"actions": event.actions.model_copy(update={"state_delta": kept})})
 
 
-def _delta(event: Event) -> Mapping[str, Any]:
-    return event.actions.state_delta or {} if event.actions else {}
-
-
-def _scopes(state: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any], dict[str, Any]]:
-    """The parts of a state that belong to the app, to the user and to the session; temporary ones are not stored."""
+def _stored(event: Event) -> Any:
     try:
-        plain = to_jsonable_python(_with_text(state))
-    except (PydanticSerializationError, UnicodeDecodeError) as error:
-        raise UnserializableValue(f"the state has something that is no JSON: {error}") from error
-    of_app = _without(State.APP_PREFIX, plain)
-    of_user = _without(State.USER_PREFIX, plain)
-    prefixes = (State.APP_PREFIX, State.USER_PREFIX, State.TEMP_PREFIX)
-    return of_app, of_user, {name: value for name, value in plain.items() if not name.startswith(prefixes)}
+        return pack(_without_temp(event).model_dump(mode="json", exclude_none=True))
+    except ValueError as error:
+        raise UnserializableValue(f"event {event.id} cannot be serialized as JSON: {error}") from error
 
 
-def _with_text(value: Any) -> Any:
-    """Bytes as the other services of ADK keep them: as the text that they are, or in base64."""
-    if isinstance(value, (bytes, bytearray)):
-        try:
-            return value.decode()
-        except UnicodeDecodeError:
-            return b64encode(value).decode()
-    if isinstance(value, Mapping):
-        return {name: _with_text(part) for name, part in value.items()}
-    return [_with_text(part) for part in value] if isinstance(value, (list, tuple, set)) else value
-
-
-def _without(prefix: str, state: Mapping[str, Any]) -> dict[str, Any]:
-    return {name.removeprefix(prefix): value for name, value in state.items() if name.startswith(prefix)}
-
-
-def _shared(app: str, user: str, of_app: Mapping[str, Any], of_user: Mapping[str, Any]) -> Iterable[Operation]:
-    """Changes of what sessions share. They name single members, so sessions that write at once do not disturb each other."""
-    if of_app:
-        yield JsonPatch(app, "state", _additions(of_app))
-    if of_user:
-        yield JsonPatch(app, f"users/{user}", _additions(of_user))
-
-
-def _additions(members: Mapping[str, Any], path: str = "") -> list[dict[str, Any]]:
-    names = {name: name.replace("~", "~0").replace("/", "~1") for name in members}
-    return [{"op": "add", "path": f"{path}/{names[name]}", "value": value} for name, value in members.items()]
+def _event(stored: Entry) -> Event:
+    return Event.model_validate(unpack(stored.value))
 
 
 def _stale(session: Session) -> StaleSessionError:
     return StaleSessionError(
-        f"another run has written to session {session.id!r} since this one read it; read it again with get_session"
+        f"another run changed session {session.id!r} after this run read it; reload it with get_session"
     )
