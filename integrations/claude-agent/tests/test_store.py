@@ -1,4 +1,4 @@
-"""What the SDK asks of a store, and what only this one promises."""
+"""The SDK's store contract, and this adapter's own guarantees."""
 
 import asyncio
 import threading
@@ -6,12 +6,13 @@ from itertools import count, pairwise
 from typing import Any
 
 import pytest
-from adapters import PATIENCE, STEPS, ErrorCases, leader_killed
+import released
+from adapters import PATIENCE, STEPS, ConstructorCases, ErrorCases, leader_killed
 from claude_agent_sdk import SessionKey, SessionStoreEntry, get_session_messages_from_store, project_key_for_directory
 from claude_agent_sdk.testing import run_session_store_conformance
 from nodes import Cluster
 from scripted import SESSION
-from statehouse import AsyncClient, Unavailable
+from statehouse import AsyncClient, LimitExceeded, Unavailable
 
 from statehouse_claude_agent import StatehouseSessionStore
 
@@ -101,34 +102,56 @@ async def test_the_runs_of_two_workers_stay_whole_while_the_leader_dies(cluster:
     assert talk in [[entry["uuid"] for entry in run if "uuid" in entry] for run in sent.values()]
 
 
-async def test_a_batch_may_be_larger_than_a_commit(address: str, namespace: str) -> None:
-    large = [{"type": "x", "uuid": str(number), "text": "x" * 900_000} for number in range(6)]
+async def test_large_entries_and_long_batches_are_one_commit(address: str, namespace: str) -> None:
+    large = [{"type": "x", "uuid": str(number), "text": "x" * 1_600_000} for number in range(3)]
     many: list[Any] = [*large, *({"type": "x", "uuid": f"small-{number}"} for number in range(1000))]
-    async with StatehouseSessionStore(address, namespace=namespace) as store:
+    async with AsyncClient(address, namespace=namespace) as db:
+        store = StatehouseSessionStore(db, namespace=namespace)
         await store.append(KEY, many)
         assert await store.load(KEY) == many
+        assert len({entry.commit_ts async for entry in db.scan("shop/s1", "1/ids/")}) == 1
 
 
-async def test_a_large_batch_that_comes_again_goes_on_where_it_broke_off(
+async def test_a_retried_split_batch_resumes_where_it_failed(
     address: str, namespace: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Else its entries without a uuid would be stored twice."""
-    many = [entry for turn in range(3) for entry in entries("w", turn, 390)]
+    """Otherwise its entries without a UUID would be stored twice."""
+    many = [entry for turn in range(4) for entry in entries("w", turn)]
     async with StatehouseSessionStore(address, namespace=namespace) as store:
-        transact, commits = store._db.transact, count()
+        transact = store._db.transact
+        failures = [LimitExceeded("too many operations"), None, Unavailable("no node is reachable")]
 
-        async def fail_in_the_middle(work: Any) -> None:
-            if next(commits) == 1:
-                raise Unavailable("no node can be reached")
+        async def failing(work: Any) -> None:
+            if failures and (failure := failures.pop(0)):
+                raise failure
             await transact(work)
 
-        monkeypatch.setattr(store._db, "transact", fail_in_the_middle)
+        monkeypatch.setattr(store._db, "transact", failing)
         with pytest.raises(Unavailable):
             await store.append(KEY, many)
         await store.append(KEY, many)
         assert await store.load(KEY) == many
-        await store.append(KEY, many[390:391])
-        assert await store.load(KEY) == [*many, many[390]]
+        await store.append(KEY, many[3:4])
+        assert await store.load(KEY) == [*many, many[3]]
+
+
+async def test_concurrent_appends_are_stored_in_call_order(address: str, namespace: str) -> None:
+    batches = [entries("w", turn) for turn in range(8)]
+    async with StatehouseSessionStore(address, namespace=namespace) as store:
+        await asyncio.gather(*(store.append(KEY, batch) for batch in batches))
+        assert await store.load(KEY) == [entry for batch in batches for entry in batch]
+
+
+async def test_a_session_of_the_previous_release_resumes(address: str, namespace: str) -> None:
+    old: Any = [{"type": "user", "uuid": "1", "message": {"content": "cut \ud83d"}}, {"type": "tag", "tag": "t"}]
+    async with AsyncClient(address, namespace=namespace) as db:
+        await released.restore(__file__, db)
+        store = StatehouseSessionStore(db, namespace=namespace)
+        await store.append(KEY, [old[0], *entries("w", 1)])
+        assert await store.load(KEY) == [*old, *entries("w", 1)]
+        assert await store.load({**KEY, "subpath": "subagents/a"}) == [{"type": "user", "uuid": "2"}]
+        [summary] = await store.list_session_summaries("shop")
+    assert (summary["data"]["first_prompt"], summary["data"]["tag"]) == ("cut \ud83d", "t")
 
 
 async def test_a_session_that_was_deleted_begins_anew(address: str, namespace: str) -> None:
@@ -174,6 +197,17 @@ async def test_names_may_hold_anything(address: str, namespace: str) -> None:
         await store.append(main, entries("w", 1))
         assert await store.list_subkeys({"project_key": "@a/b%2F", "session_id": "s/1 ü"}) == ["x/y%"]
         assert [session["session_id"] for session in await store.list_sessions("@a/b%2F")] == ["s/1 ü"]
+
+
+class TestConstructor(ConstructorCases):
+    def open(self, client: Any, **options: Any) -> StatehouseSessionStore:
+        return StatehouseSessionStore(client, **options)
+
+    async def add(self, adapter: StatehouseSessionStore, text: str) -> None:
+        await adapter.append(KEY, [{"type": "user", "uuid": text}])
+
+    async def texts(self, adapter: StatehouseSessionStore) -> list[str]:
+        return [entry["uuid"] for entry in await adapter.load(KEY) or []]
 
 
 class TestErrors(ErrorCases):

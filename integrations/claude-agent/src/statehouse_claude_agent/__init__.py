@@ -1,4 +1,4 @@
-"""Sessions of the Claude Agent SDK in Statehouse."""
+"""Claude Agent SDK sessions stored in Statehouse."""
 
 from .store import StatehouseSessionStore
 
