@@ -1,12 +1,14 @@
-"""What Pydantic AI asks of a store, of its own in-memory class too, and what only this one promises."""
+"""The store contract, checked on InMemoryConversationStore too, and this adapter's own guarantees."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
+from datetime import date
 from typing import Any
 
 import pytest
-from adapters import ErrorCases, WorkerCases
+import released
+from adapters import ConstructorCases, ErrorCases, WorkerCases
 from pydantic_ai import Agent, BinaryContent, Conversation, ModelRequest, ToolReturnPart, UserPromptPart
 from pydantic_ai.conversation_store import ConversationConflict, ConversationStore, InMemoryConversationStore
 from pydantic_ai.exceptions import UserError
@@ -128,6 +130,56 @@ async def test_a_deleted_conversation_leaves_nothing(address: str, namespace: st
         assert await prompts(store, "c") == ["anew"]
 
 
+async def test_a_long_import_is_one_commit(address: str, namespace: str) -> None:
+    texts = [f"{number} {'x' * 8000} \ud83d" for number in range(600)]
+    async with AsyncClient(address, namespace=namespace) as db:
+        store = StatehouseConversationStore(db, namespace=namespace)
+        messages: list[Any] = [ModelRequest(parts=[UserPromptPart([text])]) for text in texts]
+        await store.save(Conversation(conversation_id="c", messages=messages))
+        assert await prompts(store, "c") == texts
+        assert len({entry.commit_ts async for entry in db.scan("entries")}) == 1
+
+
+async def test_a_large_record_is_listed_by_scope_and_deleted_whole(address: str, namespace: str) -> None:
+    metadata = {"notes": "x" * 1_100_000}
+    async with AsyncClient(address, namespace=namespace) as db:
+        store = StatehouseConversationStore(db, namespace=namespace)
+        await turn(store, "c", "one", scope="ada")
+        await store.update("c", metadata=metadata)
+        await turn(store, "c", "two")
+        assert [record.metadata for record in await store.list_conversations(scope="ada")] == [metadata]
+        await store.delete("c")
+        assert [key async for one in db.agents() async for key in db.keys(one)] == []
+
+
+async def test_metadata_is_serialized_by_pydantic(address: str, namespace: str) -> None:
+    async with StatehouseConversationStore(address, namespace=namespace) as store:
+        await turn(store, "c", "one")
+        assert (await store.update("c", metadata={"due": date(2027, 1, 2)})).metadata == {"due": "2027-01-02"}
+
+
+async def test_a_conversation_of_the_previous_release_resumes(address: str, namespace: str) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        await released.restore(__file__, db)
+        store = StatehouseConversationStore(db, namespace=namespace)
+        await turn(store, "c", "two")
+        assert [record.title for record in await store.list_conversations(scope="ada")] == ["Trip", None]
+        assert await prompts(store, "c") == ["one", "two"]
+        await store.delete("c")
+        assert await prompts(store, "f") == ["one"]
+
+
+class TestConstructor(ConstructorCases):
+    def open(self, client: Any, **options: Any) -> StatehouseConversationStore:
+        return StatehouseConversationStore(client, **options)
+
+    async def add(self, adapter: StatehouseConversationStore, text: str) -> None:
+        await turn(adapter, "c", text)
+
+    async def texts(self, adapter: StatehouseConversationStore) -> list[Any]:
+        return await prompts(adapter, "c")
+
+
 class TestWorkers(WorkerCases):
     refusal = ConversationConflict
 
@@ -148,8 +200,6 @@ class TestWorkers(WorkerCases):
 
 
 class TestErrors(ErrorCases):
-    value_bytes_max = 64 << 20
-
     async def write(self, client: AsyncClient, value: Any) -> None:
         store = StatehouseConversationStore(client, namespace=client.options.namespace)
         message = ModelRequest(parts=[ToolReturnPart("look_up", value, tool_call_id="1")])

@@ -1,4 +1,4 @@
-"""Conversations of Pydantic AI in Statehouse."""
+"""Pydantic AI conversations stored in Statehouse."""
 
 from .store import StatehouseConversationStore
 

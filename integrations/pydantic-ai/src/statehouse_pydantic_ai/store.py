@@ -1,11 +1,12 @@
-"""Conversations as records that point into logs of messages.
+"""Conversations stored as records that point into logs of messages.
 
-The agent `conversations` has a record for each conversation, and the agent `entries` says of each entry which log it is in.
-A log is an agent of its own, with an entry per key. It belongs to the conversation that began it; forks point into it too, and
-then it outlives that conversation.
+The agent `conversations` has one record per conversation, and the agent `entries` maps each entry to its log. A log is an agent
+with one key per entry. It belongs to the conversation that created it, and outlives that conversation if a fork points into it.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
+import json
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any, TypeVar
 
 from pydantic import TypeAdapter
@@ -17,81 +18,66 @@ from pydantic_ai.conversation_store import (
     ConversationRecord,
     ConversationStore,
 )
-from pydantic_core import PydanticSerializationError
-from statehouse import (
-    AsyncClient,
-    AsyncClientTransaction,
-    Delete,
-    Entry,
-    OutcomeUnknown,
-    UnserializableValue,
-    new_id,
-)
+from statehouse import AsyncClient, AsyncClientTransaction, Entry, UnserializableValue, new_id
+from statehouse.adapter import AsyncAdapter, pack, unpack
 
 T = TypeVar("T")
 
 _RECORDS = "conversations"
+_LARGE_RECORDS = "large-conversations"
+_INLINE_BYTES_MAX = 4096
+"""A larger record is stored in `_LARGE_RECORDS` behind a stub, because the server cannot filter large values by scope."""
 _PLACES = "entries"
 _STATE = "state"
-"""The key of a log that says "shared" when a fork points into it, and "released" when it is being deleted."""
+"""The key of a log that holds "shared" once a fork points into the log, or "released" while it is being deleted."""
 
-_OPERATIONS_MAX = 1000
+_Fields = dict[str, Any]
 _record_adapter = TypeAdapter(ConversationRecord)
 
 
-class StatehouseConversationStore(ConversationStore):
-    """Keeps conversations with their forks and branches; a save is one commit, or a `ConversationConflict`.
+class StatehouseConversationStore(AsyncAdapter, ConversationStore):
+    """Conversation store with forks and branches. A save is one commit, or raises `ConversationConflict`.
 
-    `client` is the addresses of the nodes, or an `AsyncClient` with whatever else it needs, such as a token. Deleting a
-    conversation deletes its messages too, unless a fork was made of it.
+    Args:
+        client: Node addresses, or an existing `AsyncClient`.
+        namespace: The namespace that stores the conversations, whichever one the client uses.
+        timeline: The timeline to work on. Defaults to the client's.
     """
 
-    def __init__(self, client: AsyncClient | str | None = None, *, namespace: str = "pydantic-ai") -> None:
-        self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
-        self._owns_client = self._client is not client
-        self._db = self._client.with_options(namespace=namespace)
+    def __init__(
+        self, client: AsyncClient | str | None = None, *, namespace: str = "pydantic-ai", timeline: str | None = None
+    ) -> None:
+        super().__init__(client, namespace, timeline)
 
     async def read_record(self, conversation_id: str) -> ConversationRecord | None:
-        """The record of a conversation."""
+        """Returns the record of a conversation, or None."""
         stored = await self._db.get(_RECORDS, conversation_id)
-        return _record(stored) if stored.exists else None
+        return (await self._records([stored]))[0] if stored.exists else None
 
     async def read_records(self, *, scope: str | None = None, limit: int | None = None) -> Sequence[ConversationRecord]:
-        """The records of a scope, or all, the newest first."""
-        stored = self._db.scan(_RECORDS, where=[] if scope is None else [("scope", "==", scope)])
-        found = [_record(one) async for one in stored]
+        """Returns the records of one scope or of all scopes, most recently updated first."""
+        where: list[Any] = [] if scope is None else [("scope", "==", scope)]
+        found = await self._records([one async for one in self._db.scan(_RECORDS, where=where)])
         return sorted(found, key=lambda record: record.updated_at, reverse=True)[:limit]
 
     async def read_entry(self, entry_id: str) -> ConversationEntry:
-        """One message."""
+        """Returns one entry. Raises `KeyError` if it does not exist."""
         return (await self.read_history(entry_id, limit=1))[0]
 
     async def read_history(self, head_id: str | None, *, limit: int | None = None) -> list[ConversationEntry]:
-        """The messages up to one, read log by log."""
+        """Returns the entries up to `head_id`, or the last `limit` of them, oldest first."""
         history: list[ConversationEntry] = []
-        log: dict[str, Any] = {}
+        log: _Fields = {}
         while head_id is not None and (limit is None or len(history) < limit):
             if head_id not in log:
                 log = await self._log(head_id, None if limit is None else limit - len(history))
             if head_id not in log:
-                raise LookupError(f"there is no entry {head_id!r}; its conversation was deleted")
+                raise KeyError(f"entry {head_id!r} does not exist; its conversation may have been deleted")
             parent = log[head_id]["parent_id"]
-            message = ModelMessagesTypeAdapter.validate_python([log[head_id]["message"]])[0]
+            message = ModelMessagesTypeAdapter.validate_python([unpack(log[head_id]["message"])])[0]
             history.append(ConversationEntry(id=head_id, parent_id=parent, message=message))
             head_id = parent
         return history[::-1]
-
-    async def _log(self, entry_id: str, wanted: int | None) -> dict[str, Any]:
-        """The entries of the log that one is in: all, or the newest if it is among them."""
-        place = (await self._db.get(_PLACES, entry_id)).value
-        if place is None:
-            return {}
-        if wanted is not None:
-            # One more than is wanted, for the state of the log.
-            newest = self._db.scan(place, order="newest", limit=wanted + 1)
-            if entry_id in (log := {one.key: one.value async for one in newest}):
-                return log
-        return {one.key: one.value async for one in self._db.scan(place)}
 
     async def write_record(
         self,
@@ -100,39 +86,23 @@ class StatehouseConversationStore(ConversationStore):
         new_entries: Sequence[ConversationEntry] = (),
         expected_revision: str | None,
     ) -> None:
-        """Stores a record and its new messages in one commit."""
+        """Stores a record and its new entries atomically."""
         name = record.conversation_id
-        value = _json(_record_adapter, record)
-        messages = _json(ModelMessagesTypeAdapter, [entry.message for entry in new_entries])
+        fields = _json(_record_adapter, record)
+        messages = [pack(one) for one in _json(ModelMessagesTypeAdapter, [entry.message for entry in new_entries])]
 
         async def work(tx: AsyncClientTransaction) -> None:
-            stored = await tx.get(_RECORDS, name)
-            if (stored.value["revision"] if stored.exists else None) != expected_revision:
-                raise ConversationConflict(name)
-            details = {"log": f"{name}/{new_id()}"}
-            if stored.exists:
-                details = {field: stored.value[field] for field in ("log", "title", "metadata")}
-            log = details["log"]
+            stored = await _current(tx, name, expected_revision)
+            kept = {field: stored[field] for field in ("log", "title", "metadata") if stored}
+            log = kept.setdefault("log", f"{name}/{new_id()}")
             if record.head_id is not None and record.head_id not in {entry.id for entry in new_entries}:
-                await self._share(tx, name, record.head_id, log)
-            tx.put(_RECORDS, name, value | details)
+                await _share(tx, name, record.head_id, log)
+            await _put_record(tx, name, fields | kept)
             for entry, message in zip(new_entries, messages, strict=True):
                 tx.put(_agent(log), entry.id, {"parent_id": entry.parent_id, "message": message})
                 tx.put(_PLACES, entry.id, _agent(log))
 
         await self._transact(work)
-
-    async def _share(self, tx: AsyncClientTransaction, name: str, head: str, log: str) -> None:
-        """Keeps the log that a history ends in, if it is another conversation's."""
-        place = (await tx.get(_PLACES, head)).value
-        if place is None:
-            raise ConversationConflict(name)
-        if place != _agent(log):
-            state = (await tx.get(place, _STATE)).value
-            if state == "released":
-                raise ConversationConflict(name)
-            if state is None:
-                tx.put(place, _STATE, "shared")
 
     async def write_details(
         self,
@@ -142,81 +112,110 @@ class StatehouseConversationStore(ConversationStore):
         expected_revision: str,
         expected: ConversationDetails | None = None,
     ) -> ConversationRecord:
-        """Changes the title or the metadata."""
+        """Changes the title or the metadata, keeping the revision."""
 
         async def work(tx: AsyncClientTransaction) -> ConversationRecord:
-            stored = await self._stored(tx, conversation_id, expected_revision)
-            if any(stored.value[field] != value for field, value in (expected or {}).items()):
+            stored = await _current(tx, conversation_id, expected_revision)
+            record = _record(stored)
+            wanted = _json(_record_adapter, replace(record, **(expected or {})))
+            if any(stored[field] != wanted[field] for field in expected or {}):
                 raise ConversationConflict(conversation_id)
-            tx.put(_RECORDS, conversation_id, stored.value | details)
-            return _record(await tx.get(_RECORDS, conversation_id))
+            changed = _json(_record_adapter, replace(record, **details))
+            fields = stored | {field: changed[field] for field in details}
+            await _put_record(tx, conversation_id, fields)
+            return _record(fields)
 
-        return await self._transact(work)
+        return (await self._transact(work))[0]
 
     async def delete_record(self, conversation_id: str, *, expected_revision: str) -> None:
-        """Deletes a conversation, and its messages unless a fork was made of it."""
+        """Deletes a conversation atomically, then its messages unless it was ever forked."""
 
         async def work(tx: AsyncClientTransaction) -> str | None:
-            stored = await self._stored(tx, conversation_id, expected_revision)
+            log = _agent((await _current(tx, conversation_id, expected_revision))["log"])
+            if _is_stub(await tx.get(_RECORDS, conversation_id)):
+                tx.delete(_LARGE_RECORDS, conversation_id)
             tx.delete(_RECORDS, conversation_id)
-            log = _agent(stored.value["log"])
             if (await tx.get(log, _STATE)).exists:
                 return None
             tx.put(log, _STATE, "released")
             return log
 
-        if log := await self._transact(work):
+        log, _ = await self._transact(work)
+        if log is not None:
             entries = [key async for key in self._db.keys(log) if key != _STATE]
-            await self._delete(_PLACES, entries)
-            await self._delete(log, [*entries, _STATE])
+            await self._delete_keys(_PLACES, entries)
+            await self._delete_keys(log, [*entries, _STATE])
 
-    @staticmethod
-    async def _stored(tx: AsyncClientTransaction, name: str, revision: str) -> Entry:
-        stored = await tx.get(_RECORDS, name)
-        if not stored.exists or stored.value["revision"] != revision:
+    async def _records(self, stored: list[Entry]) -> list[ConversationRecord]:
+        """Decodes records that were read from one snapshot, following stubs."""
+        large: _Fields = {}
+        if stubs := [one.key for one in stored if _is_stub(one)]:
+            moment = stored[0].read_ts
+            found = await self._db.get_many(_LARGE_RECORDS, stubs, at=moment, fresh=moment)
+            large = {one.key: unpack(one.value) for one in found}
+        return [_record(large.get(one.key, one.value)) for one in stored]
+
+    async def _log(self, entry_id: str, wanted: int | None) -> _Fields:
+        """Reads the log that has an entry: only its newest `wanted` entries, if the entry is among them."""
+        place = (await self._db.get(_PLACES, entry_id)).value
+        if place is None:
+            return {}
+        if wanted is not None:
+            # One more, because the log's state key may be among the newest.
+            newest = self._db.scan(place, order="newest", limit=wanted + 1)
+            if entry_id in (log := {one.key: one.value async for one in newest}):
+                return log
+        return {one.key: one.value async for one in self._db.scan(place)}
+
+
+async def _current(tx: AsyncClientTransaction, name: str, revision: str | None) -> _Fields:
+    """Returns a record's stored fields, which are empty for a new conversation, if it has the expected revision."""
+    stored = await tx.get(_RECORDS, name)
+    fields: _Fields = unpack((await tx.get(_LARGE_RECORDS, name)).value) if _is_stub(stored) else stored.value or {}
+    if fields.get("revision") != revision:
+        raise ConversationConflict(name)
+    return fields
+
+
+async def _put_record(tx: AsyncClientTransaction, name: str, fields: _Fields) -> None:
+    was_stub = _is_stub(await tx.get(_RECORDS, name))
+    packed = pack(fields)
+    if packed is fields and len(json.dumps(fields)) <= _INLINE_BYTES_MAX:
+        tx.put(_RECORDS, name, fields)
+        if was_stub:
+            tx.delete(_LARGE_RECORDS, name)
+    else:
+        tx.put(_RECORDS, name, {"scope": fields["scope"], "large": True})
+        tx.put(_LARGE_RECORDS, name, packed)
+
+
+async def _share(tx: AsyncClientTransaction, name: str, head: str, log: str) -> None:
+    """Protects the log that `head` is in from deletion, if it belongs to another conversation."""
+    place = (await tx.get(_PLACES, head)).value
+    if place is None:
+        raise ConversationConflict(name)
+    if place != _agent(log):
+        state = (await tx.get(place, _STATE)).value
+        if state == "released":
             raise ConversationConflict(name)
-        return stored
+        if state is None:
+            tx.put(place, _STATE, "shared")
 
-    async def _delete(self, agent: str, keys: Sequence[str]) -> None:
-        for start in range(0, len(keys), _OPERATIONS_MAX):
-            await self._db.commit(*(Delete(agent, key) for key in keys[start : start + _OPERATIONS_MAX]))
 
-    async def _transact(self, work: Callable[[AsyncClientTransaction], Awaitable[T]]) -> T:
-        """Runs a transaction. One in doubt is settled, for the caller would take his own save for another's."""
-        done: list[T] = []
-
-        async def noted(tx: AsyncClientTransaction) -> None:
-            done[:] = [await work(tx)]
-
-        try:
-            await self._db.transact(noted)
-        except OutcomeUnknown as error:
-            if (await self._db.resolve(error.id)).status != "committed":
-                raise
-        return done[0]
-
-    async def close(self) -> None:
-        """Closes the connections, unless they are those of a client that was given."""
-        if self._owns_client:
-            await self._client.close()
-
-    async def __aenter__(self) -> "StatehouseConversationStore":
-        return self
-
-    async def __aexit__(self, *error: object) -> None:
-        await self.close()
+def _is_stub(stored: Entry) -> bool:
+    return stored.exists and "large" in stored.value
 
 
 def _agent(log: str) -> str:
     return f"log/{log}"
 
 
-def _record(stored: Entry) -> ConversationRecord:
-    return _record_adapter.validate_python({name: value for name, value in stored.value.items() if name != "log"})
+def _record(fields: _Fields) -> ConversationRecord:
+    return _record_adapter.validate_python({name: value for name, value in fields.items() if name != "log"})
 
 
-def _json(adapter: TypeAdapter[Any], value: Any) -> Any:
+def _json(adapter: TypeAdapter[T], value: T) -> Any:
     try:
         return adapter.dump_python(value, mode="json")
-    except PydanticSerializationError as error:
-        raise UnserializableValue(f"the conversation has something that is no JSON: {error}") from error
+    except ValueError as error:
+        raise UnserializableValue(f"the conversation cannot be serialized as JSON: {error}") from error
