@@ -1,4 +1,4 @@
-"""The framework's own suite, what it leaves out, and what only this manager promises."""
+"""The framework's own suite, the cases that it omits, and this adapter's own guarantees."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -12,7 +12,7 @@ from rustic_ai.core.state.manager.state_manager import StateManager
 from rustic_ai.core.state.models import StateFetchRequest, StateOwner, StateUpdateFormat, StateUpdateRequest
 from rustic_ai.core.utils.class_utils import get_state_manager
 from rustic_ai.testing.state.base_test_state_mgr import BaseTestStateManager
-from statehouse import AsyncClient, Conflict, Refused
+from statehouse import AsyncClient, Client, Conflict, Refused
 
 from statehouse_rustic_ai import StatehouseStateManager
 
@@ -67,6 +67,54 @@ def test_a_patch_whose_test_fails_changes_nothing(manager: StateManager) -> None
             StateUpdateRequest(**GUILD, update_format=StateUpdateFormat.JSON_PATCH, state_update=update)
         )
     assert manager.get_state(StateFetchRequest(**GUILD)).version == 0
+
+
+def test_a_large_state_keeps_its_versions_and_leaves_no_garbage(
+    manager: StateManager, address: str, namespace: str
+) -> None:
+    large = "x" * 1_100_000
+    add(manager, "a", large)
+    add(manager, "b")
+    with pytest.raises(Conflict):
+        add(manager, "c", update_timestamp=1)
+    assert manager.get_state(StateFetchRequest(**GUILD)).state == {"a": large, "b": 1}
+    assert manager.get_state(StateFetchRequest(**GUILD, version=1, state_path="a")).state == {"a": large}
+    with Client(address, namespace=namespace) as db:
+        assert len(list(db.keys("large-states"))) == 1
+        add(manager, "a", None)
+        assert list(db.keys("large-states")) == []
+
+
+def test_concurrent_updates_are_all_applied(manager: StateManager) -> None:
+    with ThreadPoolExecutor(4) as pool:
+        assert sorted(pool.map(lambda number: add(manager, f"k{number}"), range(12))) == list(range(1, 13))
+    assert len(manager.get_state(StateFetchRequest(**GUILD)).state) == 12
+
+
+def test_states_and_requests_of_the_previous_release_still_work(
+    manager: StateManager, address: str, namespace: str
+) -> None:
+    """That release sent each request to the server, which accepts more paths and patches than the framework."""
+    with Client(address, namespace=namespace) as db:
+        db.documents.guild("g").merge({"a b": {"c": 1}})
+    assert manager.get_state(StateFetchRequest(**GUILD, state_path="a b")).state == {"c": 1}
+    move: Any = {"operations": [{"op": "move", "from": "/a b", "path": "/d"}]}
+    request = StateUpdateRequest(**GUILD, update_format=StateUpdateFormat.JSON_PATCH, state_update=move)
+    assert manager.update_state(request).state == {"d": {"c": 1}}
+
+
+def test_an_existing_client_and_a_timeline(address: str, namespace: str) -> None:
+    with Client(address, namespace=namespace) as db:
+        main = StatehouseStateManager(namespace, client=db)
+        add(main, "main")
+        main.close()
+        db.timelines.create("try")
+        branch = StatehouseStateManager(namespace, client=db, timeline="try")
+        add(branch, "try")
+        states = [one.get_state(StateFetchRequest(**GUILD)).state for one in (main, branch)]
+        assert states == [{"main": 1}, {"main": 1, "try": 1}]
+        with pytest.raises(TypeError, match="token cannot be combined"):
+            StatehouseStateManager(client=db, token="t")
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""The state of guilds and their agents in Statehouse."""
+"""Rustic AI guild and agent state stored in Statehouse."""
 
 from .manager import StatehouseStateManager
 
