@@ -1,14 +1,14 @@
-/** The context engine: what OpenClaw asks when it begins, ends and shortens a turn. */
+/** The context engine, which OpenClaw calls to assemble, commit and compact turns. */
 
 import type { Statehouse } from "statehouse-client";
 import type { ToolCalls } from "./calls.js";
 import type { Assembled, Assembly, Host, Turn } from "./host.js";
-import { keepTurn } from "./turns.js";
+import { commitTurn } from "./turns.js";
 
 /** The engine's name in `plugins.slots.contextEngine`. */
 export const ENGINE = "statehouse";
 
-/** The model sees what OpenClaw would show it, and what a restart has interrupted. */
+/** Returns an engine that passes messages through unchanged, and tells the model which tool calls a restart interrupted. */
 export function contextEngine(db: Statehouse, calls: ToolCalls, host: Host): object {
   return {
     info: {
@@ -20,9 +20,9 @@ export function contextEngine(db: Statehouse, calls: ToolCalls, host: Host): obj
         turnAdvancementIdempotency: "atomic-idempotent-v1",
       },
     },
-    // Whole turns are kept, when they are accepted.
+    // Messages are stored per turn, by commitTurn.
     ingest: async () => ({ ingested: false }),
-    commitTurn: (turn: Turn) => keepTurn(db, turn),
+    commitTurn: (turn: Turn) => commitTurn(db, turn),
     assemble: async (asked: Assembly): Promise<Assembled> => {
       const { messages, availableTools = new Set<string>(), citationsMode, sessionKey } = asked;
       const memory = host.buildMemorySystemPromptAddition({ availableTools, citationsMode, agentSessionKey: sessionKey });

@@ -1,11 +1,11 @@
-/** As much of the interface of OpenClaw 2026.9 as the plug-in uses; the types of OpenClaw come with all of its program. */
+/** The part of the OpenClaw 2026.9 API that the plugin uses. OpenClaw's own types ship only with the whole program. */
 
 export interface Message {
   readonly role: string;
   readonly content: unknown;
 }
 
-/** A turn that was accepted; it comes again under its key when the first answer was lost. */
+/** An accepted turn. OpenClaw retries it with the same `advancementKey` if the response was lost. */
 export interface Turn {
   readonly advancementKey: string;
   readonly sessionId: string;
@@ -13,7 +13,7 @@ export interface Turn {
   readonly messages: readonly Message[];
 }
 
-/** What a model is about to be asked. */
+/** The input of the next model request. */
 export interface Assembly {
   readonly sessionId: string;
   readonly sessionKey?: string;
@@ -22,7 +22,7 @@ export interface Assembly {
   readonly citationsMode?: unknown;
 }
 
-/** What the model gets to see. */
+/** The context that is sent to the model. */
 export interface Assembled {
   readonly messages: Message[];
   readonly estimatedTokens: number;
@@ -35,7 +35,7 @@ export interface ToolCall {
   readonly toolCallId?: string;
 }
 
-/** Keeps a tool from being called; the model reads why. */
+/** Blocks a tool call. The model receives the reason. */
 export interface Block {
   readonly block: true;
   readonly blockReason: string;
@@ -51,7 +51,7 @@ export interface Host {
   delegateCompactionToRuntime(asked: object): Promise<{ readonly ok: boolean; readonly compacted: boolean }>;
 }
 
-/** What a plug-in registers itself with. */
+/** The API that OpenClaw passes to a plugin's `register`. */
 export interface Api {
   readonly pluginConfig?: Readonly<Record<string, string>>;
   readonly logger: { warn(message: string): void };

@@ -1,13 +1,27 @@
-/** The plug-in of OpenClaw. */
+/** The OpenClaw plugin. */
 
 import { buildMemorySystemPromptAddition, delegateCompactionToRuntime } from "openclaw/plugin-sdk/core";
+import type { Statehouse } from "statehouse-client";
 import type { Api } from "./host.js";
 import { register } from "./plugin.js";
 
-// biome-ignore lint/style/noDefaultExport: so OpenClaw wants it
-export default {
-  id: "statehouse",
-  name: "Statehouse",
-  description: "Keeps conversations in Statehouse, and repeats no tool call that a restart interrupted",
-  register: (api: Api): void => register(api, { buildMemorySystemPromptAddition, delegateCompactionToRuntime }),
-};
+/** A plugin definition, as OpenClaw loads it. */
+export interface Plugin {
+  readonly id: string;
+  readonly name: string;
+  readonly description: string;
+  register(api: Api): void;
+}
+
+/** Returns the plugin. It uses `client` if one is given, and otherwise creates one from its configuration. */
+export function createPlugin(client?: Statehouse): Plugin {
+  return {
+    id: "statehouse",
+    name: "Statehouse",
+    description: "Stores conversations in Statehouse, and never silently repeats a tool call that a restart interrupted",
+    register: (api) => register(api, { buildMemorySystemPromptAddition, delegateCompactionToRuntime }, client),
+  };
+}
+
+// biome-ignore lint/style/noDefaultExport: OpenClaw loads the default export
+export default createPlugin();

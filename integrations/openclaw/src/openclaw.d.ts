@@ -1,4 +1,4 @@
-/** What the plug-in takes from OpenClaw, which is there when OpenClaw loads it. */
+/** The functions that the plugin imports from OpenClaw at run time. */
 declare module "openclaw/plugin-sdk/core" {
   import type { Host } from "./host.js";
 

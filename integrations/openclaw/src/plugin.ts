@@ -1,13 +1,14 @@
-/** What the plug-in does when OpenClaw loads it. */
+/** Registers the plugin when OpenClaw loads it. */
 
 import { Statehouse } from "statehouse-client";
 import { ToolCalls } from "./calls.js";
 import { contextEngine, ENGINE } from "./engine.js";
 import type { Api, Host } from "./host.js";
 
-/** Registers the context engine, and the hooks that note each tool call. */
-export function register(api: Api, host: Host): void {
-  const db = new Statehouse({ namespace: "openclaw", ...api.pluginConfig });
+/** Registers the context engine and the hooks that record each tool call, on an existing client or a new one. */
+export function register(api: Api, host: Host, client?: Statehouse): void {
+  const options = { namespace: "openclaw", ...api.pluginConfig };
+  const db = client?.with(options) ?? new Statehouse(options);
   const calls = new ToolCalls(db);
   api.registerContextEngine(ENGINE, () => contextEngine(db, calls, host));
   api.on("before_tool_call", async (call, { sessionId }) =>
@@ -15,7 +16,7 @@ export function register(api: Api, host: Host): void {
   );
   api.on("tool_result_persist", ({ toolCallId }) => {
     if (toolCallId !== undefined) {
-      // OpenClaw writes the result meanwhile. What stays noted is only told once more than it must be.
+      // The hook is synchronous. If the delete fails, the worst case is one needless warning after a restart.
       calls.end(toolCallId).catch((error: unknown) => api.logger.warn(`statehouse: ${error}`));
     }
   });

@@ -1,27 +1,28 @@
-/** The turns of a conversation, each kept once. */
+/** Stores each turn of a conversation once. */
 
-import { append, Conflict, isAbsent, LimitExceeded, put, removeAll, type Statehouse } from "statehouse-client";
+import { append, Conflict, isAbsent, LimitExceeded, put, remove, type Statehouse } from "statehouse-client";
 import { CALLS } from "./calls.js";
 import type { Turn } from "./host.js";
-import { shortened } from "./texts.js";
+import { agentOf, shortened } from "./texts.js";
 
-/** What nodes take for one value, unless they are told to take less. */
-const VALUE_BYTES_MAX = 1 << 20;
-/** How long the texts of a turn may be, images too; the next one where the turn is too large to be kept so. */
-const TEXT_MAX = [Number.POSITIVE_INFINITY, 100_000, 10_000, 1000, 100];
+/** The length at which texts and images are truncated. The first attempt truncates nothing; each later one is for a turn that was too large. */
+const TEXT_MAX = [Number.POSITIVE_INFINITY, 4_000_000, 100_000, 1000, 100];
 
-/** Keeps a turn, whose tool calls are over by now, unless it is kept already. */
-export async function keepTurn(db: Statehouse, turn: Turn): Promise<{ status: "committed" | "duplicate" }> {
-  const { sessionId, sessionKey, advancementKey } = turn;
+/** Stores a turn and forgets its tool calls, which have finished, in one commit. Does nothing if the turn is already stored. */
+export async function commitTurn(db: Statehouse, turn: Turn): Promise<{ status: "committed" | "duplicate" }> {
+  const { sessionKey, advancementKey } = turn;
+  const agent = agentOf(turn.sessionId);
   const mark = `kept/${encodeURIComponent(advancementKey)}`;
-  const options = { require: [isAbsent(sessionId, mark)], labels: sessionKey === undefined ? {} : { session: sessionKey } };
+  const options = { require: [isAbsent(agent, mark)], labels: sessionKey === undefined ? {} : { session: sessionKey } };
+  const operations = [put(agent, mark, true)];
+  // A prefix delete would count every call of the session's past toward the server's limit.
+  for await (const key of db.keys(agent, CALLS)) {
+    operations.push(remove(agent, key));
+  }
+  let tooLarge: unknown;
   for (const max of TEXT_MAX) {
-    const messages = shortened(turn.messages, max);
-    if (Buffer.byteLength(JSON.stringify(messages)) > VALUE_BYTES_MAX) {
-      continue;
-    }
     try {
-      await db.commit([put(sessionId, mark, true), append(sessionId, "turns", messages), removeAll(sessionId, CALLS)], options);
+      await db.commit([...operations, append(agent, "turns", shortened(turn.messages, max))], options);
       return { status: "committed" };
     } catch (error) {
       if (error instanceof Conflict) {
@@ -30,7 +31,8 @@ export async function keepTurn(db: Statehouse, turn: Turn): Promise<{ status: "c
       if (!(error instanceof LimitExceeded)) {
         throw error;
       }
+      tooLarge = error;
     }
   }
-  throw new Error(`the turn has ${turn.messages.length} messages, which is more than one value can hold`);
+  throw tooLarge;
 }

@@ -1,8 +1,20 @@
 /** A gateway as the plug-in sees it. Run as a program, it calls a tool, and is to be killed in the middle of that. */
 
 import { fileURLToPath } from "node:url";
+import type { Statehouse } from "statehouse-client";
 import type { Api, Assembled, Assembly, Block, Host, ToolCall, Turn } from "../src/host.js";
 import { register } from "../src/plugin.js";
+
+let number = 0;
+
+/** Returns a plugin configuration for the test node, with a new namespace. */
+export function config(): { addresses: string; namespace: string } {
+  const addresses = process.env.STATEHOUSE_TEST_HTTP;
+  if (!addresses) {
+    throw new Error("STATEHOUSE_TEST_HTTP names no node; ./scripts/check-typescript starts one");
+  }
+  return { addresses, namespace: `test-openclaw-${process.pid}-${++number}` };
+}
 
 export interface Engine {
   commitTurn(turn: Turn): Promise<{ status: string }>;
@@ -18,7 +30,7 @@ export class Gateway {
   wrote!: (result: { toolCallId?: string }) => void;
   readonly warnings: string[] = [];
 
-  constructor(pluginConfig: Readonly<Record<string, string>>, memory = "") {
+  constructor(pluginConfig: Readonly<Record<string, string>>, memory = "", client?: Statehouse) {
     const host: Host = {
       buildMemorySystemPromptAddition: () => memory || undefined,
       delegateCompactionToRuntime: async () => ({ ok: true, compacted: true }),
@@ -37,7 +49,7 @@ export class Gateway {
         }
       },
     };
-    register(api as Api, host);
+    register(api as Api, host, client);
   }
 }
 

@@ -1,23 +1,16 @@
-/** A conversation goes on when its gateway was killed in the middle of a tool call. */
+/** A conversation resumes after its gateway is killed during a tool call. */
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { itemKey, Statehouse } from "statehouse-client";
+import { itemKey, put, Statehouse } from "statehouse-client";
 import { ToolCalls } from "../src/calls.js";
-import { Gateway } from "./gateway.js";
-
-let number = 0;
-
-function config(): { addresses: string; namespace: string } {
-  const addresses = process.env.STATEHOUSE_TEST_HTTP;
-  if (!addresses) {
-    throw new Error("STATEHOUSE_TEST_HTTP names no node; ./scripts/check-typescript starts one");
-  }
-  return { addresses, namespace: `test-openclaw-${process.pid}-${++number}` };
-}
+import type { Message } from "../src/host.js";
+import { commitTurn } from "../src/turns.js";
+import { config, Gateway } from "./gateway.js";
 
 const session = { sessionId: "s", sessionKey: "agent:main:main" };
 const asked = { ...session, messages: [{ role: "user", content: "pay the rent" }] };
@@ -96,6 +89,38 @@ test("an accepted turn is kept once, and ends its tool calls", async () => {
   });
   const db = new Statehouse({ addresses, namespace });
   assert.deepEqual((await db.get("s", itemKey("turns", 1))).value, asked.messages);
-  const kept = JSON.stringify((await db.get("s", itemKey("turns", 2))).value);
-  assert.match(kept, /^\[\{"role":"user","content":\[\{"type":"image","data":"x{100000}… \(4900000 more characters\)"/);
+  assert.deepEqual((await db.get("s", itemKey("turns", 2))).value, [image]);
+});
+
+test("a turn above the size limit is stored with its texts truncated", async () => {
+  const db = new Statehouse(config());
+  const messages = [{ role: "user", content: "x".repeat(65 << 20) }];
+  assert.deepEqual(await commitTurn(db, { ...session, advancementKey: "1", messages }), { status: "committed" });
+  const [stored] = (await db.get<Message[]>("s", itemKey("turns", 1))).value ?? [];
+  assert.equal(String(stored?.content).slice(4_000_000), "… (64157440 more characters)");
+});
+
+test("an existing client and a timeline", async () => {
+  const opened = config();
+  const db = new Statehouse(opened);
+  await db.timelines.create("try");
+  const gateway = new Gateway({ namespace: opened.namespace, timeline: "try" }, "", db);
+  await gateway.engine.commitTurn({ ...asked, advancementKey: "1" });
+  const turns = await Promise.all([db, db.with({ timeline: "try" })].map((one) => one.get("s", "turns")));
+  assert.deepEqual(
+    turns.map(({ version }) => version),
+    [0, 1],
+  );
+});
+
+test("records of the previous release are still recognized", async () => {
+  const opened = config();
+  const key = `calls/${createHash("sha256").update('["pay",{"bill":7}]').digest("hex")}/1`;
+  await new Statehouse(opened).commit([
+    put("s", "kept/turn%2F1", true),
+    put("s", key, { tool: "pay", params: { bill: 7 }, process: "old" }),
+  ]);
+  const gateway = new Gateway(opened);
+  assert.deepEqual(await gateway.engine.commitTurn({ ...asked, advancementKey: "turn/1" }), { status: "duplicate" });
+  assert.equal((await gateway.call({ toolName: "pay", params: { bill: 7 } }, session))?.block, true);
 });
