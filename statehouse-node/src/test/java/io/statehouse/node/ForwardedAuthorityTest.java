@@ -17,6 +17,8 @@ import io.statehouse.node.config.Setting;
 import io.statehouse.proto.v1.AccessGrant;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.AccessServiceGrpc;
+import io.statehouse.proto.v1.AgentRequest;
+import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CreateTokenRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
@@ -92,6 +94,10 @@ class ForwardedAuthorityTest {
     }
 
     private static Status.Code commit(Channel channel) {
+        return commit(channel, "ada");
+    }
+
+    private static Status.Code commit(Channel channel, String agent) {
         try {
             var unused = StatehouseServiceGrpc.newBlockingStub(channel)
                     .commit(CommitRequest.newBuilder()
@@ -99,7 +105,7 @@ class ForwardedAuthorityTest {
                             .setTransaction(Transaction.newBuilder()
                                     .addOperations(TransactionOperation.newBuilder()
                                             .setNamespace("own")
-                                            .setAgentId("ada")
+                                            .setAgentId(agent)
                                             .setKey("k")
                                             .setJson(ByteString.copyFromUtf8("1"))))
                             .build());
@@ -144,5 +150,30 @@ class ForwardedAuthorityTest {
         assertThatExceptionOfType(StatusRuntimeException.class)
                 .isThrownBy(() -> AccessServiceGrpc.newBlockingStub(with(leader, "statehouse-forwarded", "n2"))
                         .createToken(CreateTokenRequest.getDefaultInstance()));
+    }
+
+    @Test
+    void followerCommitsForAMethodWhatTheWriterCannotCommitItself() throws Exception {
+        String writer = token("methods", AccessRole.ACCESS_ROLE_WRITER);
+        await().atMost(SOON).until(() -> commit(as(follower, writer)) == Status.Code.OK);
+
+        String lease = AgentServiceGrpc.newBlockingStub(as(follower, writer))
+                .execute(AgentRequest.newBuilder()
+                        .setNamespace("own")
+                        .setMethod("lease.acquire")
+                        .setParams(ByteString.copyFromUtf8("{\"resources\":[\"r\"],\"holder\":\"ada\"}"))
+                        .build())
+                .getResult()
+                .toStringUtf8();
+
+        assertThat(lease).contains("\"granted\":true");
+        assertThat(commit(as(follower, writer), "@leases")).isEqualTo(Status.Code.PERMISSION_DENIED);
+        Channel forwarded = with(as(leader, writer), "statehouse-forwarded", "n1");
+        // The feature level of a new cluster may still be rising.
+        await().atMost(SOON).until(() -> commit(forwarded, "@leases") == Status.Code.PERMISSION_DENIED);
+        for (String key : new String[] {"0000000000000000", "not a key"}) {
+            assertThat(commit(with(forwarded, "statehouse-forwarding-key", key), "@leases"))
+                    .isEqualTo(Status.Code.UNAVAILABLE);
+        }
     }
 }

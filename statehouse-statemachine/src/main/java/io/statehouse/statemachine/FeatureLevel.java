@@ -67,6 +67,9 @@ public final class FeatureLevel {
     /** Values whose strings contain an escaped lone surrogate. */
     public static final int LONE_SURROGATES = 10;
 
+    /** Members present a forwarding key with the commits of agent methods; the log itself is the same. */
+    public static final int FORWARDING_KEYS = 10;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 10;
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -138,5 +139,42 @@ class TokenCase {
                         "denied who=audited rpc=statehouse.v1.\\S+ peer=\\S+ missing=\"WRITER in any namespace\"")
                 .containsPattern("denied who=nobody rpc=statehouse.v1.\\S+ peer=\\S+ missing=\"no known token\"")
                 .doesNotContain("nobody-may-log", "a-wrong-secret", token.substring(token.lastIndexOf('.') + 1));
+    }
+
+    @Test
+    void operatorExportsAndImportsReservedAgents() throws Exception {
+        String operator = ctl(root, "token", "create", "mover", "--grant", "operator:shop")
+                .strip();
+        String writer =
+                ctl(root, "token", "create", "agent", "--grant", "writer:shop").strip();
+        Json large = Json.of("x".repeat(1_100_000));
+        try (var client = client(writer)) {
+            var agents = client.inNamespace("shop").agentLayer();
+            agents.tools("worker").once("report", Json.NULL, () -> large);
+            agents.approvals("buyer").request("order", "buy", Json.of(1), "", Duration.ofHours(1));
+            agents.execute("events.create_session", Map.of("id", "s"));
+        }
+        String file = directory.resolve("shop.jsonl").toString();
+
+        ctl(operator, "export", "shop", "-o", file);
+
+        var settings = Map.of("STATEHOUSE_AUTH", "true", "STATEHOUSE_AUTH_BOOTSTRAP", BOOTSTRAP);
+        try (var other = SingleNode.in(directory.resolve("other"), settings).found()) {
+            String address = other.node().api();
+            String importer = ctl(
+                            BOOTSTRAP, "token", "create", "mover", "--grant", "operator:shop", "--address", address)
+                    .strip();
+            ctl(importer, "import", file, "--address", address);
+
+            var options = ClientOptions.of(address).namespace("shop").access(Access.OPEN.token(importer));
+            try (var client = StatehouseClient.connect(options)) {
+                var agents = client.agentLayer();
+                assertThat(agents.tools("worker").once("report", Json.NULL, () -> Json.NULL))
+                        .isEqualTo(large);
+                assertThat(agents.approvals("buyer").pending()).hasSize(1);
+                assertThat(agents.query("events.get_session", Map.of("id", "s")).text())
+                        .contains("\"id\":\"s\"");
+            }
+        }
     }
 }

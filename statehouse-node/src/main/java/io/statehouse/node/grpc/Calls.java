@@ -29,8 +29,10 @@ import io.statehouse.node.service.Trace;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.GetStateAtVersionResponse;
 import io.statehouse.proto.v1.GetStateResponse;
+import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.Role;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,6 +51,10 @@ final class Calls implements ServerInterceptor {
     /** Set by a node that sends a call on to the home of its transaction; holds its name. */
     static final Metadata.Key<String> TO_HOME =
             Metadata.Key.of("statehouse-forwarded-home", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Set by a node that forwards the commit of an agent method; holds the leader's forwarding key. */
+    static final Metadata.Key<String> FORWARDING_KEY =
+            Metadata.Key.of("statehouse-forwarding-key", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Set to 1 by a client that wants to hear who leads instead. */
     private static final Metadata.Key<String> NO_FORWARD =
@@ -80,6 +86,7 @@ final class Calls implements ServerInterceptor {
     private static final Context.Key<String> LIBRARY = Context.key("statehouse-library");
     private static final int PYTHON_MESSAGES_DEEP_MAX = 100;
 
+    private final ReplicatedLog log;
     private final NodeLimits limits;
     private final NodeMetrics metrics;
     private final AccessPolicy policy;
@@ -93,6 +100,7 @@ final class Calls implements ServerInterceptor {
     private final AtomicInteger unaryUnderWay = new AtomicInteger();
 
     Calls(NodeLimits limits, GrpcServer.Foundations foundations) {
+        this.log = foundations.log();
         this.limits = limits;
         this.policy = foundations.policy();
         this.metrics = foundations.metrics();
@@ -244,7 +252,12 @@ final class Calls implements ServerInterceptor {
         };
     }
 
-    private static CallContext.Hop hop(Metadata headers) {
+    private CallContext.Hop hop(Metadata headers) {
+        String key = headers.get(FORWARDING_KEY);
+        if (key != null) {
+            requireForwardingKey(key);
+            return CallContext.Hop.METHOD_AT_LEADER;
+        }
         if (headers.containsKey(TO_LEADER)) {
             return CallContext.Hop.AT_LEADER;
         }
@@ -252,6 +265,15 @@ final class Calls implements ServerInterceptor {
             return CallContext.Hop.AT_HOME;
         }
         return "1".equals(headers.get(NO_FORWARD)) ? CallContext.Hop.LEADER_AWARE : CallContext.Hop.FREE;
+    }
+
+    /** NOT_READY makes a member fetch the current key and retry. */
+    private void requireForwardingKey(String key) {
+        if (key.length() != 2 * Long.BYTES
+                || !key.chars().allMatch(HexFormat::isHexDigit)
+                || !log.isForwardingKey(HexFormat.fromHexDigitsToLong(key))) {
+            throw Refusals.notReady("the forwarding key is not this node's current one");
+        }
     }
 
     <R extends MessageLite> void answer(StreamObserver<R> observer, Supplier<CompletableFuture<R>> work) {

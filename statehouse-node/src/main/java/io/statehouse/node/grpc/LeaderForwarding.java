@@ -34,6 +34,7 @@ import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.Reply;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +53,10 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Reply.Committed> commit(Member leader, CommitTransaction transaction, CallContext caller) {
-        return call(leader, StatehouseServiceGrpc.getCommitMethod(), request(transaction), caller)
+    public CompletableFuture<Reply.Committed> commit(
+            Member leader, CommitTransaction transaction, CallContext caller, OptionalLong forwardingKey) {
+        var way = new PeerConnections.Way(leader, Calls.TO_LEADER, forwardingKey);
+        return call(way, StatehouseServiceGrpc.getCommitMethod(), request(transaction), caller)
                 .thenApply(LeaderForwarding::committed);
     }
 
@@ -73,7 +76,12 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     /** Sends a call on as it came. */
     <Q extends Message, R> CompletableFuture<R> call(
             Member leader, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
-        return peers.call(new PeerConnections.Way(leader, Calls.TO_LEADER), method, request, caller)
+        return call(new PeerConnections.Way(leader, Calls.TO_LEADER), method, request, caller);
+    }
+
+    private <Q extends Message, R> CompletableFuture<R> call(
+            PeerConnections.Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
+        return peers.call(way, method, request, caller)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(Refusals.unwrap(failure))));
     }
 

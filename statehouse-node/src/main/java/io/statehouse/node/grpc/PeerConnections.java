@@ -27,7 +27,9 @@ import io.statehouse.node.service.ServiceException;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.proto.tls.TlsFault;
 import io.statehouse.raft.Member;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -107,7 +109,17 @@ final class PeerConnections implements AutoCloseable {
     }
 
     /** Where a call is sent on to, and the header that says why it must not go round in circles. */
-    record Way(Member peer, Metadata.Key<String> reason) {}
+    record Way(Member peer, Metadata.Key<String> reason, OptionalLong forwardingKey) {
+        Way(Member peer, Metadata.Key<String> reason) {
+            this(peer, reason, OptionalLong.empty());
+        }
+
+        /** Omits the key, which is a secret. */
+        @Override
+        public String toString() {
+            return reason.name() + " " + peer.id();
+        }
+    }
 
     /** Sends a call on. Fails with the peer's {@link ServiceException} or with {@link PeerLost}. */
     <Q, R> CompletableFuture<R> call(Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
@@ -150,6 +162,9 @@ final class PeerConnections implements AutoCloseable {
         channel.resetConnectBackoff();
         Metadata headers = new Metadata();
         headers.put(way.reason(), self);
+        way.forwardingKey()
+                .ifPresent(
+                        key -> headers.put(Calls.FORWARDING_KEY, HexFormat.of().toHexDigits(key)));
         headers.put(Calls.TRACEPARENT, caller.authority().arrival().trace().traceparent());
         headers.put(Calls.ORIGIN, caller.authority().arrival().peer());
         String shown = caller.authority().shown();

@@ -39,14 +39,15 @@ final class MemoryTools {
         KeyOperation change = value instanceof JsonNull
                 ? new KeyOperation.Delete(key)
                 : new KeyOperation.Put(key, JsonWriter.write(value), 0);
-        return ask.commit(
-                view -> new Decisions.Step.Proposed<>(
-                        List.of(change), conditions(key, params, view), readSet(key.agent(), params, view)),
-                done -> DocumentBuilder.empty()
-                        .with("key", key.name())
-                        .with("version", done.versions().getFirst())
-                        .with("at", DocumentBuilder.time(done.wallMillis()))
-                        .toNode());
+        return ask.asClient()
+                .commit(
+                        view -> new Decisions.Step.Proposed<>(
+                                List.of(change), conditions(key, params, view), readSet(key.agent(), params, view)),
+                        done -> DocumentBuilder.empty()
+                                .with("key", key.name())
+                                .with("version", done.versions().getFirst())
+                                .with("at", DocumentBuilder.time(done.wallMillis()))
+                                .toNode());
     }
 
     private static List<CommitCondition> conditions(Key key, Params params, StateView view) {

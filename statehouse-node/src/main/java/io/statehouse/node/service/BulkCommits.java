@@ -55,6 +55,7 @@ final class BulkCommits {
                         readable -> state.commitHere(
                                 caller,
                                 parser.apply(contents(caller, uploaded)).inBulk(),
+                                CommitSource.CLIENT,
                                 (account, owned) -> propose(caller, uploaded.namespace(), owned)),
                         caller.threads())
                 .whenComplete((committed, failure) -> ended.complete(null));

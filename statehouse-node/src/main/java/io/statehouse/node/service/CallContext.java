@@ -48,7 +48,9 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
         /** From another node, because the transaction it is about lives here; the leader may still be asked. */
         AT_HOME,
         /** From another node, because this one led: it ends here. */
-        AT_LEADER
+        AT_LEADER,
+        /** Like {@link #AT_LEADER}, with this node's forwarding key: a member's agent layer computed the commit. */
+        METHOD_AT_LEADER
     }
 
     /** Whether this node may ask the leader on the caller's behalf. */
@@ -63,7 +65,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
 
     /** Whether another node speaks for the caller and counts the call. */
     public boolean isAtLeader() {
-        return hop == Hop.AT_LEADER;
+        return hop == Hop.AT_LEADER || hop == Hop.METHOD_AT_LEADER;
     }
 
     /** Whether the caller has ended the call, so that nothing more should be tried for it. */

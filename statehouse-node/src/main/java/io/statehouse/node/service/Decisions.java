@@ -57,10 +57,27 @@ public final class Decisions {
      * @param namespace that has the timeline
      * @param txnId the same again for a repetition
      * @param contents what was asked, by which a repetition is told from another call under the same id
+     * @param source who chooses the keys that are written
      */
-    public record Asked(CallContext caller, TimelineId timeline, String namespace, TxnId txnId, Contents contents) {
+    public record Asked(
+            CallContext caller,
+            TimelineId timeline,
+            String namespace,
+            TxnId txnId,
+            Contents contents,
+            CommitSource source) {
+        /** Creates the call of a method that chooses its own keys. */
+        public Asked(CallContext caller, TimelineId timeline, String namespace, TxnId txnId, Contents contents) {
+            this(caller, timeline, namespace, txnId, contents, CommitSource.METHOD);
+        }
+
         public Asked under(TxnId id) {
-            return new Asked(caller, timeline, namespace, id, contents);
+            return new Asked(caller, timeline, namespace, id, contents, source);
+        }
+
+        /** Returns this call with its commits authorized like a client's own. */
+        public Asked asClient() {
+            return new Asked(caller, timeline, namespace, txnId, contents, CommitSource.CLIENT);
         }
 
         /** What the log says of the call. */
@@ -302,7 +319,7 @@ public final class Decisions {
                 new CommitTransaction(id, proposed.operations(), proposed.conditions(), proposed.readSet(), origin);
         KeyOperation first = proposed.operations().get(0);
         JsonBytes value = first instanceof KeyOperation.Put put ? put.value() : null;
-        return state.commitInTime(asked.caller(), transaction)
+        return state.commitInTime(asked.caller(), transaction, asked.source())
                 .thenApply(committed -> new Done(committed.wallMillis(), committed.versions(), value, null));
     }
 

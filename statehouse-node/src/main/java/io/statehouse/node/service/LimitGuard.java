@@ -37,6 +37,11 @@ public final class LimitGuard {
         requestBytesMax = node.requestBytesMax();
     }
 
+    /** Returns how many keys the deletes by prefix of one transaction may delete. */
+    int prefixDeletesMax() {
+        return limits.prefixDeletesMax();
+    }
+
     /** Refuses what this node has put together and could not send to a leader, also while it leads itself. */
     void checkSendable(CommitTransaction transaction) {
         long idBytes = Sizes.PART + Sizes.of(transaction.txnId().value());

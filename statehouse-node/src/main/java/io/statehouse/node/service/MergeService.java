@@ -287,7 +287,7 @@ public final class MergeService {
                         request.namespace(),
                         atLeast(found.sides()),
                         past -> MergeOperations.transaction(past, request, found, limits))
-                .thenCompose(transaction -> state.commitHere(caller, transaction)
+                .thenCompose(transaction -> state.commitHere(caller, transaction, CommitSource.MERGE)
                         .thenApply(committed -> new Merged(committed, keys(transaction.readSet()))));
     }
 }

@@ -300,8 +300,9 @@ public final class RevertService {
                 // Like a merge, a revert is rare and cannot be split, so it may have as many operations.
                 changes.size() > limits.transactionOperationsMax());
         List<String> names = changes.stream().map(change -> change.key().name()).toList();
-        CompletableFuture<Reply.Committed> commit =
-                mayBeLarge() ? state.commitHere(caller, transaction) : state.commit(caller, transaction);
+        CompletableFuture<Reply.Committed> commit = mayBeLarge()
+                ? state.commitHere(caller, transaction, CommitSource.CLIENT)
+                : state.commit(caller, transaction);
         return commit.thenApply(committed -> new Reverted(committed, names))
                 .exceptionallyCompose(failure -> settle(caller, request, failure));
     }

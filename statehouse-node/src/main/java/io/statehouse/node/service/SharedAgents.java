@@ -2,7 +2,6 @@ package io.statehouse.node.service;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.TimelineId;
-import io.statehouse.statemachine.command.KeyOperation;
 import java.util.Set;
 
 /**
@@ -24,9 +23,6 @@ public final class SharedAgents {
     /** The limits of budgets. */
     public static final String BUDGETS = "@budgets";
 
-    /** Those that bind agents, which agents must not write themselves. */
-    private static final Set<String> OF_OPERATORS = Set.of(StoredApproval.DECISIONS, BUDGETS);
-
     /** All of them. {@code statehousectl} has the same list. */
     public static final Set<String> IDS = Set.of(
             LeaseKeys.AGENT,
@@ -42,13 +38,6 @@ public final class SharedAgents {
             "@idempotency-keys");
 
     private SharedAgents() {}
-
-    /** Whether only operators of the namespace may do it. But any writer may delete a grant: that uses the approval up. */
-    static boolean isOfOperators(KeyOperation operation) {
-        boolean isUse =
-                operation instanceof KeyOperation.Delete delete && StoredApproval.idOfGrant(delete.key()) != null;
-        return OF_OPERATORS.contains(operation.key().agent().id()) && !isUse;
-    }
 
     /** The agent whose keys a call on a timeline means. */
     public static Agent agent(TimelineId timeline, String namespace, String id) {

@@ -12,15 +12,14 @@ import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
-import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -36,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class StateService {
     private final ReplicatedLog log;
     private final AccessPolicy policy;
+    private final CommitAccess access;
+    private final ForwardingKeys forwardingKeys;
     private final TxnOwners owners;
     private final TxnOutcomes fates;
     private final LimitGuard guard;
@@ -52,6 +53,8 @@ public final class StateService {
     public StateService(Node node, PeerCalls peers, NodeMetrics metrics, WaitDeadlines deadlines) {
         this.log = node.log();
         this.policy = node.policy();
+        this.access = new CommitAccess(log, policy, node.guard().prefixDeletesMax());
+        this.forwardingKeys = new ForwardingKeys(log::readForwardingKey);
         this.owners = new TxnOwners(log, policy);
         this.fates = new TxnOutcomes(log, policy, owners);
         this.guard = node.guard();
@@ -81,12 +84,12 @@ public final class StateService {
 
     /** Commits all operations at once. A refusal fails the future. */
     public CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
-        return commit(caller, transaction, log::propose);
+        return commit(caller, transaction, access.sourceOf(caller), log::propose);
     }
 
     /** The same for a caller who does nothing with the commit but tell of it; see {@link ReplicatedLog#proposeInline}. */
     public CompletableFuture<Reply.Committed> commitInline(CallContext caller, CommitTransaction transaction) {
-        return commit(caller, transaction, log::proposeInline);
+        return commit(caller, transaction, access.sourceOf(caller), log::proposeInline);
     }
 
     /** Puts a checked transaction into the log. */
@@ -95,12 +98,12 @@ public final class StateService {
     }
 
     private CompletableFuture<Reply.Committed> commit(
-            CallContext caller, CommitTransaction transaction, Proposal proposal) {
-        admit(caller, transaction);
+            CallContext caller, CommitTransaction transaction, CommitSource source, Proposal proposal) {
+        admit(caller, transaction, source);
         return repeatedOnLeader(
                         caller,
                         () -> propose(caller, transaction, proposal),
-                        peer -> peers.commit(peer, transaction, caller))
+                        peer -> forward(peer, caller, transaction, source))
                 .whenComplete((committed, failure) -> {
                     // It is counted on the node that its caller spoke to.
                     if (!caller.isAtLeader()) {
@@ -110,15 +113,24 @@ public final class StateService {
                 });
     }
 
-    /** The same for a request that reaches the leader as a whole: from here the transaction is not sent on. */
-    CompletableFuture<Reply.Committed> commitHere(CallContext caller, CommitTransaction transaction) {
-        return commitHere(caller, transaction, log::propose);
+    /** The leader checks the caller's token itself, and needs its forwarding key to believe that a method made the commit. */
+    private CompletableFuture<Reply.Committed> forward(
+            Member peer, CallContext caller, CommitTransaction transaction, CommitSource source) {
+        return source == CommitSource.METHOD && policy.asksForTokens()
+                ? forwardingKeys.send(peer, key -> peers.commit(peer, transaction, caller, OptionalLong.of(key)))
+                : peers.commit(peer, transaction, caller, OptionalLong.empty());
     }
 
-    /** Like {@link #commitHere(CallContext, CommitTransaction)}, with another way into the log. */
+    /** The same for a request that reaches the leader as a whole: from here the transaction is not sent on. */
     CompletableFuture<Reply.Committed> commitHere(
-            CallContext caller, CommitTransaction transaction, Proposal proposal) {
-        admit(caller, transaction);
+            CallContext caller, CommitTransaction transaction, CommitSource source) {
+        return commitHere(caller, transaction, source, log::propose);
+    }
+
+    /** Like {@link #commitHere(CallContext, CommitTransaction, CommitSource)}, with another way into the log. */
+    CompletableFuture<Reply.Committed> commitHere(
+            CallContext caller, CommitTransaction transaction, CommitSource source, Proposal proposal) {
+        admit(caller, transaction, source);
         return propose(caller, transaction, proposal).whenComplete((committed, failure) -> {
             count(transaction, committed);
             logFullQueue(failure);
@@ -139,8 +151,8 @@ public final class StateService {
                 : CompletableFuture.failedFuture(new LogException.NotLeader(known.leader()));
     }
 
-    private void admit(CallContext caller, CommitTransaction transaction) {
-        authorize(caller, transaction);
+    private void admit(CallContext caller, CommitTransaction transaction, CommitSource source) {
+        access.require(caller, transaction, source);
         guard.check(transaction);
         if (featureLevel() < FeatureLevel.LONE_SURROGATES) {
             LimitGuard.refuseLoneSurrogates(transaction);
@@ -172,9 +184,10 @@ public final class StateService {
     }
 
     /** The same of what this node has decided, for a caller who hears of the outcome by this future alone, within his time. */
-    CompletableFuture<Reply.Committed> commitInTime(CallContext caller, CommitTransaction transaction) {
+    CompletableFuture<Reply.Committed> commitInTime(
+            CallContext caller, CommitTransaction transaction, CommitSource source) {
         guard.checkSendable(transaction);
-        return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction));
+        return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction, source, log::propose));
     }
 
     private void requireRoom(CommitTransaction transaction) {
@@ -190,23 +203,8 @@ public final class StateService {
         }
     }
 
-    /** Conditions and read versions say what is there, so they are for readers of the place only. */
-    private void authorize(CallContext caller, CommitTransaction transaction) {
-        KeyGrants writes = new KeyGrants(policy, caller, Role.WRITER, transaction.txnId());
-        for (KeyOperation operation : transaction.operations()) {
-            writes.require(operation.key());
-            if (SharedAgents.isOfOperators(operation)) {
-                var about = new AccessPolicy.About(transaction.txnId(), operation.key());
-                policy.require(caller, Role.OPERATOR, operation.key().agent().namespace(), about);
-            }
-        }
-        KeyGrants reads = new KeyGrants(policy, caller, Role.READER, transaction.txnId());
-        for (CommitCondition condition : transaction.conditions()) {
-            reads.require(condition.key());
-        }
-        for (RecordedRead read : transaction.readSet()) {
-            reads.require(read.key());
-        }
+    CommitAccess access() {
+        return access;
     }
 
     EventAccess viewer(CallContext caller, String namespace) {

@@ -65,8 +65,7 @@ public final class TransactionService {
     }
 
     private void stage(CallContext caller, TxnId id, KeyOperation operation) {
-        policy.require(
-                caller, Role.WRITER, operation.key().agent().namespace(), new AccessPolicy.About(id, operation.key()));
+        state.access().requireStaged(caller, id, operation);
         guard.check(id);
         guard.check(operation);
         staged.add(own(caller, id), operation);

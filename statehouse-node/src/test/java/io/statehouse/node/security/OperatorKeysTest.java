@@ -11,11 +11,15 @@ import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.Condition;
+import io.statehouse.proto.v1.CreateTimelineRequest;
 import io.statehouse.proto.v1.DeleteKey;
+import io.statehouse.proto.v1.MergeTimelineRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
+import io.statehouse.proto.v1.TimelineServiceGrpc;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.statemachine.Grant;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -144,5 +148,74 @@ class OperatorKeysTest {
         assertThatExceptionOfType(StatusRuntimeException.class)
                 .isThrownBy(() -> commit(agent, delete("@decisions", grant), isGranted))
                 .withMessageContaining("approval " + id + " was used already");
+    }
+
+    @Test
+    void writerCannotRewriteARequestSoTheOperatorCanWithdrawIt() {
+        String grant = "grant/" + id + "/" + request();
+        execute(ada, "approval.decide", "{\"id\":\"" + id + "\",\"decision\":\"approved\"}");
+
+        isDenied(() -> commit(agent, put("@approvals", "request/" + id)));
+        isDenied(() -> commit(agent, delete("@approvals", "request/" + id)));
+        isDenied(() -> commit(agent, delete("@decisions", grant)));
+
+        assertThat(execute(ada, "approval.decide", "{\"id\":\"" + id + "\",\"decision\":\"refused\"}"))
+                .contains("\"status\":\"refused\"", "\"pieces\":200");
+    }
+
+    @Test
+    void writerCannotResetWhatItHasSpent() {
+        String reserve = "{\"agent\":\"" + id + "\",\"tokens\":100,\"calls\":0}";
+        execute(ada, "budget.set", "{\"budget\":\"agent:" + id + "\",\"tokens\":100}");
+        String reservation = execute(agent, "budget.reserve", reserve).replaceFirst(".*?\"id\":(\"[^\"]*\").*", "$1");
+        execute(agent, "budget.settle", "{\"id\":" + reservation + "}");
+
+        assertThatExceptionOfType(StatusRuntimeException.class)
+                .isThrownBy(() -> commit(agent, put("@spending", "spent/total/agent:" + id)))
+                .withMessageContaining("agent @spending is reserved");
+
+        assertThatExceptionOfType(StatusRuntimeException.class)
+                .isThrownBy(() -> execute(agent, "budget.reserve", reserve))
+                .withMessageContaining("RESOURCE_EXHAUSTED");
+    }
+
+    @Test
+    void writerStoresALargeToolResultAndMayRetryThat() {
+        var piece = put("tool-results", id + "/0").setTtlMs(Duration.ofDays(31).toMillis());
+
+        commit(agent, piece);
+        commit(agent, piece);
+
+        isDenied(() -> commit(agent, piece.clone().setTtlMs(1)));
+        commit(agent, put("tool-results", "own"));
+        commit(agent, delete("tool-results", "own"));
+    }
+
+    @Test
+    void writerMergesASessionFromATimeline() {
+        commit(agent, put("ada", "plan"));
+        var timelines = TimelineServiceGrpc.newBlockingStub(node.as(agent));
+        int timeline = timelines
+                .createTimeline(CreateTimelineRequest.newBuilder()
+                        .setNamespace("shop")
+                        .setName("try")
+                        .setTxnId(id)
+                        .build())
+                .getNumber();
+        var unused = AgentServiceGrpc.newBlockingStub(node.as(agent))
+                .execute(AgentRequest.newBuilder()
+                        .setNamespace("shop")
+                        .setTimeline(timeline)
+                        .setMethod("events.create_session")
+                        .setParams(ByteString.copyFromUtf8("{\"id\":\"s\"}"))
+                        .build());
+
+        var unusedMerge = timelines.mergeTimeline(MergeTimelineRequest.newBuilder()
+                .setNamespace("shop")
+                .setNumber(timeline)
+                .setTxnId(id + "/merge")
+                .build());
+
+        assertThat(execute(agent, "events.get_session", "{\"id\":\"s\"}")).contains("\"id\":\"s\"");
     }
 }

@@ -17,6 +17,7 @@ import io.statehouse.statemachine.storage.TreeStore;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Clock;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +94,7 @@ class StateServiceTest {
     private static final class NoPeers implements PeerCalls {
         @Override
         public CompletableFuture<Reply.Committed> commit(
-                Member leader, CommitTransaction transaction, CallContext caller) {
+                Member leader, CommitTransaction transaction, CallContext caller, OptionalLong forwardingKey) {
             throw new UnsupportedOperationException();
         }
 

@@ -223,6 +223,11 @@ public final class MethodCall {
         return under(newIds.get());
     }
 
+    /** Returns this call for writing to an agent that the caller names, which must not reach the reserved agents. */
+    public MethodCall asClient() {
+        return new MethodCall(decisions, asked.asClient(), clock, newIds);
+    }
+
     private MethodCall under(TxnId id) {
         return new MethodCall(decisions, asked.under(id), clock, newIds);
     }
