@@ -1,10 +1,12 @@
 package io.statehouse.client;
 
 import io.grpc.MethodDescriptor;
+import io.statehouse.proto.v1.CommitBulkRequest;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.GetStateResponse;
+import io.statehouse.proto.v1.LargeValueServiceGrpc;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +88,13 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     CompletableFuture<CommitResponse> commit(CommitRequest request, String transactionId, UnaryCall.Mending mending) {
         var call = keyed(StatehouseServiceGrpc.getCommitMethod(), request, transactionId);
         return startWaiting(call.mendedBy(mending), LargeValues.CHECKED_WITHIN);
+    }
+
+    /** Commits a transaction that is uploaded as parts when the server reports them missing. */
+    CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.Mending mending) {
+        var call = keyed(LargeValueServiceGrpc.getCommitBulkMethod(), request, request.getTxnId());
+        // It may wait for other bulk commits, so one attempt gets all the time of the call.
+        return startWaiting(call.mendedBy(mending), options.callTimeout());
     }
 
     private <Q, R> UnaryCall<Q, R> keyed(MethodDescriptor<Q, R> method, Q request, String transactionId) {

@@ -55,13 +55,12 @@ public final class Json {
      * @throws IllegalArgumentException if it is not; the message names the place, never the contents
      */
     public static Json parse(String text) {
-        JsonWriting.requireWellFormed(text);
         try (var reader = strictReader(text)) {
             walk(reader);
         } catch (IOException | IllegalStateException e) {
             throw new IllegalArgumentException("not one JSON value: " + placeIn(e) + strangerIn(text), e);
         }
-        return new Json(text);
+        return new Json(JsonWriting.escapeLoneSurrogates(text));
     }
 
     /**

@@ -81,12 +81,11 @@ final class JsonWriting {
     }
 
     private static void writeText(String text, StringBuilder out) {
-        requireWellFormed(text);
         out.append('"');
         int written = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\' || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR) {
+            if (c < ' ' || c == '"' || c == '\\' || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR || isLoneSurrogate(text, i)) {
                 escape(c, out.append(text, written, i));
                 written = i + 1;
             }
@@ -124,16 +123,27 @@ final class JsonWriting {
                 "JSON has no form for " + number.getClass().getName());
     }
 
-    // Half of a surrogate pair has no UTF-8 form: it would arrive as a question mark.
-    static void requireWellFormed(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                if (i + 1 == text.length() || !Character.isSurrogatePair(text.charAt(i), text.charAt(i + 1))) {
-                    throw new IllegalArgumentException("text holds half of a surrogate pair");
-                }
-                i++;
+    /** Escapes the lone surrogates in valid JSON text. They have no UTF-8 form, and would arrive as question marks. */
+    static String escapeLoneSurrogates(String json) {
+        StringBuilder out = new StringBuilder();
+        int written = 0;
+        for (int i = 0; i < json.length(); i++) {
+            if (isLoneSurrogate(json, i)) {
+                escape(json.charAt(i), out.append(json, written, i));
+                written = i + 1;
             }
         }
+        return written == 0 ? json : out.append(json, written, json.length()).toString();
+    }
+
+    private static boolean isLoneSurrogate(String text, int index) {
+        char c = text.charAt(index);
+        if (!Character.isSurrogate(c)) {
+            return false;
+        }
+        return Character.isHighSurrogate(c)
+                ? index + 1 == text.length() || !Character.isLowSurrogate(text.charAt(index + 1))
+                : index == 0 || !Character.isHighSurrogate(text.charAt(index - 1));
     }
 
     static @Nullable Object toJava(JsonElement element) {

@@ -3,10 +3,12 @@ package io.statehouse.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.statehouse.proto.file.Checksums;
+import io.statehouse.proto.v1.CommitBulkRequest;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.GetPartRequest;
 import io.statehouse.proto.v1.LargeValueServiceGrpc;
+import io.statehouse.proto.v1.PutIfAbsent;
 import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
@@ -17,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,17 +28,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
- * Carries values that are too large for one message, part by part.
+ * Commits and reads values and transactions that are too large for one message, part by part.
  *
- * <p>A commit names the parts of its large values. Only when the server says that it lacks some are they sent, and the commit is repeated under
- * its id: so a value that the server has already is not sent again, nor one whose commit was answered and not heard.
+ * <p>A commit names its parts. They are uploaded only when the server reports some missing, and the commit is then retried under its id.
  */
 final class LargeValues {
-    /** All three as the contract has them. */
-    private static final int PART_BYTES = 1 << 18;
-
-    private static final int VALUE_BYTES_MAX = 1 << 20;
-    private static final int TRANSACTION_BYTES_MAX = 4 << 20;
+    private static final int PART_BYTES = CommitPlan.PART_BYTES;
 
     /** As many as keep a line busy; more would be memory on both sides. */
     private static final int UNDER_WAY_MAX = 4;
@@ -53,23 +50,39 @@ final class LargeValues {
         this.caller = caller;
     }
 
-    /** Commits as {@link CallSender#commit} does, with values of any size that the server takes. */
+    /** Commits as {@link CallSender#commit} does, with transactions and values of any size that the server accepts. */
     CompletableFuture<CommitResponse> commit(CommitRequest request, String transactionId) {
-        int bytes = request.getSerializedSize();
-        if (bytes <= VALUE_BYTES_MAX) {
+        if (CommitPlan.isSmall(request.getTransaction())) {
             return caller.commit(request, transactionId);
         }
-        List<PutPartRequest> parts = new ArrayList<>();
-        CommitRequest referring =
-                referring(request, bytes > TRANSACTION_BYTES_MAX ? PART_BYTES : VALUE_BYTES_MAX, parts);
-        if (parts.isEmpty()) {
-            return caller.commit(request, transactionId);
+        try {
+            return commit(request, CommitPlan.of(request.getTransaction()));
+        } catch (StatehouseException.Refused e) {
+            return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private CompletableFuture<CommitResponse> commit(CommitRequest request, CommitPlan plan) {
+        String id = request.getTxnId();
+        Set<PutPartRequest> parts = new LinkedHashSet<>();
+        CommitRequest referring = referring(request, plan, parts);
         var uploadsLeft = new AtomicInteger(UPLOADS_MAX);
-        return caller.commit(
-                referring,
-                transactionId,
-                refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0 ? send(parts, transactionId) : null);
+        UnaryCall.Mending upload =
+                refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0 ? send(List.copyOf(parts), id) : null;
+        if (!plan.isBulk()) {
+            return parts.isEmpty() ? caller.commit(request, id) : caller.commit(referring, id, upload);
+        }
+        Transaction transaction = caller.placed(referring).getTransaction();
+        CommitPlan.requireAtMost(
+                "bulkSerializedBytesMax", CommitPlan.BULK_SERIALIZED_BYTES_MAX, transaction.getSerializedSize());
+        String namespace = transaction.getOperationsCount() > 0
+                ? transaction.getOperations(0).getNamespace()
+                : caller.options().namespace();
+        var bulk = CommitBulkRequest.newBuilder()
+                .setTxnId(id)
+                .setNamespace(namespace)
+                .addAllSha256(cut(transaction.toByteString(), namespace, parts).getSha256List());
+        return caller.commitBulk(bulk.build(), upload);
     }
 
     /** A release that knows no parts finds an operation without an action; the next call says that it is too old. */
@@ -92,41 +105,34 @@ final class LargeValues {
         });
     }
 
-    /** The request with references in the place of values over a size, whose parts are collected once each. */
-    private static CommitRequest referring(CommitRequest request, int bytesMax, List<PutPartRequest> parts) {
+    /** Returns the request with references in place of its large values, and collects their parts. */
+    private static CommitRequest referring(CommitRequest request, CommitPlan plan, Set<PutPartRequest> parts) {
         Transaction.Builder transaction = request.getTransaction().toBuilder();
-        Set<ByteString> known = new HashSet<>();
-        for (int index = 0; index < transaction.getOperationsCount(); index++) {
+        plan.large().stream().forEach(index -> {
             TransactionOperation operation = transaction.getOperations(index);
-            boolean isPut = operation.hasJson();
-            ByteString json =
-                    isPut ? operation.getJson() : operation.getPutIfAbsent().getJson();
-            if (json.size() > bytesMax) {
-                ValueParts value = cut(json, operation.getNamespace(), known, parts);
-                TransactionOperation.Builder referring = operation.toBuilder();
-                var unused = isPut
-                        ? referring.setParts(value)
-                        : referring.setPutIfAbsent(
-                                operation.getPutIfAbsent().toBuilder().setParts(value));
-                transaction.setOperations(index, referring);
-            }
-        }
+            ValueParts value = cut(CommitPlan.value(operation), operation.getNamespace(), parts);
+            transaction.setOperations(index, referring(operation, value));
+        });
         return request.toBuilder().setTransaction(transaction).build();
     }
 
-    private static ValueParts cut(
-            ByteString json, String namespace, Set<ByteString> known, List<PutPartRequest> parts) {
-        ValueParts.Builder value = ValueParts.newBuilder().setBytes(json.size());
-        for (int from = 0; from < json.size(); from += PART_BYTES) {
-            ByteString content = json.substring(from, Math.min(json.size(), from + PART_BYTES));
-            ByteString hash = sha256(content);
-            value.addSha256(hash);
-            if (known.add(hash.concat(ByteString.copyFromUtf8(namespace)))) {
-                parts.add(PutPartRequest.newBuilder()
-                        .setNamespace(namespace)
-                        .setContent(content)
-                        .build());
-            }
+    private static TransactionOperation.Builder referring(TransactionOperation operation, ValueParts value) {
+        TransactionOperation.Builder referring = operation.toBuilder();
+        if (operation.hasPutIfAbsent()) {
+            return referring.setPutIfAbsent(PutIfAbsent.newBuilder().setParts(value));
+        }
+        return operation.hasAppend() ? referring.setAppendParts(value) : referring.setParts(value);
+    }
+
+    private static ValueParts cut(ByteString bytes, String namespace, Set<PutPartRequest> parts) {
+        ValueParts.Builder value = ValueParts.newBuilder().setBytes(bytes.size());
+        for (int from = 0; from < bytes.size(); from += PART_BYTES) {
+            ByteString content = bytes.substring(from, Math.min(bytes.size(), from + PART_BYTES));
+            value.addSha256(sha256(content));
+            parts.add(PutPartRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .setContent(content)
+                    .build());
         }
         return value.build();
     }

@@ -3,6 +3,7 @@ package io.statehouse.client;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.statehouse.proto.v1.CommitBulkRequest;
 import io.statehouse.proto.v1.DiffRequest;
 import io.statehouse.proto.v1.ExplainRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
@@ -34,7 +35,8 @@ final class TimelineField {
             GetTransactionRequest.getDescriptor(),
             ResolveTransactionRequest.getDescriptor(),
             GetPartRequest.getDescriptor(),
-            PutPartRequest.getDescriptor());
+            PutPartRequest.getDescriptor(),
+            CommitBulkRequest.getDescriptor());
     /** Requests that name keys of their own; their options say only how fresh the answer must be. */
     private static final Set<Descriptor> WITH_KEYS =
             Set.of(DiffRequest.getDescriptor(), ExplainRequest.getDescriptor(), GetCommitRequest.getDescriptor());

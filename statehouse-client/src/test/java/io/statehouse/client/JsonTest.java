@@ -115,9 +115,19 @@ class JsonTest {
     }
 
     @Test
+    void loneSurrogatesAreEscapedAndReadBack() {
+        String text = "\udc00a\ud83d\ude00\ud800";
+        String escaped = "\"\\udc00a\ud83d\ude00\\ud800\"";
+
+        assertThat(Json.of(text).text()).isEqualTo(escaped);
+        assertThat(Json.parse('"' + text + '"').text()).isEqualTo(escaped);
+        assertThat(Json.of(text).toJava()).isEqualTo(text);
+    }
+
+    @Test
     void whatJsonHasNoFormForIsRefused() {
         for (Object bad : List.of(
-                Double.NaN, Float.POSITIVE_INFINITY, new Object(), Map.of(1, 2), "\udc00", "a\ud800", "\ud800b", 'c')) {
+                Double.NaN, Float.POSITIVE_INFINITY, new Object(), Map.of(1, 2), 'c')) {
             assertThatThrownBy(() -> Json.of(bad)).isInstanceOf(IllegalArgumentException.class);
         }
         List<Object> endless = new ArrayList<>();

@@ -1,0 +1,121 @@
+package io.statehouse.client;
+
+import com.google.protobuf.ByteString;
+import io.statehouse.proto.v1.Transaction;
+import io.statehouse.proto.v1.TransactionOperation;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Decides which values of a transaction are uploaded as parts, and whether it needs a bulk commit. Values stay inline where possible,
+ * because only those can be patched and matched by field conditions.
+ *
+ * @param large the indexes of the operations whose values are uploaded as parts
+ */
+record CommitPlan(boolean isBulk, BitSet large) {
+    // The limits of the API contract.
+    static final int PART_BYTES = 1 << 18;
+    static final int BULK_SERIALIZED_BYTES_MAX = 48 << 20;
+    private static final int INLINE_VALUE_BYTES_MAX = 1 << 20;
+    private static final int LARGE_VALUE_BYTES_MAX = 64 << 20;
+    private static final int COUNT_MAX = 1_000;
+    private static final int BYTES_MAX = 4 << 20;
+    private static final int LARGE_BYTES_MAX = 256 << 20;
+    private static final int BULK_COUNT_MAX = 50_000;
+    private static final int BULK_BYTES_MAX = 32 << 20;
+    private static final int BULK_LARGE_BYTES_MAX = 384 << 20;
+
+    /** A namespace may have 2,048 pending parts; the rest is for the transaction itself, which is stored twice. */
+    private static final int BULK_PARTS_MAX = 1_600;
+
+    /** An upper estimate of a reference to one part. */
+    private static final int REFERENCE_BYTES = 40;
+
+    /** Returns whether a transaction needs no plan, because one message holds it whatever its values are. */
+    static boolean isSmall(Transaction transaction) {
+        return longestList(transaction) <= COUNT_MAX && transaction.getSerializedSize() <= INLINE_VALUE_BYTES_MAX;
+    }
+
+    /** @throws StatehouseException.Refused if no commit can hold the transaction */
+    static CommitPlan of(Transaction transaction) {
+        requireAtMost("transactionOperationsMax", BULK_COUNT_MAX, transaction.getOperationsCount());
+        requireAtMost("conditionsMax", BULK_COUNT_MAX, transaction.getConditionsCount());
+        requireAtMost("readSetMax", BULK_COUNT_MAX, transaction.getReadSetCount());
+        List<TransactionOperation> operations = transaction.getOperationsList();
+        long[] sizes = operations.stream().mapToLong(one -> value(one).size()).toArray();
+        long values = 0;
+        long fixed = 0;
+        for (int index = 0; index < sizes.length; index++) {
+            requireAtMost("largeValueBytesMax", LARGE_VALUE_BYTES_MAX, sizes[index]);
+            values += sizes[index];
+            fixed += operations.get(index).getSerializedSize() - sizes[index];
+        }
+        long whole = transaction.toBuilder().clearOperations().build().getSerializedSize() + fixed + values;
+        Split ordinary = Split.of(sizes, whole, BYTES_MAX, PART_BYTES);
+        if (longestList(transaction) <= COUNT_MAX
+                && ordinary.inlineBytes <= BYTES_MAX
+                && ordinary.largeBytes <= LARGE_BYTES_MAX) {
+            return new CommitPlan(false, ordinary.large);
+        }
+        Split bulk = Split.of(sizes, fixed + values, BULK_BYTES_MAX, REFERENCE_BYTES);
+        requireAtMost("largeTransactionBytesMax", BULK_LARGE_BYTES_MAX, bulk.largeBytes);
+        requireAtMost(
+                "transactionBytesMax", BULK_BYTES_MAX, bulk.parts > BULK_PARTS_MAX ? fixed + values : bulk.inlineBytes);
+        return new CommitPlan(true, bulk.large);
+    }
+
+    /** Returns the JSON that an operation puts or appends; empty for other operations. */
+    static ByteString value(TransactionOperation operation) {
+        if (operation.hasJson()) {
+            return operation.getJson();
+        }
+        return operation.hasAppend()
+                ? operation.getAppend()
+                : operation.getPutIfAbsent().getJson();
+    }
+
+    /** Throws the server's refusal before anything is sent. */
+    static void requireAtMost(String limit, long max, long actual) {
+        if (actual > max) {
+            throw new StatehouseException.Refused(
+                    RefusalCode.LIMIT_EXCEEDED,
+                    limit + " is " + max + ", the request has " + actual,
+                    Map.of("limit", limit, "max", Long.toString(max), "actual", Long.toString(actual)));
+        }
+    }
+
+    private static int longestList(Transaction transaction) {
+        return Math.max(
+                transaction.getOperationsCount(),
+                Math.max(transaction.getConditionsCount(), transaction.getReadSetCount()));
+    }
+
+    private record Split(BitSet large, long inlineBytes, long largeBytes, long parts) {
+        /** Takes out all values that cannot be inline, and the largest ones above {@code least} until the rest fits {@code room}. */
+        static Split of(long[] sizes, long wholeBytes, long room, long least) {
+            BitSet large = new BitSet();
+            long inlineBytes = wholeBytes;
+            long largeBytes = 0;
+            long parts = 0;
+            List<Integer> largestFirst = IntStream.range(0, sizes.length)
+                    .boxed()
+                    .sorted(Comparator.comparingLong(index -> -sizes[index]))
+                    .toList();
+            for (int index : largestFirst) {
+                long size = sizes[index];
+                if (size <= INLINE_VALUE_BYTES_MAX && (inlineBytes <= room || size <= least)) {
+                    break;
+                }
+                long count = (size + PART_BYTES - 1) / PART_BYTES;
+                large.set(index);
+                inlineBytes -= size - REFERENCE_BYTES * (count + 1);
+                largeBytes += size;
+                parts += count;
+            }
+            return new Split(large, inlineBytes, largeBytes, parts);
+        }
+    }
+}
