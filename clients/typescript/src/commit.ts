@@ -10,9 +10,9 @@ import type { CallOptions, Calls } from "./calls.js";
 import type { Operation } from "./changes.js";
 import type { Refused } from "./errors.js";
 import { each } from "./large.js";
-import { BULK_SERIALIZED_BYTES_MAX, PART_BYTES, plan, requireAtMost, valueText } from "./plan.js";
+import { BULK_SERIALIZED_BYTES_MAX, LARGE_VALUE_BYTES_MAX, PART_BYTES, plan, requireAtMost, valueText } from "./plan.js";
 import type { Commit } from "./values.js";
-import type { Ask, Transaction } from "./wire.js";
+import type { Ask, Transaction, ValueParts } from "./wire.js";
 
 /** The node may drop a part between two attempts, but only if an upload is unusually slow. */
 const UPLOADS_MAX = 3;
@@ -65,6 +65,15 @@ export async function commit(calls: Calls, id: string, transaction: Ask<Transact
   const how = isBulk || parts.length > 0 ? { id, patienceMs: isBulk ? BULK_MS : CHECK_MS, mend } : { id };
   const method = isBulk ? "LargeValueService/CommitBulk" : "StatehouseService/Commit";
   return answers.commit(id, await calls.ask(method, await prepare(), o, how));
+}
+
+/** Uploads the payload of a session event for the call with this id, and returns its `payload_parts`. */
+export async function uploadPayload(calls: Calls, id: string, utf8: Uint8Array, o: CallOptions): Promise<ValueParts> {
+  requireAtMost("largeValueBytesMax", LARGE_VALUE_BYTES_MAX, utf8.length);
+  const distinct: Part[] = [];
+  const { bytes, parts } = split(utf8, calls.options.namespace, distinct);
+  await upload(calls, id, distinct, o);
+  return { bytes, sha256: parts.map((one) => one.sha256) };
 }
 
 async function upload(calls: Calls, id: string, parts: readonly Part[], o: CallOptions): Promise<void> {

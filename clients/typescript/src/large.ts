@@ -54,7 +54,8 @@ export async function wholeEvent(calls: Calls, of: ReplayEvent, o: CallOptions):
   return { ...event, operations };
 }
 
-async function fetchValue(calls: Calls, namespace: string, parts: ValueParts, o: CallOptions): Promise<unknown> {
+/** Fetches a value by its parts. */
+export async function fetchValue(calls: Calls, namespace: string, parts: ValueParts, o: CallOptions): Promise<unknown> {
   const utf8 = new Uint8Array(Number(parts.bytes));
   await each(parts.sha256, async (sha256, index) => {
     const content = atob((await calls.ask("LargeValueService/GetPart", { namespace, sha256 }, o)).content);

@@ -9,7 +9,7 @@ import type { Ask, Transaction } from "./wire.js";
 export const PART_BYTES = 1 << 18;
 export const BULK_SERIALIZED_BYTES_MAX = 48 << 20;
 const INLINE_VALUE_BYTES_MAX = 1 << 20;
-const LARGE_VALUE_BYTES_MAX = 64 << 20;
+export const LARGE_VALUE_BYTES_MAX = 64 << 20;
 const COUNT_MAX = 1000;
 const BYTES_MAX = 4 << 20;
 const LARGE_BYTES_MAX = 256 << 20;
@@ -104,4 +104,6 @@ const keyBytes = ({ namespace, agentId, key }: Pick<Operation, "namespace" | "ag
   utf8Length(`${namespace}${agentId}${key}`);
 
 const NON_ASCII = /\P{ASCII}/u;
-const utf8Length = (text: string): number => (NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length);
+/** Returns the size of a text in UTF-8. */
+export const utf8Length = (text: string): number =>
+  NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length;

@@ -1,12 +1,16 @@
 /** Sessions of typed events, with the tokens and the money that they took. */
 
 import { untilAborted } from "./aborts.js";
-import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
+import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
+import { uploadPayload } from "./commit.js";
 import { newId } from "./ids.js";
-import { type Json, JsonText } from "./json.js";
+import { decode, encode, type Json, JsonText } from "./json.js";
+import { fetchValue } from "./large.js";
 import { type Fence, fences, type LeaseOptions, leaseOf } from "./leases.js";
 import { waitTime } from "./options.js";
+import { utf8Length } from "./plan.js";
 import type { Lease } from "./values.js";
+import type { ValueParts } from "./wire.js";
 
 /** An exact amount of money: text such as "0.018", or a number that says the same. */
 export type Money = string | number;
@@ -109,6 +113,7 @@ interface ToldEvent {
   readonly sequence_number: number;
   readonly type: string;
   readonly payload: Json;
+  readonly payload_parts?: ValueParts;
   readonly timestamp: string;
   readonly metadata: {
     readonly tokens_in?: number;
@@ -126,6 +131,7 @@ interface ToldState {
   readonly session_id: string;
   readonly version: number;
   readonly data: Record<string, Json>;
+  readonly data_parts?: Record<string, ValueParts>;
   readonly last_event_at: string | null;
   readonly tokens: { readonly in: number; readonly out: number; readonly cost_usd: number };
   readonly tool_calls: number;
@@ -133,6 +139,8 @@ interface ToldState {
 }
 
 const PAGE = 1000;
+/** An event must fit a value of 1 MiB together with what the node adds. */
+const INLINE_BYTES_MAX = (1 << 20) - 64;
 
 /** Begins, fills and reads sessions. */
 export class Sessions {
@@ -163,7 +171,7 @@ export class Sessions {
   /**
    * Appends an event; the server gives it the next number and the time.
    *
-   * Types that are counted: llm_request and llm_response (tokens and cost), tool_called, error.
+   * Types that are counted: llm_request and llm_response (tokens and cost), tool_called, error. The payload may have 64 MiB.
    */
   async append(sessionId: string, type: string, payload: unknown = null, o: AppendOptions = {}): Promise<SessionEvent> {
     const params = {
@@ -183,7 +191,15 @@ export class Sessions {
       expected_sequence: o.expected,
       fences: fences(o.fence),
     };
-    return event(await this.calls.execute("events.append", params, o));
+    if (utf8Length(encode(params, "events.append").text) <= INLINE_BYTES_MAX) {
+      return event(await this.calls.execute("events.append", params, o));
+    }
+    const id = o.id ?? newId();
+    const { text } = encode(payload, "payload");
+    const parts = await uploadPayload(this.calls, id, new TextEncoder().encode(text), o);
+    const referring = { ...params, payload: undefined, payload_parts: parts };
+    const told = await this.calls.execute<ToldEvent>("events.append", referring, { ...o, id });
+    return event({ ...told, payload: decode(text) as Json });
   }
 
   /** The events of a session. */
@@ -193,7 +209,11 @@ export class Sessions {
     while (typeof following === "number") {
       const asked: object = { ...params, from_seq: following };
       const page: { events: ToldEvent[]; next_seq?: number | null } = await this.calls.query("events.read", { ...asked }, o);
-      yield* untilAborted(o.signal, page.events.map(event));
+      const events: SessionEvent[] = [];
+      for (const one of page.events) {
+        events.push(event(one.payload_parts ? { ...one, payload: await this.fetch(one.payload_parts, o) } : one));
+      }
+      yield* untilAborted(o.signal, events);
       following = page.next_seq;
     }
   }
@@ -201,6 +221,9 @@ export class Sessions {
   /** What the events have come to. */
   async state(sessionId: string, o: CallOptions = {}): Promise<SessionState> {
     const told = await this.calls.query<ToldState>("events.state", { id: sessionId }, o);
+    for (const [type, parts] of Object.entries(told.data_parts ?? {})) {
+      told.data[type] = await this.fetch(parts, o);
+    }
     return {
       sessionId: told.session_id,
       version: told.version,
@@ -222,21 +245,59 @@ export class Sessions {
     return this.calls.query("events.totals", { id: sessionId, by: o.by ?? "all", at: o.at }, o, true);
   }
 
-  /** The sessions that have these labels, the newest first. */
+  /** Returns the sessions that have these labels and were created in a span of time, newest first. */
   async list(
     o: {
       labels?: Readonly<Record<string, string>> | undefined;
       limit?: number | undefined;
       offset?: number | undefined;
+      since?: Date | undefined;
+      until?: Date | undefined;
     } & CallOptions = {},
   ): Promise<SessionInfo[]> {
-    const params = { labels: o.labels ?? {}, limit: o.limit ?? 100, offset: o.offset ?? 0 };
+    const params = {
+      labels: o.labels ?? {},
+      limit: o.limit ?? 100,
+      offset: o.offset ?? 0,
+      from_time: o.since,
+      to_time: o.until,
+    };
     return (await this.calls.query<ToldSession[]>("events.list_sessions", params, o)).map(session);
   }
 
-  /** Takes a session away from readers and writers; its history stays. */
-  async delete(sessionId: string, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("events.delete_session", { id: sessionId }, o);
+  /**
+   * Deletes a session; its id cannot be used again.
+   *
+   * `purge` also deletes its events, so that retention can free them. A large session takes several commits; if the call fails,
+   * repeat it.
+   */
+  async delete(sessionId: string, o: RepeatableOptions & { purge?: boolean | undefined } = {}): Promise<void> {
+    const params = { id: sessionId, purge: o.purge || undefined };
+    let told = await this.calls.execute<{ purged: boolean }>("events.delete_session", params, o);
+    while (o.purge && !told.purged) {
+      told = await this.calls.execute("events.delete_session", params, { signal: o.signal });
+    }
+  }
+
+  /**
+   * Purges the sessions that have had no event for some time, and returns their ids.
+   *
+   * `dryRun` only returns the ids. If the call fails, repeat it.
+   */
+  async prune(olderThanMs: number, o: CallOptions & { dryRun?: boolean | undefined } = {}): Promise<string[]> {
+    const ids: string[] = [];
+    let from: number | null = 1;
+    while (from !== null) {
+      const params: Params = { older_than_ms: Math.ceil(olderThanMs), from, dry_run: o.dryRun };
+      const page = await this.calls.execute<{ ids: string[]; next: number | null }>("events.prune_sessions", params, o);
+      ids.push(...page.ids);
+      from = page.next;
+    }
+    return ids;
+  }
+
+  private async fetch(parts: ValueParts, o: CallOptions): Promise<Json> {
+    return (await fetchValue(this.calls, this.calls.options.namespace, parts, o)) as Json;
   }
 }
 

@@ -31,27 +31,36 @@ _LISTS = {"operations": "transactionOperationsMax", "conditions": "conditionsMax
 _EDITS = ("add", "merge_patch", "json_patch")
 
 
+Parts = dict[tuple[str, bytes], memoryview]
+"""The contents to upload, by namespace and SHA-256."""
+
+
 @dataclass
 class Plan:
     """A transaction whose large values are replaced by references to parts."""
 
     transaction: Fields
     is_bulk: bool
-    parts: dict[tuple[str, bytes], memoryview] = field(default_factory=dict)
-    """The contents to upload, by namespace and SHA-256."""
-
-    def add(self, namespace: str, content: bytes) -> list[bytes]:
-        """Adds the parts of some bytes to the upload, and returns their hashes."""
-        whole = memoryview(content)
-        pieces = [whole[start : start + _PART_BYTES] for start in range(0, len(whole), _PART_BYTES)]
-        hashes = [sha256(piece).digest() for piece in pieces]
-        self.parts.update(((namespace, name), piece) for name, piece in zip(hashes, pieces, strict=True))
-        return hashes
+    parts: Parts = field(default_factory=dict)
 
     def add_transaction(self, namespace: str, serialized: bytes) -> list[bytes]:
         """Adds the serialized transaction of a bulk commit to the upload, and returns the hashes of its parts."""
         _require("bulkSerializedBytesMax", _BULK_SERIALIZED_BYTES_MAX, len(serialized))
-        return self.add(namespace, serialized)
+        return split(namespace, serialized, self.parts)
+
+
+def split(namespace: str, content: bytes, parts: Parts) -> list[bytes]:
+    """Cuts bytes into parts, adds them to `parts`, and returns their hashes."""
+    whole = memoryview(content)
+    pieces = [whole[start : start + _PART_BYTES] for start in range(0, len(whole), _PART_BYTES)]
+    hashes = [sha256(piece).digest() for piece in pieces]
+    parts.update(((namespace, name), piece) for name, piece in zip(hashes, pieces, strict=True))
+    return hashes
+
+
+def require_value(size: int) -> None:
+    """Raises LimitExceeded if no value may have this many bytes."""
+    _require("largeValueBytesMax", _LARGE_VALUE_BYTES_MAX, size)
 
 
 def plan(transaction: Fields) -> Plan:
@@ -63,7 +72,7 @@ def plan(transaction: Fields) -> Plan:
     for name, limit in _LISTS.items():
         _require(limit, _BULK_COUNT_MAX, len(transaction[name]))
     sizes = [len(_value(one)) for one in operations]
-    _require("largeValueBytesMax", _LARGE_VALUE_BYTES_MAX, max(sizes, default=0))
+    require_value(max(sizes, default=0))
     edits = sum(len(one.get(kind, b"")) for one in operations for kind in _EDITS)
     entries = [one for name in _LISTS for one in transaction[name]]
     fixed = edits + sum(_key_bytes(one) + _FRAMING_BYTES for one in entries)
@@ -128,7 +137,7 @@ def _value(operation: Fields) -> bytes:
 
 def _referring(operation: Fields, planned: Plan) -> Fields:
     value = _value(operation)
-    parts = {"bytes": len(value), "sha256": planned.add(operation["namespace"], value)}
+    parts = {"bytes": len(value), "sha256": split(operation["namespace"], value, planned.parts)}
     rest = {name: one for name, one in operation.items() if name not in ("json", "append", "put_if_absent")}
     if "put_if_absent" in operation:
         return rest | {"put_if_absent": {"parts": parts}}

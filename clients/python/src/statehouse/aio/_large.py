@@ -1,13 +1,15 @@
 """Commits and reads values and transactions that are too large for one message."""
 
+from base64 import b64decode, b64encode
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from .. import _answers, _json, _parts, _wire
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
-from ._calls import AsyncCalls
+from ._calls import AsyncCalls, Mend
 from ._io import each
 
 _UPLOADS_MAX = 3
@@ -32,13 +34,11 @@ async def commit(calls: AsyncCalls, id: str, transaction: Fields) -> Commit:
         request = {"txn_id": id, "namespace": home, "sha256": plan.add_transaction(home, serialized)}
         method, patience = _wire.COMMIT_BULK, _BULK_SECONDS
 
-    counts = Counter(namespace for namespace, _ in plan.parts)
+    mend = _uploader(calls, id, plan.parts) if plan.parts else None
+    return _answers.commit(id, await calls.ask(method, request, id, patience, mend))
 
-    async def send(part: tuple[str, bytes]) -> None:
-        # The first part reserves room for all parts of its namespace.
-        upload = {"upload": id, "upload_parts": counts[part[0]]}
-        await calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(plan.parts[part]), **upload})
 
+def _uploader(calls: AsyncCalls, id: str, parts: _parts.Parts) -> Mend:
     uploads = 0
 
     async def mend(refusal: Refused) -> bool:
@@ -48,16 +48,41 @@ async def commit(calls: AsyncCalls, id: str, transaction: Fields) -> Commit:
         if not is_lacking or uploads == _UPLOADS_MAX:
             return False
         uploads += 1
-        await each(send, plan.parts)
+        await _upload(calls, id, parts)
         return True
 
-    return _answers.commit(id, await calls.ask(method, request, id, patience, mend if plan.parts else None))
+    return mend
+
+
+async def _upload(calls: AsyncCalls, id: str, parts: _parts.Parts) -> None:
+    counts = Counter(namespace for namespace, _ in parts)
+
+    async def send(part: tuple[str, bytes]) -> None:
+        # The first part reserves room for all parts of its namespace.
+        upload = {"upload": id, "upload_parts": counts[part[0]]}
+        await calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
+
+    await each(send, parts)
+
+
+async def upload_payload(calls: AsyncCalls, id: str, text: bytes) -> Fields:
+    """Uploads the payload of a session event for the call with this id, and returns its `payload_parts`."""
+    _parts.require_value(len(text))
+    parts: _parts.Parts = {}
+    hashes = _parts.split(calls.options.namespace, text, parts)
+    await _upload(calls, id, parts)
+    return {"bytes": len(text), "sha256": [b64encode(one).decode() for one in hashes]}
+
+
+async def payload(calls: AsyncCalls, reference: Fields) -> Any:
+    """Fetches the payload of a session event by its `payload_parts`."""
+    return _json.decode(await _text(calls, calls.options.namespace, map(b64decode, reference["sha256"])))
 
 
 async def value(calls: AsyncCalls, namespace: str, message: Any) -> Any:
     """The value that a message has, or says the parts of; None when there is none."""
     if message.HasField("parts"):
-        return _json.decode(await _text(calls, namespace, message.parts))
+        return _json.decode(await _text(calls, namespace, message.parts.sha256))
     return _json.decode(message.json) if message.HasField("json") else None
 
 
@@ -81,10 +106,9 @@ async def patch(calls: AsyncCalls, namespace: str, diff: Any) -> list[dict[str, 
     return None if diff.deleted else list(_json.decode(diff.json_patch))
 
 
-async def _text(calls: AsyncCalls, namespace: str, parts: Any) -> bytes:
-
+async def _text(calls: AsyncCalls, namespace: str, hashes: Iterable[bytes]) -> bytes:
     async def fetch(name: bytes) -> bytes:
         answer = await calls.ask(_wire.GET_PART, {"namespace": namespace, "sha256": name})
         return bytes(answer.content)
 
-    return b"".join(await each(fetch, parts.sha256))
+    return b"".join(await each(fetch, hashes))

@@ -2,19 +2,24 @@
 
 import math
 from collections.abc import AsyncIterator, Iterable, Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any, Literal
 
 from .. import _json, _requests
+from .._ids import new_id
 from .._requests import Fields
 from ..exceptions import StatehouseError
 from ..options import WAIT_MAX
 from ..values import Lease, SessionEvent, SessionInfo, SessionState
+from . import _large
 from ._calls import AsyncCalls
 from .leases import fences
 
 _PAGE = 1000
+
+_INLINE_BYTES_MAX = (1 << 20) - 64
+"""An event must fit a value of 1 MiB together with what the node adds."""
 
 
 class AsyncSessions:
@@ -75,6 +80,7 @@ class AsyncSessions:
 
         Types that are counted: llm_request and llm_response (tokens and cost), tool_called, error. With `expected`, the
         number of the last event, it is a conflict when another was appended meanwhile. `fence` is a writer's lease.
+        The payload may have up to 64 MiB.
         """
         metadata: Fields = {
             "tokens_in": tokens_in,
@@ -86,7 +92,7 @@ class AsyncSessions:
             "duration_ms": math.ceil(duration_ms),
             "extra": dict(extra),
         }
-        asked = {
+        asked: Fields = {
             "session_id": session_id,
             "type": type,
             "payload": payload,
@@ -94,7 +100,12 @@ class AsyncSessions:
             "expected_sequence": expected,
             "fences": fences(fence),
         }
-        return _event(await self._calls.execute("events.append", asked, id))
+        if len(_json.encode(asked, "events.append")) <= _INLINE_BYTES_MAX:
+            return _event(await self._calls.execute("events.append", asked, id))
+        chosen, text = id or new_id(), _json.encode(payload, "payload")
+        asked |= {"payload": None, "payload_parts": await _large.upload_payload(self._calls, chosen, text)}
+        told = await self._calls.execute("events.append", asked, chosen)
+        return _event(told | {"payload": _json.decode(text)})
 
     async def events(
         self,
@@ -117,6 +128,8 @@ class AsyncSessions:
         while following is not None:
             page = _json.decode(await self._calls.query("events.read", asked | {"from_seq": following}))
             for one in page["events"]:
+                if "payload_parts" in one:
+                    one["payload"] = await _large.payload(self._calls, one["payload_parts"])
                 yield _event(one)
             following = page.get("next_seq")
 
@@ -124,6 +137,8 @@ class AsyncSessions:
         """What the events have come to."""
         text = await self._calls.query("events.state", {"id": session_id})
         told = _json.decode(text)
+        for type, reference in told.get("data_parts", {}).items():
+            told["data"][type] = await _large.payload(self._calls, reference)
         return SessionState(
             told["session_id"],
             told["version"],
@@ -144,16 +159,50 @@ class AsyncSessions:
         return dict(_json.decode_exact(await self._calls.query("events.totals", asked)))
 
     async def list(
-        self, *, labels: Mapping[str, str] = {}, limit: int = 100, offset: int = 0
+        self,
+        *,
+        labels: Mapping[str, str] = {},
+        limit: int = 100,
+        offset: int = 0,
+        since: datetime | None = None,
+        until: datetime | None = None,
     ) -> tuple[SessionInfo, ...]:
-        """The sessions that have these labels, the newest first."""
-        asked = {"labels": dict(labels), "limit": limit, "offset": offset}
+        """Returns the sessions that have these labels and were created in a span of time, newest first."""
+        asked = {
+            "labels": dict(labels),
+            "limit": limit,
+            "offset": offset,
+            "from_time": _requests.text(since),
+            "to_time": _requests.text(until),
+        }
         found = _json.decode(await self._calls.query("events.list_sessions", asked))
         return tuple(_session(one) for one in found)
 
-    async def delete(self, session_id: str, *, id: str | None = None) -> None:
-        """Takes a session away from readers and writers; its history stays."""
-        await self._calls.execute("events.delete_session", {"id": session_id}, id)
+    async def delete(self, session_id: str, *, purge: bool = False, id: str | None = None) -> None:
+        """Deletes a session; its id cannot be used again.
+
+        `purge` also deletes its events, so that retention can free them. A large session takes several commits; if the call
+        fails, repeat it.
+        """
+        asked = {"id": session_id, "purge": purge or None}
+        told = await self._calls.execute("events.delete_session", asked, id)
+        while purge and not told["purged"]:
+            told = await self._calls.execute("events.delete_session", asked)
+
+    async def prune(self, older_than: timedelta | float, *, dry_run: bool = False) -> tuple[str, ...]:
+        """Purges the sessions that have had no event for some time (a number is seconds), and returns their ids.
+
+        `dry_run` only returns the ids. If the call fails, repeat it.
+        """
+        seconds = older_than.total_seconds() if isinstance(older_than, timedelta) else older_than
+        asked = {"older_than_ms": math.ceil(seconds * 1000), "dry_run": dry_run}
+        ids = []
+        following: int | None = 1
+        while following is not None:
+            page = await self._calls.execute("events.prune_sessions", asked | {"from": following})
+            ids += page["ids"]
+            following = page["next"]
+        return tuple(ids)
 
 
 def _time(text: str) -> datetime:

@@ -1,14 +1,16 @@
 # Made from aio/_large.py by tools/make_sync.py; change that one.
 """Commits and reads values and transactions that are too large for one message."""
 
+from base64 import b64decode, b64encode
 from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from .. import _answers, _json, _parts, _wire
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
-from ._calls import Calls
+from ._calls import Calls, Mend
 from ._io import each
 
 _UPLOADS_MAX = 3
@@ -33,13 +35,11 @@ def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
         request = {"txn_id": id, "namespace": home, "sha256": plan.add_transaction(home, serialized)}
         method, patience = _wire.COMMIT_BULK, _BULK_SECONDS
 
-    counts = Counter(namespace for namespace, _ in plan.parts)
+    mend = _uploader(calls, id, plan.parts) if plan.parts else None
+    return _answers.commit(id, calls.ask(method, request, id, patience, mend))
 
-    def send(part: tuple[str, bytes]) -> None:
-        # The first part reserves room for all parts of its namespace.
-        upload = {"upload": id, "upload_parts": counts[part[0]]}
-        calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(plan.parts[part]), **upload})
 
+def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Mend:
     uploads = 0
 
     def mend(refusal: Refused) -> bool:
@@ -49,16 +49,41 @@ def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
         if not is_lacking or uploads == _UPLOADS_MAX:
             return False
         uploads += 1
-        each(send, plan.parts)
+        _upload(calls, id, parts)
         return True
 
-    return _answers.commit(id, calls.ask(method, request, id, patience, mend if plan.parts else None))
+    return mend
+
+
+def _upload(calls: Calls, id: str, parts: _parts.Parts) -> None:
+    counts = Counter(namespace for namespace, _ in parts)
+
+    def send(part: tuple[str, bytes]) -> None:
+        # The first part reserves room for all parts of its namespace.
+        upload = {"upload": id, "upload_parts": counts[part[0]]}
+        calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
+
+    each(send, parts)
+
+
+def upload_payload(calls: Calls, id: str, text: bytes) -> Fields:
+    """Uploads the payload of a session event for the call with this id, and returns its `payload_parts`."""
+    _parts.require_value(len(text))
+    parts: _parts.Parts = {}
+    hashes = _parts.split(calls.options.namespace, text, parts)
+    _upload(calls, id, parts)
+    return {"bytes": len(text), "sha256": [b64encode(one).decode() for one in hashes]}
+
+
+def payload(calls: Calls, reference: Fields) -> Any:
+    """Fetches the payload of a session event by its `payload_parts`."""
+    return _json.decode(_text(calls, calls.options.namespace, map(b64decode, reference["sha256"])))
 
 
 def value(calls: Calls, namespace: str, message: Any) -> Any:
     """The value that a message has, or says the parts of; None when there is none."""
     if message.HasField("parts"):
-        return _json.decode(_text(calls, namespace, message.parts))
+        return _json.decode(_text(calls, namespace, message.parts.sha256))
     return _json.decode(message.json) if message.HasField("json") else None
 
 
@@ -82,10 +107,9 @@ def patch(calls: Calls, namespace: str, diff: Any) -> list[dict[str, Any]] | Non
     return None if diff.deleted else list(_json.decode(diff.json_patch))
 
 
-def _text(calls: Calls, namespace: str, parts: Any) -> bytes:
-
+def _text(calls: Calls, namespace: str, hashes: Iterable[bytes]) -> bytes:
     def fetch(name: bytes) -> bytes:
         answer = calls.ask(_wire.GET_PART, {"namespace": namespace, "sha256": name})
         return bytes(answer.content)
 
-    return b"".join(each(fetch, parts.sha256))
+    return b"".join(each(fetch, hashes))

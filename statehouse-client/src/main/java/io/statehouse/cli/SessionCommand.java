@@ -16,13 +16,15 @@ import picocli.CommandLine.Parameters;
 /** {@code session}: what one session did and took. */
 @Command(
         name = "session",
-        description = "Shows the events and usage of a session; exports and imports sessions.",
+        description = "Shows the events and usage of a session; exports, imports and deletes sessions.",
         subcommands = {
             SessionCommand.Events.class,
             SessionCommand.Stats.class,
             SessionCommand.Replay.class,
             SessionCommand.Export.class,
-            SessionCommand.Import.class
+            SessionCommand.Import.class,
+            SessionRemovalCommands.Delete.class,
+            SessionRemovalCommands.Prune.class
         })
 final class SessionCommand {
     @Command(
@@ -99,7 +101,7 @@ final class SessionCommand {
             return narrowed;
         }
 
-        private static String time(String option, String text) {
+        static String time(String option, String text) {
             if (Moment.parse(text) instanceof Moment.Time moment) {
                 return moment.time().toString();
             }

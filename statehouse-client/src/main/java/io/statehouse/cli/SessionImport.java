@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,13 +75,26 @@ final class SessionImport {
         try (var lines = new Lines(files.events(id), id)) {
             sessions.events(id, Map.of(), new EventSessions.Span(1, found), event -> {
                 Json line = lines.require();
-                if (!Json.parse(event).toMap().equals(line.toMap())) {
+                if (!comparable(Json.parse(event)).equals(comparable(line))) {
                     throw new UsageError("session " + id + " is there, and its event " + lines.number()
                             + " differs from that of " + files.events(id));
                 }
             });
         }
         return found;
+    }
+
+    /** Returns an event's fields with the time as an instant, because the node stores times in UTC. */
+    private static Map<String, @Nullable Object> comparable(Json event) {
+        Map<String, @Nullable Object> fields = new HashMap<>(event.toMap());
+        try {
+            fields.put(
+                    "timestamp",
+                    Instant.parse(String.valueOf(fields.get("timestamp")).replace(' ', 'T')));
+            return fields;
+        } catch (DateTimeParseException e) {
+            return fields;
+        }
     }
 
     private void send(Json session, String id, long found) throws IOException {

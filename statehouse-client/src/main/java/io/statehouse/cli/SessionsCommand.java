@@ -25,12 +25,13 @@ final class SessionsCommand extends CliCommand {
     /** The most that a server lists at once. */
     private static final long LIMIT_MAX = 1_000;
 
+    /** Applies to user sessions only. */
     private static final long OFFSET_MAX = 10_000;
 
     @Option(names = "--limit", paramLabel = "N", description = "At most N sessions, up to 1000. Default: 100.")
     long limit = 100;
 
-    @Option(names = "--offset", paramLabel = "N", description = "Skip the N newest, up to 10000.")
+    @Option(names = "--offset", paramLabel = "N", description = "Skip the N newest.")
     long offset;
 
     @Option(
@@ -39,6 +40,12 @@ final class SessionsCommand extends CliCommand {
             description = "Only sessions that carry this label; may be given several times. Applied before --offset"
                     + " and --limit.")
     List<String> labels = new ArrayList<>();
+
+    @Option(names = "--from-time", paramLabel = "TIME", description = "Only sessions created at this time or later.")
+    String fromTime = "";
+
+    @Option(names = "--to-time", paramLabel = "TIME", description = "Only sessions created at this time or earlier.")
+    String toTime = "";
 
     @Option(
             names = "--status",
@@ -49,14 +56,23 @@ final class SessionsCommand extends CliCommand {
     @Override
     void run() {
         requireWithin("--limit", limit, LIMIT_MAX);
-        requireWithin("--offset", offset, OFFSET_MAX);
+        requireWithin("--offset", offset, status.isEmpty() ? Integer.MAX_VALUE : OFFSET_MAX);
         if (!status.isEmpty() && !labels.isEmpty()) {
             throw new UsageError("--label is about sessions of typed events, and --status about those of users");
+        }
+        if (!status.isEmpty() && !(fromTime.isEmpty() && toTime.isEmpty())) {
+            throw new UsageError("--from-time and --to-time select event sessions, and --status user sessions");
         }
         var agents = session.client().agentLayer();
         Map<String, Object> params = new HashMap<>(Map.of("limit", limit, "offset", offset));
         if (!labels.isEmpty()) {
             params.put("labels", OptionValues.labels(labels));
+        }
+        if (!fromTime.isEmpty()) {
+            params.put("from_time", SessionCommand.Events.time("--from-time", fromTime));
+        }
+        if (!toTime.isEmpty()) {
+            params.put("to_time", SessionCommand.Events.time("--to-time", toTime));
         }
         if (!status.isEmpty()) {
             params.put("status", status);

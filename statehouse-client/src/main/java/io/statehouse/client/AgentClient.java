@@ -4,8 +4,11 @@ import com.google.protobuf.ByteString;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.AgentServiceGrpc;
+import io.statehouse.proto.v1.PutPartRequest;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -41,7 +44,7 @@ public final class AgentClient {
     /** As {@link #query}, without waiting. */
     public CompletableFuture<Json> queryAsync(String method, Map<String, ?> params) {
         var answer = caller.read(AgentServiceGrpc.getQueryMethod(), request(method, params, ""), Read.linearizable());
-        return CallSender.map(answer, AgentClient::result);
+        return SessionPayloads.mayRefer(method) ? withPayloads(answer) : CallSender.map(answer, AgentClient::result);
     }
 
     /** Calls a method, once however often it has to be sent. */
@@ -111,9 +114,19 @@ public final class AgentClient {
 
     /** As {@link #execute(String, String, Map)}, without waiting. */
     public CompletableFuture<Json> executeAsync(String transactionId, String method, Map<String, ?> params) {
-        var request = request(method, params, transactionId);
-        var answer = caller.write(AgentServiceGrpc.getExecuteMethod(), request, transactionId);
-        return CallSender.map(answer, AgentClient::result);
+        Set<PutPartRequest> parts = new LinkedHashSet<>();
+        var request = SessionPayloads.referring(request(method, params, transactionId), parts);
+        var execute = AgentServiceGrpc.getExecuteMethod();
+        if (parts.isEmpty()) {
+            return CallSender.map(caller.write(execute, request, transactionId), AgentClient::result);
+        }
+        var answer = caller.writeMending(
+                execute, request, transactionId, new LargeValues(caller).uploading(parts, transactionId));
+        return CallSender.map(answer, response -> SessionPayloads.withPayload(result(response), params));
+    }
+
+    private CompletableFuture<Json> withPayloads(CompletableFuture<AgentResponse> answer) {
+        return CallSender.compose(answer, response -> SessionPayloads.resolved(result(response), caller));
     }
 
     private static Json result(AgentResponse response) {
@@ -160,6 +173,39 @@ public final class AgentClient {
      */
     public <S> Folded<S> fold(String sessionId, Reducer<S> reducer, Folded<S> earlier) {
         return new SessionFold(this, sessionId).fold(reducer, earlier);
+    }
+
+    /**
+     * Deletes an event session with all its events, so that retention can free them. Large sessions take several commits; if the call
+     * fails, repeat it.
+     *
+     * @throws StatehouseException.Refused KEY_NOT_FOUND when there never was such a session
+     */
+    public void purgeSession(String sessionId) {
+        Json answer;
+        do {
+            answer = execute("events.delete_session", Map.of("id", sessionId, "purge", true));
+        } while (!Boolean.TRUE.equals(answer.toMap().get("purged")));
+    }
+
+    /**
+     * Purges the event sessions that have had no event for some time, oldest first. If the call fails, repeat it.
+     *
+     * @param isDryRun only reports the sessions
+     * @param pruned receives the id of each session
+     */
+    public void pruneSessions(Duration olderThan, boolean isDryRun, Consumer<String> pruned) {
+        Object next = 1L;
+        while (next != null) {
+            Map<String, ?> page = execute(
+                            "events.prune_sessions",
+                            Map.of("older_than_ms", olderThan.toMillis(), "from", next, "dry_run", isDryRun))
+                    .toMap();
+            if (page.get("ids") instanceof List<?> ids) {
+                ids.forEach(id -> pruned.accept(String.valueOf(id)));
+            }
+            next = page.get("next");
+        }
     }
 
     /** Tools whose effects happen once, claimed in a holder's name. */

@@ -84,10 +84,10 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return startWaiting(keyed(method, request, transactionId), wait);
     }
 
-    /** Commits what the server reads first, and may lack something of. */
-    CompletableFuture<CommitResponse> commit(CommitRequest request, String transactionId, UnaryCall.Mending mending) {
-        var call = keyed(StatehouseServiceGrpc.getCommitMethod(), request, transactionId);
-        return startWaiting(call.mendedBy(mending), LargeValues.CHECKED_WITHIN);
+    /** As {@link #write}, for a request that names parts, which the server checks first and may lack. */
+    <Q, R> CompletableFuture<R> writeMending(
+            MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.Mending mending) {
+        return startWaiting(keyed(method, request, transactionId).mendedBy(mending), LargeValues.CHECKED_WITHIN);
     }
 
     /** Commits a transaction that is uploaded as parts when the server reports them missing. */
@@ -133,6 +133,20 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
             }
         });
         return mapped;
+    }
+
+    /** As {@link #map}, for a conversion that makes further calls. */
+    static <A, B> CompletableFuture<B> compose(CompletableFuture<A> answer, Function<A, CompletableFuture<B>> next) {
+        var composed = new Mapped<B>(answer);
+        var unused = answer.thenCompose(next).whenComplete((value, failure) -> {
+            if (failure == null) {
+                composed.complete(value);
+            } else {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+                composed.completeExceptionally(cause == null ? failure : cause);
+            }
+        });
+        return composed;
     }
 
     /** Hands its own cancellation on. A callback would do so too, and cost every call a future. */

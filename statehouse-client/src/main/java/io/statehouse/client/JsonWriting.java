@@ -85,7 +85,12 @@ final class JsonWriting {
         int written = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\' || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR || isLoneSurrogate(text, i)) {
+            if (c < ' '
+                    || c == '"'
+                    || c == '\\'
+                    || c == LINE_SEPARATOR
+                    || c == PARAGRAPH_SEPARATOR
+                    || isLoneSurrogate(text, i)) {
                 escape(c, out.append(text, written, i));
                 written = i + 1;
             }
@@ -121,6 +126,11 @@ final class JsonWriting {
         }
         throw new IllegalArgumentException(
                 "JSON has no form for " + number.getClass().getName());
+    }
+
+    /** Returns the compact JSON text of a tree. */
+    static String text(JsonElement value) {
+        return escapeLoneSurrogates(ELEMENTS.toJson(value));
     }
 
     /** Escapes the lone surrogates in valid JSON text. They have no UTF-8 form, and would arrive as question marks. */

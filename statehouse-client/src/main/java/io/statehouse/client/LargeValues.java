@@ -10,13 +10,13 @@ import io.statehouse.proto.v1.GetPartRequest;
 import io.statehouse.proto.v1.LargeValueServiceGrpc;
 import io.statehouse.proto.v1.PutIfAbsent;
 import io.statehouse.proto.v1.PutPartRequest;
+import io.statehouse.proto.v1.StatehouseServiceGrpc;
 import io.statehouse.proto.v1.Transaction;
 import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.proto.v1.ValueParts;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -66,11 +66,11 @@ final class LargeValues {
         String id = request.getTxnId();
         Set<PutPartRequest> parts = new LinkedHashSet<>();
         CommitRequest referring = referring(request, plan, parts);
-        var uploadsLeft = new AtomicInteger(UPLOADS_MAX);
-        UnaryCall.Mending upload =
-                refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0 ? send(List.copyOf(parts), id) : null;
+        UnaryCall.Mending upload = uploading(parts, id);
         if (!plan.isBulk()) {
-            return parts.isEmpty() ? caller.commit(request, id) : caller.commit(referring, id, upload);
+            return parts.isEmpty()
+                    ? caller.commit(request, id)
+                    : caller.writeMending(StatehouseServiceGrpc.getCommitMethod(), referring, id, upload);
         }
         Transaction transaction = caller.placed(referring).getTransaction();
         CommitPlan.requireAtMost(
@@ -83,6 +83,14 @@ final class LargeValues {
                 .setNamespace(namespace)
                 .addAllSha256(cut(transaction.toByteString(), namespace, parts).getSha256List());
         return caller.commitBulk(bulk.build(), upload);
+    }
+
+    /** Returns the remedy that uploads the parts, as they are by then, when the server reports some missing. */
+    UnaryCall.Mending uploading(Set<PutPartRequest> parts, String transactionId) {
+        var uploadsLeft = new AtomicInteger(UPLOADS_MAX);
+        return refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0
+                ? send(List.copyOf(parts), transactionId)
+                : null;
     }
 
     /** A release that knows no parts finds an operation without an action; the next call says that it is too old. */
@@ -124,7 +132,8 @@ final class LargeValues {
         return operation.hasAppend() ? referring.setAppendParts(value) : referring.setParts(value);
     }
 
-    private static ValueParts cut(ByteString bytes, String namespace, Set<PutPartRequest> parts) {
+    /** Cuts bytes into parts, adds them to {@code parts}, and returns the reference. */
+    static ValueParts cut(ByteString bytes, String namespace, Set<PutPartRequest> parts) {
         ValueParts.Builder value = ValueParts.newBuilder().setBytes(bytes.size());
         for (int from = 0; from < bytes.size(); from += PART_BYTES) {
             ByteString content = bytes.substring(from, Math.min(bytes.size(), from + PART_BYTES));
@@ -145,13 +154,15 @@ final class LargeValues {
 
     /** A value that was answered by its parts, which are fetched when the value is first read. */
     Json value(String namespace, ValueParts parts) {
-        return Json.later(parts.getBytes(), () -> text(namespace, parts));
+        return Json.later(parts.getBytes(), () -> caller.await(text(namespace, parts)));
     }
 
-    private String text(String namespace, ValueParts parts) {
+    /** Fetches the text of a value in parts. */
+    CompletableFuture<String> text(String namespace, ValueParts parts) {
         byte[] utf8 = new byte[Math.toIntExact(parts.getBytes())];
-        caller.await(each(parts.getSha256Count(), part -> fetch(namespace, parts.getSha256(part), part, utf8)));
-        return new String(utf8, StandardCharsets.UTF_8);
+        return CallSender.map(
+                each(parts.getSha256Count(), part -> fetch(namespace, parts.getSha256(part), part, utf8)),
+                fetched -> new String(utf8, StandardCharsets.UTF_8));
     }
 
     private CompletableFuture<Boolean> fetch(String namespace, ByteString hash, int part, byte[] utf8) {

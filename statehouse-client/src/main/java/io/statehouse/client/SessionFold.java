@@ -64,7 +64,7 @@ final class SessionFold {
                 text(event, "session_id"),
                 number(event, "sequence_number"),
                 text(event, "type"),
-                Json.ofTrusted(JsonWriting.ELEMENTS.toJson(event.get("payload"))),
+                Json.ofTrusted(JsonWriting.text(event.get("payload"))),
                 Instant.parse(text(event, "timestamp")),
                 metadata(event.getAsJsonObject("metadata")));
     }

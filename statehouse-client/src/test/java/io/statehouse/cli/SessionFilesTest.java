@@ -70,6 +70,28 @@ class SessionFilesTest {
                 .startsWith("{\"session_id\":\"research-7\",\"version\":6,\"state\":{");
     }
 
+    @Test
+    void timesWithAnOffsetAreImportedAndRecognizedOnARepetition() throws IOException {
+        for (Path file : List.of(events(), session())) {
+            Files.writeString(file, Files.readString(file).replace("Z\"", "+00:00\""));
+        }
+
+        assertThat(run(empty, "session", "import", directory.toString()).out()).contains("6 events");
+        assertThat(run(empty, "session", "import", directory.toString()).out()).contains("already there: 6");
+    }
+
+    @Test
+    void pruneAndDeleteRemoveSessions() {
+        assertThat(run(full, "sessions", "--to-time", "2020-01-01T00:00:00Z").out())
+                .doesNotContain("research-7");
+        assertThat(run(full, "session", "prune", "--older-than", "36500d").out())
+                .doesNotContain("research-7");
+        assertThat(run(full, "session", "delete", "research-7").out()).contains("Deleted session research-7");
+        assertThat(run(full, "session", "delete", "research-7", "--purge").out())
+                .contains("Purged session research-7");
+        assertThat(run(full, "keys", "@events:research-7").out()).doesNotContain("totals");
+    }
+
     /** The node lists no session that is deleted, so one that answers as in that moment stands for it. */
     @Test
     void aSessionThatIsDeletedMeanwhileIsNotExported() {

@@ -126,8 +126,7 @@ class JsonTest {
 
     @Test
     void whatJsonHasNoFormForIsRefused() {
-        for (Object bad : List.of(
-                Double.NaN, Float.POSITIVE_INFINITY, new Object(), Map.of(1, 2), 'c')) {
+        for (Object bad : List.of(Double.NaN, Float.POSITIVE_INFINITY, new Object(), Map.of(1, 2), 'c')) {
             assertThatThrownBy(() -> Json.of(bad)).isInstanceOf(IllegalArgumentException.class);
         }
         List<Object> endless = new ArrayList<>();

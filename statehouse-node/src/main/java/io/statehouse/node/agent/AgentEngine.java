@@ -16,6 +16,7 @@ import io.statehouse.node.agent.session.EventMethods;
 import io.statehouse.node.agent.session.EventStates;
 import io.statehouse.node.agent.session.FoldMethods;
 import io.statehouse.node.agent.session.Reducers;
+import io.statehouse.node.agent.session.SessionRemoval;
 import io.statehouse.node.agent.tool.ExecutionMethods;
 import io.statehouse.node.agent.tool.ToolMethods;
 import io.statehouse.node.agent.user.MemoryMethods;
@@ -86,6 +87,7 @@ public final class AgentEngine {
         methods.putAll(EventMethods.all());
         methods.putAll(new EventStates().all());
         methods.putAll(EventCatalogue.all());
+        methods.putAll(SessionRemoval.all());
         methods.putAll(new FoldMethods(reducers).all());
         methods.putAll(LeaseMethods.all());
         methods.putAll(ToolMethods.all());

@@ -19,6 +19,12 @@ public final class LayerKeys {
     /** Before the type of an event: its latest payload. */
     public static final String LATEST = "latest/";
 
+    /** Begins the keys of event payloads that are stored in parts. */
+    public static final String PAYLOAD = "payload/";
+
+    /** The agent that lists and indexes the event sessions of a namespace. */
+    public static final String SESSION_CATALOGUE = "@event-sessions";
+
     /** Begins the id of the agent that the documents of a guild belong to. */
     public static final String GUILD = "@guild:";
 
@@ -54,7 +60,9 @@ public final class LayerKeys {
 
     /** Whether a key follows from the events of its session, and is merged as they are. */
     static boolean followsEvents(Key key) {
-        return isSum(key) || (isOfSession(key.agent()) && key.name().startsWith(LATEST));
+        return isSum(key)
+                || (isOfSession(key.agent())
+                        && (key.name().startsWith(LATEST) || key.name().startsWith(PAYLOAD)));
     }
 
     static boolean isDocument(Key key) {

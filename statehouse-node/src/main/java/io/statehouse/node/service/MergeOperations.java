@@ -12,6 +12,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.RecordedRead;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
@@ -164,15 +165,24 @@ final class MergeOperations {
     /** The number of a list's item is a version of the list, so an item is appended again and not put. */
     private void append(Key parents, @Nullable StoredEntry item) {
         JsonBytes value = valueOf(item);
-        if (item == null || value == null) {
+        if (item == null || value == null || isListedAlready(parents, value)) {
             add(new KeyOperation.Append(parents, NOTHING, OVER));
             return;
         }
-        if (value.isInParts()) {
-            throw Refusals.inParts(value.size());
-        }
-        boolean isEvent = LayerKeys.isOfSession(parents.agent());
+        boolean isEvent = LayerKeys.isOfSession(parents.agent()) && !value.isInParts();
         add(new KeyOperation.Append(parents, isEvent ? LayerValues.timed(item, value) : value, lifetime(item)));
+    }
+
+    /** Returns whether an item of the list of event sessions names one that the parent has created too. */
+    private boolean isListedAlready(Key parents, JsonBytes item) {
+        Agent list = parents.agent();
+        if (!list.id().equals(LayerKeys.SESSION_CATALOGUE)
+                || item.isInParts()
+                || !(JsonGuard.stored(item) instanceof JsonString id)) {
+            return false;
+        }
+        Agent session = new Agent(list.timeline(), list.namespace(), LayerKeys.SESSION + id.value());
+        return valueOf(then.find(session.key(LayerKeys.SESSION_DOCUMENT))) != null;
     }
 
     private static @Nullable JsonBytes valueOf(@Nullable StoredEntry entry) {

@@ -81,6 +81,7 @@ class JsonRpcMatrixTest {
             "events.delete_session",
             "events.import",
             "events.open_writer",
+            "events.prune_sessions",
             "execute_tool_idempotent",
             "guild.checkpoint",
             "guild.pause",

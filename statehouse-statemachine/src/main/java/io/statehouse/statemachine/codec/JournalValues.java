@@ -7,10 +7,9 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 
 /**
- * Which versions of a commit leave their values to the journal, event by event.
+ * Decides, event by event, which versions of a commit point to their value in the journal instead of storing a copy.
  *
- * <p>A read of such a version reads the whole row of its commit. So the rest of it must be little, or no more than this
- * value and its key.
+ * <p>Reading such a version reads the whole journal row, so the rest of the commit must not be much larger than the value.
  */
 public final class JournalValues {
     /** Stands for a value that its version has itself. */
@@ -47,8 +46,13 @@ public final class JournalValues {
         }
         number++;
         long own = bytes(event);
-        boolean isCheap = bytes - own <= Math.max(own, READ_IN_VAIN_BYTES_MAX);
-        return home == ValueHome.JOURNAL && isCheap ? number : NONE;
+        long rest = bytes - own;
+        boolean isInJournal = switch (home) {
+            case VERSIONS -> false;
+            case JOURNAL -> rest <= Math.max(own, READ_IN_VAIN_BYTES_MAX);
+            case JOURNAL_WITH_PAIRS -> rest <= own + READ_IN_VAIN_BYTES_MAX;
+        };
+        return isInJournal ? number : NONE;
     }
 
     private static long bytes(KeyEvent event) {

@@ -7,10 +7,15 @@ public enum ValueHome {
     /** Each in its own row, as every release reads it. */
     VERSIONS,
     /** In the journal alone, which has them anyway, where that costs a reader little: see {@link JournalValues}. */
-    JOURNAL;
+    JOURNAL,
+    /** Like {@link #JOURNAL}, also for a value that its commit holds twice, as that of a session event does. */
+    JOURNAL_WITH_PAIRS;
 
     /** Where they are at a feature level: a member of an earlier release may copy the store until all know better. */
     public static ValueHome at(int featureLevel) {
+        if (featureLevel >= FeatureLevel.BULK_COMMITS) {
+            return JOURNAL_WITH_PAIRS;
+        }
         return featureLevel >= FeatureLevel.VALUES_ONCE ? JOURNAL : VERSIONS;
     }
 }

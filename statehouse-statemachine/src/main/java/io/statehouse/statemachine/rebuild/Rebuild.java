@@ -117,7 +117,8 @@ public final class Rebuild {
             byte[] place = KeyCodec.ofVersion(KeyCodec.ofKey(event.key()), commit.commitTs(), event.version());
             byte[] row = original.get(Table.VERSIONS, place);
             if (row != null && EntryCodec.decodeJournalValue(row) != JournalValues.NONE) {
-                return ValueHome.JOURNAL;
+                // Every release that reads one pointer into the journal reads all of them.
+                return ValueHome.JOURNAL_WITH_PAIRS;
             }
         }
         return ValueHome.VERSIONS;

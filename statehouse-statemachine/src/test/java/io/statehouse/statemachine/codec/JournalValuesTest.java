@@ -40,6 +40,14 @@ class JournalValuesTest {
     }
 
     @Test
+    void bothCopiesOfASessionEventStayInTheJournalFromTheNewLevelOn() {
+        KeyEvent[] event = {put(4), put(100_060), put(80), put(100_000)};
+
+        assertThat(numbers(ValueHome.at(9), event)).containsOnly(0);
+        assertThat(numbers(ValueHome.at(10), event)).containsExactly(0, 2, 0, 4);
+    }
+
+    @Test
     void manyTinyValuesTogetherAreALargeCommitToo() {
         KeyEvent[] puts = Stream.generate(() -> put(4)).limit(100).toArray(KeyEvent[]::new);
 

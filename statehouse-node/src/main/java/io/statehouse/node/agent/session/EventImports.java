@@ -103,7 +103,7 @@ final class EventImports {
     static String newestTime(StateView view, EventKeys keys, DocumentBuilder session, StoredEntry newest) {
         StoredEntry item =
                 session.has(IMPORTED) ? view.find(KeyOperation.Append.item(keys.events(), newest.version())) : null;
-        return item == null
+        return item == null || item.isTombstone()
                 ? DocumentBuilder.time(newest.wallMillis())
                 : NewEvent.time(DocumentBuilder.parse(Objects.requireNonNull(item.value())), item.wallMillis());
     }

@@ -7,15 +7,13 @@ import io.statehouse.statemachine.Key;
 
 /** The keys of an event session: each session is an agent, so that its history is that of one agent. */
 record EventKeys(Agent agent) {
-    private static final String CATALOGUE = "@event-sessions";
-
     static EventKeys of(MethodCall ask, String sessionId) {
         return new EventKeys(ask.agent(LayerKeys.SESSION + sessionId));
     }
 
     /** The list of all event sessions of the namespace. */
     static Key catalogue(MethodCall ask) {
-        return ask.agent(CATALOGUE).key("all");
+        return ask.agent(LayerKeys.SESSION_CATALOGUE).key("all");
     }
 
     Key session() {

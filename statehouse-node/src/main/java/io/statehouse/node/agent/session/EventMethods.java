@@ -40,28 +40,35 @@ public final class EventMethods {
 
     static final List<String> POLICIES = List.of(ANY_WRITER, "reject", "fenced");
     private static final List<String> APPEND =
-            List.of("session_id", "type", "payload", "metadata", "expected_sequence", "fences");
+            List.of("session_id", "type", "payload", "metadata", "expected_sequence", "fences", LargePayloads.PARTS);
 
     private EventMethods() {}
 
     public static Map<String, Method> all() {
+        SessionIndexer indexer = new SessionIndexer();
         return Map.of(
                 "events.create_session",
-                new Method(true, List.of("id", "name", "labels", "writers"), EventMethods::create),
+                new Method(true, List.of("id", "name", "labels", "writers"), indexing(indexer, EventMethods::create)),
                 "events.get_session",
                 Method.prompt(false, List.of("id"), EventMethods::get),
-                "events.delete_session",
-                new Method(true, List.of("id"), EventMethods::delete),
                 "events.open_writer",
                 new Method(true, List.of("id", "writer", "ttl_ms", "wait_ms"), EventMethods::openWriter),
                 "events.append",
                 Method.prompt(true, APPEND, EventMethods::append),
                 "events.import",
-                new Method(true, EventImports.IMPORT, EventImports::run),
+                new Method(true, EventImports.IMPORT, indexing(indexer, EventImports::run)),
                 "events.read",
                 Method.prompt(false, EventReads.READ, EventReads::read),
                 "events.totals",
                 Method.prompt(false, List.of("id", "by", "at"), EventReads::totals));
+    }
+
+    private static Method.Body indexing(SessionIndexer indexer, Method.Body creating) {
+        return (ask, params) -> {
+            JsonNode created = creating.run(ask, params);
+            indexer.catchUp(ask);
+            return created;
+        };
     }
 
     private static JsonNode create(MethodCall ask, Params params) {
@@ -136,7 +143,7 @@ public final class EventMethods {
         return session;
     }
 
-    private static ServiceException unknown(String id) {
+    static ServiceException unknown(String id) {
         return MethodCall.notFound("event session", id);
     }
 
@@ -152,20 +159,6 @@ public final class EventMethods {
         String id = params.name("id");
         EventKeys keys = EventKeys.of(ask, id);
         return ask.begin(ReadPoint.NOW, view -> shown(view, keys, require(view, keys, id)));
-    }
-
-    /** The session is gone for writers and readers; its history stays in the log. */
-    private static JsonNode delete(MethodCall ask, Params params) {
-        String id = params.name("id");
-        EventKeys keys = EventKeys.of(ask, id);
-        try {
-            ask.commitBlind(
-                    List.of(new KeyOperation.Delete(keys.session())),
-                    List.of(new CommitCondition.Exists(keys.session())));
-        } catch (ServiceException e) {
-            throw e.kind() == ErrorKind.CONFLICT ? unknown(id) : e;
-        }
-        return DocumentBuilder.NULL;
     }
 
     /** Becomes the session's writer, as its policy for a second one says. */
@@ -216,7 +209,8 @@ public final class EventMethods {
             if (failure != null) {
                 throw translated(Refusals.of(failure), id, keys);
             }
-            return () -> NewEvent.shown(kept, id, done.versions().get(0), DocumentBuilder.time(done.wallMillis()));
+            return () -> NewEvent.shown(
+                    kept, event.large(), id, done.versions().get(0), DocumentBuilder.time(done.wallMillis()));
         });
     }
 

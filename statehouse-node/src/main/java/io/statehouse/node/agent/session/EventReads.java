@@ -8,6 +8,7 @@ import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
@@ -18,7 +19,9 @@ import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +61,8 @@ final class EventReads {
             EventMethods.require(view, keys, id);
             List<JsonNode> events = new ArrayList<>();
             ListPage<NamedEntry> page = scan(view, keys, from, limit);
+            String next = page.next();
+            long largeBytes = 0;
             for (NamedEntry item : page.items()) {
                 StoredEntry entry = item.entry();
                 DocumentBuilder kept = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
@@ -66,10 +71,16 @@ final class EventReads {
                         kept.has(NewEvent.TIMESTAMP) ? Field.millis(NewEvent.TIMESTAMP, time) : entry.wallMillis();
                 boolean isOfTime = millis >= fromMillis && millis <= toMillis;
                 if (isOfTime && (types.isEmpty() || types.contains(kept.text("type")))) {
-                    events.add(NewEvent.shown(kept, id, number(item.name()), time));
+                    JsonBytes large = LargePayloads.find(view, keys, kept);
+                    events.add(NewEvent.shown(kept, large, id, number(item.name()), time));
+                    largeBytes += large == null ? 0 : large.size();
+                }
+                // Clients fetch all payloads of a page, so those in parts count too.
+                if (largeBytes > PAGE_BYTES_MAX && !item.equals(page.items().getLast())) {
+                    next = item.name();
+                    break;
                 }
             }
-            String next = page.next();
             return DocumentBuilder.empty()
                     .with("events", DocumentBuilder.list(events))
                     .with("next_seq", next == null ? null : new JsonNumber(Long.toString(number(next) + 1)))
@@ -95,7 +106,12 @@ final class EventReads {
             requireNumber(id, from + events.size(), number(item.name()));
             StoredEntry entry = item.entry();
             DocumentBuilder kept = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
-            events.add(NewEvent.shown(kept, id, number(item.name()), NewEvent.time(kept, entry.wallMillis())));
+            events.add(NewEvent.shown(
+                    kept,
+                    LargePayloads.find(view, keys, kept),
+                    id,
+                    number(item.name()),
+                    NewEvent.time(kept, entry.wallMillis())));
         }
         requireNumber(id, from, events.isEmpty() ? 0 : from);
         return events;
@@ -115,7 +131,7 @@ final class EventReads {
         return Set.copyOf(given);
     }
 
-    private static long time(Params params, String name, long fallback) {
+    static long time(Params params, String name, long fallback) {
         String text = params.optionalText(name);
         return text == null ? fallback : Field.millis(name, text);
     }
@@ -140,7 +156,9 @@ final class EventReads {
         String at = params.optionalText("at");
         return ask.begin(point(at), view -> {
             EventMethods.require(view, keys, id);
-            return (by.equals("all") ? totals(view, keys.totals()) : named(view, keys, EventKeys.totalsPrefix(by)))
+            return (by.equals("all")
+                            ? totals(view, keys.totals())
+                            : shown(named(view, keys, EventKeys.totalsPrefix(by))))
                     .toNode();
         });
     }
@@ -151,8 +169,8 @@ final class EventReads {
                 : new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtWall(Field.millis("at", at)));
     }
 
-    /** What the keys of a session hold that begin so, by the rest of their names. */
-    static DocumentBuilder named(StateView view, EventKeys keys, String prefix) {
+    /** Returns the values of the session's keys with a prefix, by the rest of their names. */
+    static Map<String, JsonBytes> named(StateView view, EventKeys keys, String prefix) {
         var page = view.scan(keys.agent(), new PageRequest(prefix, null, NAMES_MAX, ANSWER_BYTES_MAX));
         if (page.next() != null) {
             // A part would look like the whole.
@@ -160,12 +178,19 @@ final class EventReads {
                     ? Refusals.limitExceeded("namesMax", NAMES_MAX, NAMES_MAX + 1L)
                     : Refusals.limitExceeded("answerBytesMax", ANSWER_BYTES_MAX, ANSWER_BYTES_MAX + 1);
         }
-        DocumentBuilder all = DocumentBuilder.empty();
+        Map<String, JsonBytes> all = new LinkedHashMap<>();
         for (NamedEntry item : page.items()) {
-            all.with(
+            all.put(
                     item.name().substring(prefix.length()),
-                    DocumentBuilder.node(Objects.requireNonNull(item.entry().value())));
+                    Objects.requireNonNull(item.entry().value()));
         }
+        return all;
+    }
+
+    /** Returns named values as an object for a response. */
+    static DocumentBuilder shown(Map<String, JsonBytes> values) {
+        DocumentBuilder all = DocumentBuilder.empty();
+        values.forEach((name, value) -> all.with(name, LargePayloads.shown(value)));
         return all;
     }
 }

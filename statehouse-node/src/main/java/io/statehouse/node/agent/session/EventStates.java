@@ -61,10 +61,11 @@ public final class EventStates {
         DocumentBuilder totals = EventReads.totals(view, keys.totals());
         DocumentBuilder tokens = totals.object("tokens");
         long events = newest == null ? 0 : newest.version();
-        return DocumentBuilder.empty()
+        Map<String, JsonBytes> latest = EventReads.named(view, keys, LayerKeys.LATEST);
+        DocumentBuilder state = DocumentBuilder.empty()
                 .with("session_id", id)
                 .with("version", events)
-                .with("data", EventReads.named(view, keys, LayerKeys.LATEST))
+                .with("data", EventReads.shown(latest))
                 .with("last_event_at", newest == null ? null : EventImports.newestTime(view, keys, session, newest))
                 .with("event_count", events)
                 .with(
@@ -74,8 +75,14 @@ public final class EventStates {
                                 .with("out", zeroIfNone(tokens.node("out")))
                                 .with("cost_usd", zeroIfNone(tokens.node("cost_usd"))))
                 .with("tool_calls", totals.number("tool_calls"))
-                .with("errors", totals.number("errors"))
-                .toNode();
+                .with("errors", totals.number("errors"));
+        DocumentBuilder parts = DocumentBuilder.empty();
+        latest.forEach((type, payload) -> {
+            if (payload.isInParts()) {
+                parts.with(type, LargePayloads.parts(payload));
+            }
+        });
+        return (parts.toNode().members().isEmpty() ? state : state.with("data_parts", parts)).toNode();
     }
 
     private static JsonNode zeroIfNone(JsonNode number) {

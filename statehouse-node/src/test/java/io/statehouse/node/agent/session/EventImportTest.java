@@ -54,6 +54,20 @@ class EventImportTest {
     }
 
     @Test
+    void timesWithAnOffsetAreStoredInUtc() {
+        String events = event(1, "custom", "").replace("89Z", "89+00:00") + ","
+                + event(2, "custom", "").replace("T00", " 01").replace("89Z", "89+01:00");
+        rpc.call("events.import", given(events, "").replace(":00Z", ":00+00:00"));
+
+        JsonNode read = Objects.requireNonNull(Rpc.member(rpc.call("events.read", "{\"id\":\"old\"}"), "events"));
+        assertThat(Rpc.items(read))
+                .extracting(JsonWriter::text)
+                .containsExactly(event(1, "custom", ""), event(2, "custom", ""));
+        assertThat(Rpc.text(rpc.call("events.get_session", "{\"id\":\"old\"}"), "created_at"))
+                .isEqualTo("2020-01-01T00:00:00Z");
+    }
+
+    @Test
     void anImportThatIsRepeatedOrHasAGapIsRefused() {
         rpc.call("events.import", given(event(1, "custom", ""), ""));
 
@@ -63,7 +77,7 @@ class EventImportTest {
                 .contains("current version is 1");
         assertThat(rpc.error("events.import", given(event(2, "custom", "") + "," + event(4, "custom", ""), "")))
                 .contains("sequence_number");
-        assertThat(rpc.error("events.import", given(event(2, "custom", "").replace("89Z", "89+01:00"), "")))
+        assertThat(rpc.error("events.import", given(event(2, "custom", "").replace("89Z", "89"), "")))
                 .contains("timestamp");
         assertThat(Rpc.text(rpc.call("events.get_session", "{\"id\":\"old\"}"), "event_count"))
                 .isEqualTo("1");

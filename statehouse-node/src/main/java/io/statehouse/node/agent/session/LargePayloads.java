@@ -1,0 +1,97 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.service.LayerKeys;
+import io.statehouse.node.service.Refusals;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.LargeValue;
+import io.statehouse.statemachine.PartId;
+import io.statehouse.statemachine.Sha256;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Event payloads that are too large for a request.
+ *
+ * <p>The client uploads such a payload as parts and names them in {@code payload_parts}. It is stored under a key of its own, which
+ * the event refers to, so the event stays small. Responses carry the parts, and in place of the payload a notice for callers that do
+ * not fetch them.
+ */
+final class LargePayloads {
+    static final String PARTS = "payload_parts";
+
+    /** The field of a stored event that names the key of its payload. */
+    static final String KEY = "payload_key";
+
+    private LargePayloads() {}
+
+    /** Returns the payload that an event's parameters name by its parts; null when they name none. */
+    static @Nullable JsonBytes of(Params event) {
+        if (!event.has(PARTS)) {
+            return null;
+        }
+        if (event.has("payload")) {
+            throw Refusals.invalid(PARTS, "set together with payload");
+        }
+        Params parts = event.object(PARTS);
+        return JsonBytes.of(new LargeValue(
+                parts.number("bytes"),
+                parts.texts("sha256").stream().map(LargePayloads::part).toList()));
+    }
+
+    /** Returns the name of the key that holds a payload. It depends on the content alone, so a merge needs no renaming. */
+    static String keyName(JsonBytes payload) {
+        return LayerKeys.PAYLOAD + HexFormat.of().formatHex(payload.sha256());
+    }
+
+    /** Returns the payload that a stored event keeps under its own key; null when the event holds it itself. */
+    static @Nullable JsonBytes find(StateView view, EventKeys keys, DocumentBuilder event) {
+        if (!event.has(KEY)) {
+            return null;
+        }
+        StoredEntry entry = view.find(keys.agent().key(event.text(KEY)));
+        if (entry == null || entry.value() == null) {
+            throw MethodCall.broken("key " + event.text(KEY) + " of "
+                    + keys.agent().id() + " holds the payload of an event, and was deleted");
+        }
+        return entry.value();
+    }
+
+    /** Returns a stored value for a response: itself, or a notice if it is in parts. */
+    static JsonNode shown(JsonBytes value) {
+        if (!value.isInParts()) {
+            return DocumentBuilder.node(value);
+        }
+        String notice = "this payload has " + value.size()
+                + " bytes and is stored in parts; read it with a client of version 0.2 or later, or with GetPart";
+        return DocumentBuilder.empty().with("statehouse.error", notice).toNode();
+    }
+
+    /** Returns the size and the hashes by which a client fetches a value in parts. */
+    static DocumentBuilder parts(JsonBytes value) {
+        List<String> hashes = value.parts().parts().stream()
+                .map(part -> Base64.getEncoder().encodeToString(part.toHash()))
+                .toList();
+        return DocumentBuilder.empty().with("bytes", value.size()).with("sha256", DocumentBuilder.strings(hashes));
+    }
+
+    private static PartId part(String base64) {
+        byte[] hash;
+        try {
+            hash = Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw Refusals.invalid(PARTS, "a sha256 is not base64");
+        }
+        if (hash.length != Sha256.BYTES) {
+            throw Refusals.invalid(PARTS, "a sha256 has " + hash.length + " bytes instead of " + Sha256.BYTES);
+        }
+        return PartId.ofHash(hash);
+    }
+}

@@ -1,0 +1,92 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.service.Decisions;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.ServiceException;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonNumber;
+import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Extends the {@link SessionIndex} by one bounded commit when a new session finds enough others unindexed. */
+final class SessionIndexer {
+    /** How many unindexed sessions are worth a commit; a lookup reads about so many beside its results. */
+    static final int BACKLOG_MIN = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SessionIndexer.class);
+
+    /** Leaves room for the last session's labels and the mark within one transaction. */
+    private static final int OPERATIONS_MAX = 900;
+
+    private static final int SESSIONS_MAX = 256;
+
+    /** The catalogues that a call on this node is indexing; concurrent calls would only repeat its work. */
+    private final Set<Key> busy = ConcurrentHashMap.newKeySet();
+
+    /** Runs after a session was committed. A failure is not the caller's: lookups stay correct, and the next session tries again. */
+    void catchUp(MethodCall ask) {
+        Key catalogue = EventKeys.catalogue(ask);
+        if (!ask.timeline().equals(TimelineId.MAIN) || !busy.add(catalogue)) {
+            return;
+        }
+        try {
+            if (ask.look(ReadPoint.HERE, view -> isBehind(new SessionIndex(view, catalogue)))) {
+                JsonNode unused = ask.anew().commitVoid(view -> step(ask, new SessionIndex(view, catalogue)));
+            }
+        } catch (ServiceException e) {
+            LOG.debug("sessions were not indexed namespace={}", ask.namespace(), e);
+        } finally {
+            busy.remove(catalogue);
+        }
+    }
+
+    private static boolean isBehind(SessionIndex index) {
+        return index.newest() - index.indexed() >= BACKLOG_MIN;
+    }
+
+    private static Decisions.Step<JsonNode> step(MethodCall ask, SessionIndex index) {
+        if (!isBehind(index)) {
+            return MethodCall.answer(DocumentBuilder.NULL);
+        }
+        StateView view = index.view();
+        List<KeyOperation> operations = new ArrayList<>();
+        List<CommitCondition> conditions = new ArrayList<>();
+        conditions.add(Keys.unchanged(index.mark(), view.find(index.mark())));
+        Set<String> seen = new HashSet<>();
+        List<SessionIndex.Listed> batch =
+                index.from(index.indexed() + 1).limit(SESSIONS_MAX).toList();
+        long reached = index.newest();
+        for (SessionIndex.Listed listed : batch) {
+            EventKeys keys = EventKeys.of(ask, listed.id());
+            StoredEntry session = view.find(keys.session());
+            boolean isRepeated = !seen.add(listed.id()) || index.has(listed.id());
+            if (isRepeated || SessionRemoval.isEmpty(view, keys)) {
+                operations.add(new KeyOperation.Delete(index.item(listed.number())));
+            } else {
+                operations.addAll(index.add(listed, Keys.document(session)));
+                conditions.add(Keys.unchanged(keys.session(), session));
+            }
+            reached = listed.number();
+            if (operations.size() >= OPERATIONS_MAX) {
+                break;
+            }
+        }
+        operations.add(new KeyOperation.Put(index.mark(), JsonWriter.write(new JsonNumber(Long.toString(reached)))));
+        return MethodCall.propose(operations, conditions);
+    }
+}

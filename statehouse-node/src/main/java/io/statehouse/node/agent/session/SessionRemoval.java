@@ -1,0 +1,209 @@
+package io.statehouse.node.agent.session;
+
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Field;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.Method;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.service.Decisions;
+import io.statehouse.node.service.ErrorKind;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.Refusals;
+import io.statehouse.node.service.ServiceException;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonNumber;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.PageRequest;
+import io.statehouse.statemachine.view.StateView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Deletes, purges and prunes event sessions.
+ *
+ * <p>A delete removes only the session's document. A purge also deletes all its other keys, so that retention can free them. It takes
+ * one commit per page of keys; the session is gone with the first, and repeating the purge finishes one that was interrupted.
+ */
+public final class SessionRemoval {
+    /** Leaves room for the index entries within one transaction. */
+    private static final int PAGE_KEYS = 900;
+
+    /** One call of a prune looks at so many sessions, for about so long, and then returns a cursor. */
+    private static final int PRUNE_SESSIONS_MAX = 1_000;
+
+    private static final Duration PRUNE_TIME = Duration.ofSeconds(1);
+
+    /** A purge uses all the time that its caller allows, up to this. */
+    private static final Duration PURGE_TIME = Duration.ofMinutes(10);
+
+    private SessionRemoval() {}
+
+    public static Map<String, Method> all() {
+        return Map.of(
+                "events.delete_session",
+                new Method(true, List.of("id", "purge"), SessionRemoval::delete),
+                "events.prune_sessions",
+                new Method(true, List.of("older_than_ms", "from", "dry_run"), SessionRemoval::prune));
+    }
+
+    /** Returns whether no key of a session holds a value. */
+    static boolean isEmpty(StateView view, EventKeys keys) {
+        return liveKeys(view, keys, 1).isEmpty();
+    }
+
+    private static JsonNode delete(MethodCall ask, Params params) {
+        String id = params.name("id");
+        boolean isPurge = params.flag("purge");
+        EventKeys keys = EventKeys.of(ask, id);
+        try {
+            ask.commitBlind(
+                    List.of(new KeyOperation.Delete(keys.session())),
+                    List.of(new CommitCondition.Exists(keys.session())));
+        } catch (ServiceException e) {
+            if (e.kind() != ErrorKind.CONFLICT) {
+                throw e;
+            }
+            if (!isPurge || ask.look(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
+                throw EventMethods.unknown(id);
+            }
+        }
+        if (!isPurge) {
+            return DocumentBuilder.NULL;
+        }
+        Outcome outcome = purge(ask, id, 0, view -> true, ask.endOfWait(PURGE_TIME.toMillis()));
+        return DocumentBuilder.empty().with("purged", outcome == Outcome.PURGED).toNode();
+    }
+
+    /** Purges the sessions without activity for some time, oldest first; {@code next} is null after the last. */
+    private static JsonNode prune(MethodCall ask, Params params) {
+        long age = params.whole("older_than_ms", 0, Long.MAX_VALUE);
+        if (age == 0) {
+            throw Refusals.invalid("older_than_ms", "must be 1 or more");
+        }
+        long from = Math.max(1, params.whole("from", 0, Long.MAX_VALUE));
+        boolean isDryRun = params.flag("dry_run");
+        long end = ask.endOfWait(PRUNE_TIME.toMillis());
+        long cutoff = ask.look(ReadPoint.NOW, ask::nowMillis) - age;
+        List<SessionIndex.Listed> page = ask.look(
+                ReadPoint.HERE,
+                view -> new SessionIndex(view, EventKeys.catalogue(ask))
+                        .from(from)
+                        .limit(PRUNE_SESSIONS_MAX)
+                        .toList());
+        List<String> pruned = new ArrayList<>();
+        long next = page.size() < PRUNE_SESSIONS_MAX ? 0 : page.getLast().number() + 1;
+        for (SessionIndex.Listed listed : page) {
+            EventKeys keys = EventKeys.of(ask, listed.id());
+            Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff;
+            if (!ask.look(ReadPoint.HERE, isOld::test)) {
+                continue;
+            }
+            boolean wasEmpty = ask.look(ReadPoint.HERE, view -> isEmpty(view, keys));
+            Outcome outcome = isDryRun ? Outcome.PURGED : purge(ask, listed.id(), listed.number(), isOld, end);
+            if (outcome == Outcome.PURGED && !wasEmpty) {
+                pruned.add(listed.id());
+            }
+            if (outcome == Outcome.UNFINISHED || System.nanoTime() - end > 0) {
+                next = listed.number() + (outcome == Outcome.UNFINISHED ? 0 : 1);
+                break;
+            }
+        }
+        return DocumentBuilder.empty()
+                .with("ids", DocumentBuilder.strings(pruned))
+                .with("next", next == 0 ? null : new JsonNumber(Long.toString(next)))
+                .toNode();
+    }
+
+    /** Returns the time of a session's newest event, or of its creation; the earliest time once a purge has begun. */
+    private static long lastActiveMillis(StateView view, EventKeys keys) {
+        DocumentBuilder session = Keys.document(view, keys.session());
+        StoredEntry newest = view.find(keys.events());
+        if (newest == null || newest.isTombstone()) {
+            return session == null ? Long.MIN_VALUE : SessionIndex.createdMillis(session);
+        }
+        return session == null
+                ? newest.wallMillis()
+                : Field.millis("updated_at", EventImports.newestTime(view, keys, session, newest));
+    }
+
+    private enum Outcome {
+        PURGED,
+        /** Time ran out with keys left. */
+        UNFINISHED,
+        /** The session became active again before the first commit. */
+        SPARED
+    }
+
+    /**
+     * Deletes a session's keys page by page: at least one page, and no new one after {@code endNanos}.
+     *
+     * @param number of the session in the catalogue; 0 = unknown, in which case the index finds it
+     * @param isWanted checked against the state that the first commit depends on
+     */
+    private static Outcome purge(MethodCall ask, String id, long number, Predicate<StateView> isWanted, long endNanos) {
+        EventKeys keys = EventKeys.of(ask, id);
+        while (true) {
+            JsonNode unused = ask.anew()
+                    .commitVoid(view -> isWanted.test(view)
+                            ? deletePage(ask, view, id, number)
+                            : MethodCall.answer(DocumentBuilder.NULL));
+            Outcome outcome = ask.look(ReadPoint.NOW, view -> {
+                if (Keys.hasValue(view, keys.session())) {
+                    return Outcome.SPARED;
+                }
+                return isEmpty(view, keys) ? Outcome.PURGED : Outcome.UNFINISHED;
+            });
+            if (outcome != Outcome.UNFINISHED || System.nanoTime() - endNanos > 0) {
+                return outcome;
+            }
+        }
+    }
+
+    private static Decisions.Step<JsonNode> deletePage(MethodCall ask, StateView view, String id, long number) {
+        EventKeys keys = EventKeys.of(ask, id);
+        // One more than a page tells whether this is the last.
+        List<Key> page = liveKeys(view, keys, PAGE_KEYS + 1);
+        Set<KeyOperation> deletes = new LinkedHashSet<>();
+        for (Key first : List.of(keys.session(), keys.events())) {
+            if (Keys.hasValue(view, first)) {
+                deletes.add(new KeyOperation.Delete(first));
+            }
+        }
+        page.stream().limit(PAGE_KEYS).forEach(key -> deletes.add(new KeyOperation.Delete(key)));
+        if (page.size() <= PAGE_KEYS && ask.timeline().equals(TimelineId.MAIN)) {
+            SessionIndex index = new SessionIndex(view, EventKeys.catalogue(ask));
+            deletes.addAll(index.remove(id));
+            if (number > 0 && Keys.hasValue(view, index.item(number))) {
+                deletes.add(new KeyOperation.Delete(index.item(number)));
+            }
+        }
+        return deletes.isEmpty()
+                ? MethodCall.answer(DocumentBuilder.NULL)
+                : MethodCall.propose(
+                        List.copyOf(deletes), List.of(Keys.unchanged(keys.events(), view.find(keys.events()))));
+    }
+
+    /** Returns the first keys that hold a value; fewer than {@code max} only if there are no more. */
+    private static List<Key> liveKeys(StateView view, EventKeys keys, int max) {
+        List<Key> found = new ArrayList<>();
+        String after = null;
+        do {
+            ListPage<String> page =
+                    view.keys(keys.agent(), new PageRequest("", after, max - found.size(), Long.MAX_VALUE));
+            page.items().forEach(name -> found.add(keys.agent().key(name)));
+            after = page.next();
+        } while (after != null && found.size() < max);
+        return found;
+    }
+}
