@@ -64,6 +64,9 @@ public final class FeatureLevel {
     /** List items in parts, and values in parts that are no larger than one part. */
     public static final int ANY_VALUE_IN_PARTS = 10;
 
+    /** Both copies of a value that one commit writes twice stay in the journal. */
+    public static final int PAIRS_IN_JOURNAL = 10;
+
     /** Values whose strings contain an escaped lone surrogate. */
     public static final int LONE_SURROGATES = 10;
 

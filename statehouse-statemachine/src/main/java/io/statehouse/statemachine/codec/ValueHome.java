@@ -13,7 +13,7 @@ public enum ValueHome {
 
     /** Where they are at a feature level: a member of an earlier release may copy the store until all know better. */
     public static ValueHome at(int featureLevel) {
-        if (featureLevel >= FeatureLevel.BULK_COMMITS) {
+        if (featureLevel >= FeatureLevel.PAIRS_IN_JOURNAL) {
             return JOURNAL_WITH_PAIRS;
         }
         return featureLevel >= FeatureLevel.VALUES_ONCE ? JOURNAL : VERSIONS;
