@@ -2,8 +2,11 @@ package io.statehouse.cli;
 
 import io.statehouse.client.Retention;
 import io.statehouse.client.RetentionPolicy;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -18,7 +21,8 @@ import picocli.CommandLine.Parameters;
 final class RetentionCommand {
     @Command(
             name = "get",
-            description = "Shows how much history a namespace keeps, and the oldest commit that can be read.",
+            description = "Shows how much history a namespace keeps, the oldest commit that can be read, and the"
+                    + " timelines that hold older history back.",
             footer = {"", "Example:", "  statehousectl retention get default"})
     static final class Get extends CliCommand {
         @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace.")
@@ -27,14 +31,18 @@ final class RetentionCommand {
         @Override
         void run() {
             Retention retention = session.client().history().retention(namespace);
+            List<Timeline> holders = holders(session.client(), retention);
             if (session.isJson()) {
-                session.output().line(json(retention));
+                session.output().line(json(retention, holders));
             } else {
                 session.output().line("Namespace: " + retention.namespace());
                 session.output().line("Keeps: " + words(retention.policy()));
                 session.output()
                         .line("Readable since: "
                                 + (retention.floorTs() == 0 ? "the beginning" : "commit_ts " + retention.floorTs()));
+                holders.forEach(holder -> session.output()
+                        .line("Held back by: timeline " + holder.name() + ", for the history up to commit_ts "
+                                + holder.forkTs()));
             }
         }
     }
@@ -89,11 +97,22 @@ final class RetentionCommand {
                     OptionValues.positive(keepVersions, "--keep-versions"));
             session.client().history().setRetention(namespace, policy);
             if (session.isJson()) {
-                session.output().line(json(session.client().history().retention(namespace)));
+                session.output().line(json(session.client().history().retention(namespace), List.of()));
             } else {
                 session.output().success("Namespace " + namespace + " keeps " + words(policy));
             }
         }
+    }
+
+    /** Returns the timelines forked from main, oldest fork first. Their descendants hold nothing more of it. */
+    private static List<Timeline> holders(StatehouseClient client, Retention retention) {
+        if (retention.policy().equals(RetentionPolicy.NONE)) {
+            return List.of();
+        }
+        return client.inNamespace(retention.namespace()).timelines().list().stream()
+                .filter(timeline -> timeline.parent().equals(Timeline.MAIN))
+                .sorted(Comparator.comparingLong(Timeline::forkTs))
+                .toList();
     }
 
     private static String words(RetentionPolicy policy) {
@@ -110,14 +129,18 @@ final class RetentionCommand {
         return rules.isEmpty() ? "everything" : String.join(", ", rules);
     }
 
-    private static JsonLine json(Retention retention) {
+    private static JsonLine json(Retention retention, List<Timeline> holders) {
         RetentionPolicy policy = retention.policy();
-        return new JsonLine()
+        JsonLine line = new JsonLine()
                 .text("namespace", retention.namespace())
                 .number("max_age_ms", policy.maxAge().toMillis())
                 .number("max_commits", policy.maxCommits())
                 .number("keep_versions", policy.keepVersions())
                 .number("floor_ts", retention.floorTs())
                 .number("read_ts", retention.readTs());
+        List<JsonLine> held = holders.stream()
+                .map(holder -> new JsonLine().text("timeline", holder.name()).number("fork_ts", holder.forkTs()))
+                .toList();
+        return held.isEmpty() ? line : line.array("held_by", held);
     }
 }
