@@ -75,6 +75,12 @@ def test_filter_that_matches_many_threads(saver: StatehouseSaver, monkeypatch: p
     assert len(list(saver.list(None, filter={"odd": 0}))) == 6
 
 
+def test_new_namespace_needs_no_reindexing_if_a_task_writes_first(saver: StatehouseSaver) -> None:
+    saver.put_writes(thread("t1", checkpoint_id="c1"), [("a", 1)], "task")
+    add(saver, "t1")
+    assert saver._db.get("%index", "ready").exists
+
+
 def test_checkpoint_with_too_many_fields_to_index_is_found(saver: StatehouseSaver) -> None:
     add(saver, "wide", **{f"field{number}": number for number in range(1_200)})
     assert names(saver.list(None, filter={"field7": 7})) == ["wide"]
@@ -90,7 +96,7 @@ def test_index_follows_copies_prunes_and_deletes(saver: StatehouseSaver, address
     assert names(saver.list(None, filter={"user": "bob"})) == ["t1"]
     saver.delete_thread("t1")
     with Client(address, namespace=namespace) as db:
-        assert [key.split("/")[0] for key in db.keys("%index")] == ["ready"]
+        assert list(db.keys("%index")) == ["ready"]
 
 
 def test_delta_channel_is_rebuilt_in_a_few_calls(saver: StatehouseSaver, reads: Reads) -> None:

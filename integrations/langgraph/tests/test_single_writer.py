@@ -143,6 +143,14 @@ def test_direct_puts_may_fork_and_start_over(either: Saver) -> None:
     assert [one.config for one in either.list(root)] == [*reversed(written), first]
 
 
+def test_direct_put_after_clearing_an_empty_thread(either: Saver) -> None:
+    root = thread("t1", checkpoint_ns="")
+    assert either.get_tuple(root) is None
+    either.delete_thread("t1")
+    stored = either.put(root, empty_checkpoint(), {"source": "input"}, {})
+    assert [one.config for one in either.list(root)] == [stored]
+
+
 def test_run_from_an_unknown_checkpoint_starts_over(either: Saver) -> None:
     talker(either, 2).invoke({"count": 0}, thread("t1"))
     assert said(talker(either, 1).invoke({"count": 0}, thread("t1", checkpoint_id="unknown"))) == ["1"]

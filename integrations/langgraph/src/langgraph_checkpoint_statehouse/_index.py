@@ -4,16 +4,16 @@ It is one agent in the saver's namespace, updated in the same commit as the chec
 
     t/CHECKPOINT DIGEST   the thread and namespace of each checkpoint, ordered by checkpoint id
     m/TERM/DIGEST         each thread that has a checkpoint with this metadata field and value
-    ready/ID              present once threads stored without the index have been added
+    ready                 present once threads stored without the index have been added
 
 Digests keep keys short however long the names are. An entry may outlive its checkpoint, so readers check the records.
 """
 
 import json
-import uuid
 from collections.abc import Iterable, Iterator, Mapping
 from hashlib import blake2b
 from typing import Any
+from uuid import UUID
 
 from statehouse import Entry, Put, PutIfAbsent
 
@@ -29,7 +29,7 @@ BY_ID = "t/"
 OVERFLOW = "many"
 """The only term of a checkpoint that has too many metadata values. Every filter also considers these threads."""
 
-_READY = "ready/"
+_READY = PutIfAbsent(AGENT, "ready", True)
 _TERMS_MAX = 100
 _BATCH = 500
 _PER_STEP = ("source", "step", "parents", "counters_since_delta_snapshot")
@@ -53,7 +53,7 @@ def _scalars(fields: Mapping[str, Any], prefix: str) -> Iterator[tuple[str, Any]
         path = f"{prefix}{name}"
         if isinstance(value, Mapping):
             yield from _scalars(value, f"{path}.")
-        elif isinstance(value, uuid.UUID):
+        elif isinstance(value, UUID):
             yield path, str(value)
         elif isinstance(value, int) or (isinstance(value, float) and value.is_integer()):
             yield path, int(value)
@@ -105,13 +105,13 @@ def threads(any_of: Iterable[str], limit: int | None = None) -> Flow[list[set[st
 
 def is_ready() -> Flow[bool]:
     """Whether the index covers all threads."""
-    return bool((yield _reads.scan(AGENT, _READY, None, limit=1)))
+    return bool((yield _reads.get(AGENT, _READY.key, None)).exists)
 
 
 def start() -> Flow[None]:
     """Marks the index of an empty namespace as ready. Called before a saver's first write."""
     if not (yield from is_ready()) and (yield first(lambda db: db.agents())) is None:
-        yield commit([_ready()])
+        yield commit([_READY])
 
 
 def rebuild(codec: Codec) -> Flow[None]:
@@ -126,9 +126,4 @@ def rebuild(codec: Codec) -> Flow[None]:
             if len(pending) >= _BATCH:
                 yield commit(list(pending.values()))
                 pending = {}
-    yield commit([*pending.values(), _ready()])
-
-
-def _ready() -> Put:
-    # A key of its own, so that two timelines that both write the marker merge without a conflict.
-    return Put(AGENT, f"{_READY}{uuid.uuid4().hex}", True)
+    yield commit([*pending.values(), _READY])

@@ -2,7 +2,7 @@
 
 from collections import OrderedDict
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from threading import Lock
 from typing import Any
 
@@ -89,11 +89,19 @@ class Memory:
     def wrote(self, parent: Place, child: Place, head: Head, stored: Parent) -> None:
         """Records a write. The parent's marks are dropped, since the child has its own."""
         with self._lock:
-            if start := self._starts.get(child.at("")):
-                self._starts[start.place] = Ticket(start.place, start.head, exists=False, is_read=False)
+            self._spend(child.at(""))
             self._parents.pop(parent, None)
             _put(self._tickets, id(child.id), Ticket(child, head, exists=True, is_read=False))
             _put(self._parents, child, stored, _PARENTS_MAX)
+
+    def deleted(self, thread_id: str) -> None:
+        """Records that this saver has deleted a thread."""
+        with self._lock:
+            self._spend(Place(thread_id, ""))
+
+    def _spend(self, place: Place) -> None:
+        if start := self._starts.get(place):
+            self._starts[place] = replace(start, is_read=False)
 
     def ticket(self, place: Place) -> Ticket | None:
         """Returns the ticket that was issued with this very id object."""

@@ -48,5 +48,5 @@ def mapped(checkpoint: Checkpoint, convert: Callable[[str, Any], Any]) -> Checkp
         return {channel: convert(channel, version) for channel, version in versions.items()}
 
     versions = each(checkpoint["channel_versions"])
-    seen = {node: each(one) for node, one in checkpoint["versions_seen"].items()}
+    seen = {node: each(one) for node, one in checkpoint.get("versions_seen", {}).items()}
     return cast(Checkpoint, {**checkpoint, "channel_versions": versions, "versions_seen": seen})

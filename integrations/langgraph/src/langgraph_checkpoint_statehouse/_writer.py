@@ -76,10 +76,7 @@ class Writer:
             # Filters see the decoded metadata, in which the serializer may have changed values.
             "terms": _index.terms(self.codec.decode(encoded)),
         }
-        if not self.memory.is_index_checked:
-            yield from _index.start()
-            self.memory.is_index_checked = True
-
+        yield from self._start_index()
         ticket = self._ticket(origin, is_run)
         is_guarded = (
             self.single_writer and metadata.get("source") != "fork" and (is_run or bool(ticket and ticket.is_read))
@@ -106,18 +103,25 @@ class Writer:
             try:
                 newest = place.id if is_latest else head.newest
                 written = yield from self._store(place, newest, head, parent, division, record, transcripts)
-            except Conflict as conflict:
-                if conflict.details.get("key") == DELETED and ticket:
-                    raise ThreadDeleted(place.thread_id) from None
-                head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
+            except Conflict:
+                pass
             else:
                 self.memory.wrote(origin, place, *written)
                 return place.config
+            head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
+
+    def _start_index(self) -> Flow[None]:
+        if not self.memory.is_index_checked:
+            yield from _index.start()
+            self.memory.is_index_checked = True
 
     def _ticket(self, origin: Place, is_run: bool) -> Ticket | None:
         ticket = self.memory.ticket(origin)
-        # All readers of an empty thread share one ticket. Once it is used, only a run can still be relying on it.
-        return None if ticket and not (origin.id or ticket.is_read or is_run) else ticket
+        if ticket is None or origin.id or is_run:
+            return ticket
+        # All readers of an empty thread share one ticket, so this caller may not be one of them. It is held to the ticket only
+        # until this saver changes the thread.
+        return ticket if ticket.is_read else None
 
     def _refresh(
         self, origin: Place, ticket: Ticket | None, is_guarded: bool, run: str | None, own_id: str = ""
@@ -188,6 +192,7 @@ class Writer:
             operations.append(kind(place.agent, place.write(str(task_id), index), written))
         if not operations:
             return
+        yield from self._start_index()
         # A run may store a task's writes before the checkpoint that they belong to, and then has no ticket for it.
         ticket = self.memory.ticket(place)
         since = ticket.head.since if ticket else self.memory.since(place.thread_id) if _is_run(config) else None

@@ -185,10 +185,12 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     def delete_thread(self, thread_id: str) -> None:
         """Deletes a thread. A run that is still in progress on it fails with `ThreadDeleted`."""
         run(self._db, _threads.delete(self._codec, str(thread_id)))
+        self._memory.deleted(str(thread_id))
 
     async def adelete_thread(self, thread_id: str) -> None:
         """Async version of `delete_thread`."""
         await arun(self._adb, _threads.delete(self._codec, str(thread_id)))
+        self._memory.deleted(str(thread_id))
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
         """Deletes the checkpoints whose metadata has one of these run ids, in all threads."""
