@@ -26,6 +26,7 @@ def test_threads_are_listed_newest_first(saver: StatehouseSaver) -> None:
     configs = [add(saver, name) for name in "mazbm"]
     assert names(saver.list(None, limit=3)) == list("mbz")
     assert names(saver.list(None, before=configs[2])) == list("am")
+    assert names(saver.list(None, before=configs[2]["configurable"])) == list("am")
 
 
 @pytest.mark.parametrize("scope", [{}, {"checkpoint_ns": ""}])

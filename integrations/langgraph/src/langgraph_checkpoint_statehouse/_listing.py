@@ -71,7 +71,9 @@ class Listing:
     ) -> None:
         self._checkpoints = checkpoints
         self._filter = filter or {}
-        self._before = str(before["configurable"].get("checkpoint_id") or "") if before else ""
+        # `langgraph dev` passes a bare checkpoint reference instead of a config.
+        bound: Mapping[str, Any] = before.get("configurable", before) if before else {}
+        self._before = str(bound.get("checkpoint_id") or "")
         self._left = limit
         self._is_single = limit == 1
         self._namespace: str | None = None
