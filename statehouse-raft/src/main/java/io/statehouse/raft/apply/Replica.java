@@ -13,6 +13,7 @@ import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.LogCodec;
+import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
@@ -47,6 +48,8 @@ public final class Replica {
 
     /** Whether a snapshot was put in place and has not been opened yet. */
     private volatile boolean isReloadExpected;
+
+    private volatile boolean isApplyingBulk;
 
     /** Only the thread that starts or reloads uses it. */
     private Path database = Path.of("");
@@ -150,6 +153,7 @@ public final class Replica {
         try {
             var batch = LogCodec.decode(entry);
             requireKnown(batch, featureLevelMax);
+            isApplyingBulk = hasBulkCommit(batch);
             var applied = live.execute(position, batch);
             if (applied == null) {
                 return false;
@@ -166,7 +170,23 @@ public final class Replica {
             ExitCode code = isDatabaseBroken() ? ExitCode.STORAGE_FAILED : ExitCode.STATE_UNTRUSTED;
             halt.now(code, "cannot apply log index " + position.index(), e);
             throw e;
+        } finally {
+            isApplyingBulk = false;
         }
+    }
+
+    /** Returns whether the entry that is being applied holds a bulk commit, which takes far longer than any other. */
+    public boolean isApplyingBulk() {
+        return isApplyingBulk;
+    }
+
+    private static boolean hasBulkCommit(LoggedBatch batch) {
+        for (Command command : batch.commands()) {
+            if (command instanceof BulkCommit) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the database's own threads have found it broken: then that is the reason, not the entry that came after it. */

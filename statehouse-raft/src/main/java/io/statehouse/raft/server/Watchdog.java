@@ -27,6 +27,9 @@ final class Watchdog extends PeriodicTask {
     /** Consecutive checks allowed without apply progress while entries are committed. */
     private static final int APPLY_LOOKS_MAX = 10;
 
+    /** Additional checks allowed for a bulk commit. Encoding and writing its rows shows no activity, and a restart would repeat it. */
+    private static final int BULK_LOOKS_MAX = 300;
+
     /** Consecutive checks allowed without flush progress. A slow, busy disk may need many seconds. */
     private static final int FLUSH_LOOKS_MAX = 30;
 
@@ -42,6 +45,7 @@ final class Watchdog extends PeriodicTask {
     private final RemovalDetector removal;
     private final Halt halt;
     private final Standstill apply = new Standstill(APPLY_LOOKS_MAX);
+    private final Standstill bulk = new Standstill(BULK_LOOKS_MAX);
     private final Standstill flush = new Standstill(FLUSH_LOOKS_MAX);
     private final Standstill reload = new Standstill(RELOAD_LOOKS_MAX);
     private long lastActivity;
@@ -90,6 +94,9 @@ final class Watchdog extends PeriodicTask {
             // An entry of an earlier release may take minutes. A restart would only begin it again.
             apply.excuse();
             lastActivity = activity;
+        }
+        if (replica.isApplyingBulk() && !bulk.isFound(applied, committed)) {
+            apply.excuse();
         }
         if (apply.isFound(applied, committed)) {
             String found = "apply stands at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
