@@ -35,6 +35,7 @@ import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
+import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.state.Retained;
@@ -46,6 +47,7 @@ import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
 import io.statehouse.statemachine.token.Tokens;
 import io.statehouse.statemachine.view.Floors;
+import io.statehouse.statemachine.view.HiddenRuns;
 import io.statehouse.statemachine.view.StateView;
 import io.statehouse.statemachine.view.Timelines;
 import java.nio.file.Path;
@@ -69,6 +71,7 @@ public final class StateMachine implements AutoCloseable {
     private final Journal journal;
     private final Provenance provenance;
     private final CountedRows counted;
+    private final HiddenRuns hidden = new HiddenRuns();
 
     /** Held while an entry is written in several units, so that no copy or verification begins between them. */
     private final Object wholeEntry = new Object();
@@ -207,7 +210,8 @@ public final class StateMachine implements AutoCloseable {
 
     /** The present. */
     public StateView view() {
-        return new StateView(store, applied.point());
+        CommitPoint point = applied.point();
+        return new StateView(store, hidden, point.commitTs(), point::wallMillis);
     }
 
     /** The state as of a commit that has happened; the caller has checked that it is not in the future. */
@@ -216,7 +220,7 @@ public final class StateMachine implements AutoCloseable {
         if (at.isAfter(now.commitTs())) {
             throw new IllegalArgumentException("commit " + at + " is in the future of commit " + now.commitTs());
         }
-        return new StateView(store, at, () -> journal.wallMillis(at));
+        return new StateView(store, hidden, at, () -> journal.wallMillis(at));
     }
 
     /** The state as of the last commit at or before an instant, milliseconds since 1970. */

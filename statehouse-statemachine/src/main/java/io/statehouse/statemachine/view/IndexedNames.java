@@ -70,27 +70,37 @@ final class IndexedNames implements Cursor {
     }
 
     /** Opens a range of an agent's keys, inherited ones included, for a reader beside the apply thread. */
-    static Cursor asOf(CommitTs at, Store store, Agent agent, Lineage lineage, KeyRange range, boolean isDescending) {
+    static Cursor asOf(
+            CommitTs at,
+            Store store,
+            HiddenRuns hidden,
+            Agent agent,
+            Lineage lineage,
+            KeyRange range,
+            boolean isDescending) {
         Function<KeyRange, Cursor> opening =
                 rows -> isDescending ? store.descending(Table.META, rows) : store.ascending(Table.META, rows);
-        return open(new Source(store, opening, isDescending, true), agent, lineage, range, at);
+        Source source = new Source(store, opening, isDescending, true);
+        return LineNames.merge(
+                lineage,
+                span -> {
+                    Cursor names = open(source, agent, span.asOf(at), range);
+                    boolean isFrozenAncestor = !span.timeline().equals(lineage.timeline())
+                            && !span.upTo().isAfter(at);
+                    return isFrozenAncestor ? hidden.skip(names, store, lineage, span, at, isDescending) : names;
+                },
+                isDescending);
     }
 
     /** Opens a range of an agent's present keys, inherited ones included, for the apply thread. */
     static Cursor pending(Rows rows, Agent agent, Lineage lineage, KeyRange range) {
         Source source = new Source(rows, some -> rows.ascending(Table.META, some), false, false);
-        return open(source, agent, lineage, range, lineage.spans().getFirst().upTo());
+        return LineNames.merge(lineage, span -> open(source, agent, span, range), false);
     }
 
-    private static Cursor open(Source source, Agent agent, Lineage lineage, KeyRange range, CommitTs at) {
-        return LineNames.merge(
-                lineage,
-                span -> new IndexedNames(
-                        source,
-                        new Agent(span.timeline(), agent.namespace(), agent.id()),
-                        LineNames.on(span.timeline(), range),
-                        span.asOf(at).upTo()),
-                source.isDescending);
+    private static Cursor open(Source source, Agent agent, Lineage.Span span, KeyRange range) {
+        Agent there = new Agent(span.timeline(), agent.namespace(), agent.id());
+        return new IndexedNames(source, there, LineNames.on(span.timeline(), range), span.upTo());
     }
 
     @Override
@@ -108,6 +118,7 @@ final class IndexedNames implements Cursor {
     @Override
     public void seek(byte[] key) {
         chunk.clear();
+        chunkRows = FIRST_CHUNK_ROWS;
         byte[] behind = KeyCodec.concat(key, new byte[1]);
         KeyRange upToKey = range.isBeyond(key) ? range : KeyRange.between(range.from(), behind);
         rest = source.isDescending ? upToKey : range.startingAt(key);

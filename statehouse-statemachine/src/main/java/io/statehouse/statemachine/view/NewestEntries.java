@@ -43,12 +43,14 @@ final class NewestEntries {
     private static final int INDEXED_KEYS_MAX = 1 << 16;
 
     private final Store store;
+    private final HiddenRuns hidden;
     private final CommitTs at;
     private final UnaryOperator<StoredEntry> shown;
 
     /** @param shown what the view shows of an entry */
-    NewestEntries(Store store, CommitTs at, UnaryOperator<StoredEntry> shown) {
+    NewestEntries(Store store, HiddenRuns hidden, CommitTs at, UnaryOperator<StoredEntry> shown) {
         this.store = store;
+        this.hidden = hidden;
         this.at = at;
         this.shown = shown;
     }
@@ -150,7 +152,7 @@ final class NewestEntries {
         private @Nullable NavigableSet<CommitTs> findLiveCommits(int keysMax, LineVersions versions) {
             NavigableSet<CommitTs> commits = new TreeSet<>();
             KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), request.prefix()));
-            try (Cursor names = IndexedNames.asOf(at, store, agent, lineage, range, false)) {
+            try (Cursor names = IndexedNames.asOf(at, store, hidden, agent, lineage, range, false)) {
                 for (int keys = 0; names.advance(); keys++) {
                     if (keys == keysMax) {
                         return null;

@@ -36,6 +36,7 @@ public final class StateView {
     private static final long NOT_ASKED = Long.MIN_VALUE;
 
     private final Store store;
+    private final HiddenRuns hidden;
     private final CommitTs at;
     private final LongSupplier wallTime;
     private volatile long wallMillis = NOT_ASKED;
@@ -50,7 +51,13 @@ public final class StateView {
      * @param wallTime milliseconds since 1970; looked up when a caller asks for it, or a value has a deadline
      */
     public StateView(Store store, CommitTs at, LongSupplier wallTime) {
+        this(store, new HiddenRuns(), at, wallTime);
+    }
+
+    /** Creates a view that shares with other views of the store what listings of timelines can skip. */
+    public StateView(Store store, HiddenRuns hidden, CommitTs at, LongSupplier wallTime) {
         this.store = store;
+        this.hidden = hidden;
         this.at = at;
         this.wallTime = wallTime;
     }
@@ -168,7 +175,7 @@ public final class StateView {
     public ListPage<NamedEntry> scan(Agent agent, PageRequest request) {
         Lineage lineage = lineage(agent);
         ListPage<NamedEntry> page = request.order() == PageRequest.Order.NEWEST
-                ? new NewestEntries(store, at, this::shown).page(agent, lineage, request)
+                ? new NewestEntries(store, hidden, at, this::shown).page(agent, lineage, request)
                 : scanByName(agent, lineage, request);
         requireKept(agent);
         return page;
@@ -224,7 +231,8 @@ public final class StateView {
 
     private <T> ListPage<T> pageOfKeys(Agent agent, Lineage lineage, PageRequest request, ItemOf<T> items) {
         byte[] parent = KeyCodec.ofAgent(agent);
-        Cursor names = IndexedNames.asOf(at, store, agent, lineage, range(parent, request), isDescending(request));
+        Cursor names =
+                IndexedNames.asOf(at, store, hidden, agent, lineage, range(parent, request), isDescending(request));
         return page(names, parent, request, items);
     }
 

@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Listings and deletes by prefix cost what the live keys cost. */
@@ -94,6 +95,36 @@ class DeletedKeysTest {
 
         assertCheapListings(state.view(), there);
         assertCheapDelete(there);
+    }
+
+    @Test
+    void timelineLearnsToSkipTheInheritedKeysThatItDeleted() {
+        commands.execute(new RaiseFeatureLevel(FeatureLevel.LIVE_PREFIX_DELETES));
+        putLive();
+        IntStream.range(0, 200).forEach(batch -> write(QUEUE, "b" + batch, key -> new KeyOperation.Put(key, VALUE)));
+        Agent there = new Agent(commands.fork("ns", TimelineId.MAIN, null), "ns", "queue");
+        CommitTs forked = state.view().at();
+        IntStream.range(0, 200).forEach(batch -> write(there, "b" + batch, KeyOperation.Delete::new));
+        for (PageRequest.Order order : PageRequest.Order.values()) {
+            assertThat(names(state.view(), there, order)).hasSameSizeAs(LIVE);
+        }
+
+        assertCheapListings(state.view(), there);
+
+        commands.put(there.key("task/b150/5"), "again");
+        assertThat(names(state.view(), there, PageRequest.Order.FIRST_NAME))
+                .hasSize(4)
+                .startsWith("task/b150/5");
+        assertThat(state.view()
+                        .keys(there, new PageRequest("task/b0/", null, 10, 100))
+                        .items())
+                .isEmpty();
+        assertThat(names(state.viewAt(forked), there, PageRequest.Order.LAST_NAME))
+                .hasSize(2_003);
+        assertThat(commands.execute(transaction("all", 1, i -> new KeyOperation.DeletePrefix(there, ""))))
+                .isInstanceOfSatisfying(
+                        Reply.Committed.class,
+                        done -> assertThat(done.deleted()).hasSize(4));
     }
 
     @Test
