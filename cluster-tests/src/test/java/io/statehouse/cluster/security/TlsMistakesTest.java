@@ -151,7 +151,7 @@ class TlsMistakesTest {
 
         refused(certificate, theirs.key("ada"), "is not the key of the certificate");
         refused(certificate, locked, "is locked with a password", "openssl pkey -in");
-        refused(certificate, older, "key of an older form", "openssl pkey -in");
+        refused(certificate, older, "is not the key of the certificate");
         refused(certificate, certificate, "but a certificate", "the wrong way round");
         refused(ours.key("ada"), certificate, "but a key", "the wrong way round");
         refused(certificate, directory.resolve("nowhere.pem"), "there is no file");

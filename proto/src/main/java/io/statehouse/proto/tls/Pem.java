@@ -20,14 +20,16 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Certificates and keys as PEM files hold them, however an editor has saved them and in whatever order they stand. */
+/** Reads certificates and unencrypted PKCS #8, PKCS #1 or SEC 1 keys from PEM files, in any order and text encoding. */
 public final class Pem {
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
-    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]*)-----END \\1PRIVATE KEY-----");
     private static final Pattern LOCKED = Pattern.compile("BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED");
     private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN [A-Z]+ PRIVATE KEY-----");
     private static final int LINE_CHARACTERS = 64;
@@ -96,9 +98,9 @@ public final class Pem {
      */
     public static Identity identity(Path certificate, Path key) throws PemException {
         List<X509Certificate> certificates = certificates(certificate);
-        byte[] encoded = key(key);
+        Function<PublicKey, byte[]> encoding = key(key);
         for (X509Certificate each : certificates) {
-            PrivateKey found = keyOf(each.getPublicKey(), encoded);
+            PrivateKey found = keyOf(each.getPublicKey(), encoding.apply(each.getPublicKey()));
             if (found != null) {
                 return new Identity(chain(each, certificates), found);
             }
@@ -123,7 +125,8 @@ public final class Pem {
         return chain;
     }
 
-    private static byte[] key(Path file) throws PemException {
+    /** Reads a private key. The function encodes it as PKCS #8, given its public key. */
+    private static Function<PublicKey, byte[]> key(Path file) throws PemException {
         String text = new String(read(file), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(text);
         if (LOCKED.matcher(text).find()) {
@@ -134,15 +137,16 @@ public final class Pem {
             boolean isOther = OTHER_KEY.matcher(text).find();
             throw new PemException(
                     isOther
-                            ? file + " holds a key of an older form; write it as PKCS #8: openssl pkey -in " + file
-                                    + " -out NEW"
+                            ? file + " holds a key that is truncated, or is not PKCS #8, PKCS #1 (RSA) or SEC 1 (EC)"
                             : file + " holds no key (-----BEGIN PRIVATE KEY-----)"
                                     + (text.contains("BEGIN CERTIFICATE")
                                             ? " but a certificate; are the two files named the wrong way round?"
                                             : ""));
         }
         try {
-            return Base64.getMimeDecoder().decode(key.group(1));
+            byte[] der = Base64.getMimeDecoder().decode(key.group(2));
+            boolean isPkcs8 = key.group(1).isEmpty();
+            return publicKey -> isPkcs8 ? der : Pkcs8.wrap(der, publicKey);
         } catch (IllegalArgumentException e) {
             throw new PemException(file + " holds a key that cannot be read; was it copied whole?", e);
         }

@@ -3,6 +3,7 @@ package io.statehouse.proto.tls;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PemTest {
     private static final char[] PASSWORD = "changeit".toCharArray();
@@ -86,5 +89,35 @@ class PemTest {
     private static String pem(String what, byte[] encoded) {
         String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded);
         return "-----BEGIN " + what + "-----\n" + lines + "\n-----END " + what + "-----\n";
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RSA, genrsa -traditional -out key.pem 2048",
+        "EC, ecparam -genkey -name prime256v1 -out key.pem",
+        "EC, ecparam -genkey -name secp521r1 -noout -out key.pem"
+    })
+    void pkcs1AndSec1KeysAreRead(String algorithm, String generate) throws Exception {
+        openssl(generate);
+        openssl("req -x509 -key key.pem -subj /CN=n1 -out n1.pem");
+        Path key = folder.resolve("key.pem");
+        Path certificate = folder.resolve("n1.pem");
+        assertThat(key).content().contains("BEGIN " + algorithm + " PRIVATE KEY");
+
+        Pem.Identity identity = Pem.identity(certificate, key);
+        Path converted = Files.writeString(folder.resolve("pkcs8.pem"), identity.keyText());
+        assertThat(Pem.identity(certificate, converted).key().getAlgorithm()).isEqualTo(algorithm);
+
+        openssl(generate);
+        assertThatThrownBy(() -> Pem.identity(certificate, key)).hasMessageContaining("is not the key of");
+    }
+
+    private void openssl(String arguments) throws Exception {
+        Process openssl = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(openssl.getInputStream().readAllBytes(), UTF_8);
+        assertThat(openssl.waitFor()).as(output).isZero();
     }
 }
