@@ -39,13 +39,15 @@ final class BackupStaging implements AutoCloseable {
 
     private final Path target;
     private final Path staging;
+    private final StagingLock lock;
     private final SortedMap<String, String> sums = new TreeMap<>();
     private @Nullable Arrival open;
     private long bytesMax;
     private long bytes;
     private boolean isFinished;
 
-    private BackupStaging(Path target, Path staging) {
+    private BackupStaging(Path target, Path staging, StagingLock lock) {
+        this.lock = lock;
         this.target = target;
         this.staging = staging;
     }
@@ -80,12 +82,7 @@ final class BackupStaging implements AutoCloseable {
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        if (Files.exists(staging, LinkOption.NOFOLLOW_LINKS)) {
-            throw new BackupFailedException(staging
-                    + " is in the way: another backup is being written there, or one was interrupted; delete it");
-        }
-        Files.createDirectory(staging, OwnerOnly.directory(staging));
-        return new BackupStaging(target, staging);
+        return new BackupStaging(target, staging, StagingLock.acquire(staging));
     }
 
     private static void requireUnused(Path target, Path named) throws IOException {
@@ -178,6 +175,7 @@ final class BackupStaging implements AutoCloseable {
         var list = new StringBuilder();
         sums.forEach((name, sum) -> list.append(sum).append("  ").append(name).append('\n'));
         writeText(BackupNames.SUMS, list.toString());
+        lock.deleteLockFile();
         force(staging);
         Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
         isFinished = true;
@@ -254,16 +252,15 @@ final class BackupStaging implements AutoCloseable {
     /** Leaves nothing of a backup that came to no end. */
     @Override
     public void close() throws IOException {
-        if (open != null) {
-            open.out.close();
-        }
-        if (!isFinished) {
-            try (var files = Files.newDirectoryStream(staging)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
+        try (lock) {
+            if (open != null) {
+                open.out.close();
             }
-            Files.delete(staging);
+            if (!isFinished) {
+                lock.deleteContents();
+                lock.deleteLockFile();
+                Files.delete(staging);
+            }
         }
     }
 }

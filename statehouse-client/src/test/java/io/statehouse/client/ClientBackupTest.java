@@ -155,13 +155,30 @@ class ClientBackupTest {
     }
 
     @Test
-    void oneThatWasInterruptedIsInTheWayUntilItIsDeleted() throws IOException {
+    void stagingDirectoryOfAKilledBackupIsTakenOver() throws IOException {
         script = sound();
-        Files.createDirectory(directory.resolve("b.partial"));
+        Path partial = Files.createDirectory(directory.resolve("b.partial"));
+        Files.createFile(partial.resolve(".lock"));
+        Files.writeString(partial.resolve("000009.sst"), "half");
+
+        assertThat(backup(directory.resolve("b")).files()).isEqualTo(2);
+        assertThat(partial).doesNotExist();
+        assertThat(directory.resolve("b/000009.sst")).doesNotExist();
+        assertThat(directory.resolve("b/.lock")).doesNotExist();
+    }
+
+    @Test
+    void runningBackupAndForeignDirectoryAreLeftAlone() throws IOException {
+        script = sound();
+        try (var running = BackupStaging.beside(directory.resolve("b"))) {
+            assertThatThrownBy(() -> backup(directory.resolve("b"))).hasMessageContaining("another backup");
+            assertThat(running.bytes()).isZero();
+        }
+        Path notes = Files.createFile(
+                Files.createDirectory(directory.resolve("b.partial")).resolve("notes"));
 
         assertThatThrownBy(() -> backup(directory.resolve("b"))).hasMessageContaining("delete it");
-        Files.delete(directory.resolve("b.partial"));
-        assertThat(backup(directory.resolve("b")).files()).isEqualTo(2);
+        assertThat(notes).exists();
     }
 
     @TestFactory

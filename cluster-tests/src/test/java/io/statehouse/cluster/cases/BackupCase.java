@@ -259,6 +259,12 @@ class BackupCase {
                 "the nodes let go of their copies",
                 SOON,
                 () -> cluster.nodes().stream().noneMatch(BackupCase::hasCopy));
+
+        var again = runbook.with("BACKUP", broken)
+                .with("STATEHOUSE_ADDRESS", cluster.endpoints())
+                .run("backup");
+        assertThat(again.status()).as(again.output()).isZero();
+        assertThat(partial).doesNotExist();
     }
 
     @Test
