@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** The end of a call that failed, as the protocol writes it. */
-record ConnectError(Status.Code code, String message, List<Any> details) {
+record ConnectError(Status.Code code, String message, List<Any> details, boolean isTooLarge) {
     static final Metadata.Key<com.google.rpc.Status> DETAILS = Metadata.Key.of(
             "grpc-status-details-bin", ProtoUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
@@ -30,7 +30,8 @@ record ConnectError(Status.Code code, String message, List<Any> details) {
         return new ConnectError(
                 status.getCode(),
                 description == null ? "" : description,
-                more == null ? List.of() : more.getDetailsList());
+                more == null ? List.of() : more.getDetailsList(),
+                status.getCause() instanceof RequestTooLarge);
     }
 
     int httpStatus() {
@@ -42,7 +43,8 @@ record ConnectError(Status.Code code, String message, List<Any> details) {
             case PERMISSION_DENIED -> 403;
             case NOT_FOUND -> 404;
             case ALREADY_EXISTS, ABORTED -> 409;
-            case RESOURCE_EXHAUSTED -> 429;
+            // 429 would make proxies and HTTP libraries retry a request that can never succeed.
+            case RESOURCE_EXHAUSTED -> isTooLarge ? 413 : 429;
             case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
             case UNIMPLEMENTED -> 501;
             case UNAVAILABLE -> 503;

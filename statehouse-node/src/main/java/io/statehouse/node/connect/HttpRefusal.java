@@ -13,7 +13,7 @@ final class HttpRefusal extends Exception {
     HttpRefusal(int status, Status.Code code, String reason) {
         super(reason, null, false, false);
         this.status = status;
-        this.error = new ConnectError(code, reason, List.of());
+        this.error = new ConnectError(code, reason, List.of(), false);
     }
 
     int status() {

@@ -195,6 +195,7 @@ final class RequestReader implements Runnable {
     /** In the words of our own limits, and with the code and without the details that gRPC has for it. */
     private StatusRuntimeException tooLarge(long actual) {
         return Status.RESOURCE_EXHAUSTED
+                .withCause(new RequestTooLarge())
                 .withDescription(Refusals.limitExceeded("requestBytesMax", form.bytesMax(), actual)
                         .text())
                 .asRuntimeException();

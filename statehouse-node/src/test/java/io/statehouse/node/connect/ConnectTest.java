@@ -211,7 +211,7 @@ class ConnectTest {
         var error = StatehouseError.parseFrom(Base64.getDecoder().decode(value.group(1)));
         assertThat(error.getCode()).isEqualTo(ErrorCode.CONFLICT);
         assertThat(answer.headers().firstValue("Trailer-Statehouse-Trace")).isPresent();
-        assertThat(new ConnectError(Status.Code.CANCELLED, "", List.of()).json())
+        assertThat(new ConnectError(Status.Code.CANCELLED, "", List.of(), false).json())
                 .as("the one code that the protocol spells otherwise")
                 .isEqualTo("{\"code\":\"canceled\"}");
     }
@@ -305,17 +305,17 @@ class ConnectTest {
     void aRequestAboveTheLimitIsRefusedAtOnce() throws IOException {
         String tooLarge = "requestBytesMax is " + REQUEST_BYTES_MAX;
         assertThat(answerToBeginning("Content-Length: " + 2 * REQUEST_BYTES_MAX, "{"))
-                .startsWith("HTTP/1.1 429")
+                .startsWith("HTTP/1.1 413")
                 .contains(tooLarge);
         try (Socket polite = begin("Expect: 100-continue\r\nContent-Length: " + 2 * REQUEST_BYTES_MAX, "")) {
             polite.setSoTimeout(60_000);
             assertThat(new String(polite.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .as("all that is said, and nobody waits for what is not sent")
-                    .startsWith("HTTP/1.1 429");
+                    .startsWith("HTTP/1.1 413");
         }
         String chunk = Integer.toHexString(2 * REQUEST_BYTES_MAX) + "\r\n" + " ".repeat(2 * REQUEST_BYTES_MAX);
         assertThat(answerToBeginning("Transfer-Encoding: chunked", chunk))
-                .startsWith("HTTP/1.1 429")
+                .startsWith("HTTP/1.1 413")
                 .contains(tooLarge);
         byte[] large = (" ".repeat(REQUEST_BYTES_MAX) + "{}").getBytes(StandardCharsets.UTF_8);
         String[] json = {"Content-Type", "application/json"};
