@@ -6,6 +6,8 @@ readonly PODS="statehouse-0 statehouse-1 statehouse-2"
 readonly SERVICE=statehouse.default.svc.cluster.local
 pods_network="$project-pods"
 pods_started=''
+pods_bootstrap="$(openssl rand -hex 32)"
+pods_token=''
 
 # environment_of POD: NAME=VALUE of each variable that the manifest gives its container.
 environment_of() {
@@ -22,7 +24,7 @@ environment_of() {
     { sub(/^ */, ""); say(name, $0) }
   ' "$STATEHOUSE_ROOT/statehouse-node/src/dist/kubernetes/statehouse.yaml" |
     sed -e "s/\$(NAMESPACE)/default/g" -e "s/\$(STATEHOUSE_NODE_ID)/$1/g"
-  printf 'STATEHOUSE_NODE_ID=%s\n' "$1"
+  printf 'STATEHOUSE_NODE_ID=%s\nSTATEHOUSE_AUTH_BOOTSTRAP=%s\n' "$1" "$pods_bootstrap"
 }
 
 # The volume's root belongs to root and to the group of the pod, as fsGroup makes it.
@@ -41,7 +43,7 @@ start_pod() {
     -v "$pods_network-$1:/var/lib/statehouse" -v "$work/certs:/etc/statehouse:ro" "$image" >/dev/null
 }
 delete_pod() { docker rm -fv "$pods_network-$1" >/dev/null; }
-in_pod() { local pod="$1"; shift; docker exec "$pods_network-$pod" "$@"; }
+in_pod() { local pod="$1"; shift; docker exec -e "STATEHOUSE_TOKEN=$pods_token" "$pods_network-$pod" "$@"; }
 pod_ctl() { local pod="$1"; shift; in_pod "$pod" statehousectl --address "$pod.$SERVICE:50051" --tls-ca /etc/statehouse/ca.pem "$@"; }
 address_of() { docker inspect -f "{{(index .NetworkSettings.Networks \"$pods_network\").IPAddress}}" "$pods_network-$1"; }
 pods_log() {
@@ -89,6 +91,9 @@ test_pods() {
   within $READY_SECONDS_MAX all_pods_ready || die "the pods are not ready"
   ok "all pods are ready"
   for pod in $PODS; do soon "the kubelet finds $pod ready" has '^HTTP/1.1 200 ' probe "$pod" /readyz; done
+  claim "a write without a token is refused" eval '! pod_writes statehouse-0 0'
+  pods_token="$pods_bootstrap"
+  pods_token="$(pod_ctl statehouse-0 token create root --grant 'admin:*' --quiet)" || die "the bootstrap secret creates no token"
   claim "writes are acknowledged" pod_writes statehouse-0 "1 2 3"
 
   before="$(address_of statehouse-1)"

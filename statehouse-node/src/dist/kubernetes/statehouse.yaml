@@ -1,5 +1,5 @@
-# Three nodes with TLS. The image is the one of the Dockerfile, in a registry of yours; the certificates of the three nodes are
-# in one Secret. docs/operations.md says how to make and apply them.
+# Three nodes with TLS and tokens. Build the image from the Dockerfile and push it to your registry. Create the Secrets
+# statehouse-tls and statehouse-bootstrap first: see docs/operations.md. prometheus/kubernetes.yml scrapes these pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,10 +40,6 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: statehouse }
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/scheme: https
-        prometheus.io/port: "3030"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -80,6 +76,10 @@ spec:
             - { name: STATEHOUSE_DATA_DIR, value: /var/lib/statehouse/data }
             - { name: STATEHOUSE_ADDR, value: "0.0.0.0:50051" }
             - { name: STATEHOUSE_HTTP_ADDR, value: "0.0.0.0:3030" }
+            - { name: STATEHOUSE_AUTH, value: "true" }
+            # Creates the first token.
+            - name: STATEHOUSE_AUTH_BOOTSTRAP
+              valueFrom: { secretKeyRef: { name: statehouse-bootstrap, key: secret } }
             # The Service and the pods, by every name that the cluster's DNS has for them.
             - name: STATEHOUSE_HTTP_HOSTS
               value: >-

@@ -151,10 +151,12 @@ class ContainersTest {
                     name,
                     variable.has("value")
                             ? expanded(variable.at("value").text(), environment)
-                            : ofField(
-                                    variable.at("valueFrom", "fieldRef", "fieldPath")
-                                            .text(),
-                                    ordinal));
+                            : variable.at("valueFrom").has("secretKeyRef")
+                                    ? "s".repeat(64)
+                                    : ofField(
+                                            variable.at("valueFrom", "fieldRef", "fieldPath")
+                                                    .text(),
+                                            ordinal));
         }
         environment.remove("NAMESPACE");
 
@@ -170,6 +172,27 @@ class ContainersTest {
         assertThat(port("api")).isEqualTo(config.apiAddress().port());
         assertThat(port("http")).isEqualTo(config.httpAddress().port());
         assertThat(config.self().raftAddress()).endsWith(":" + port("raft"));
+        assertThat(environment).containsEntry("STATEHOUSE_AUTH", "true").containsKey("STATEHOUSE_AUTH_BOOTSTRAP");
+        var job = Yaml.read(Shipped.FILES.resolve("prometheus/kubernetes.yml"))
+                .getFirst()
+                .at("scrape_configs")
+                .items()
+                .getFirst();
+        assertThat(job.at("static_configs")
+                        .items()
+                        .getFirst()
+                        .at("targets")
+                        .items()
+                        .get(ordinal)
+                        .text())
+                .as("the name in the pod's certificate")
+                .isEqualTo(config.self()
+                        .raftAddress()
+                        .replace(".ours.", ".default.")
+                        .replace(":50061", ":" + port("http")));
+        assertThat(job.at("job_name").text()).isEqualTo("statehouse");
+        assertThat(job.at("scheme").text()).isEqualTo("https");
+        assertThat(job.has("tls_config") && job.has("authorization")).isTrue();
         assertThat(config.security().api()).isNotNull();
         assertThat(config.security().raft()).isNotNull();
         assertThat(config.dataDirectory())

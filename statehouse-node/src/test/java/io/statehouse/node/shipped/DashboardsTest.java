@@ -1,14 +1,17 @@
 package io.statehouse.node.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.statehouse.raft.NotReady;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dashboard and alert rules ask for nothing that no node has; docs/monitoring.md is held against a live one elsewhere. */
@@ -87,10 +90,18 @@ class DashboardsTest {
     @Test
     void aNodeThatDoesNotGetBeyondItsStartIsToldAndHidesNoLostLeader() {
         assertThat(expressions())
-                .contains("max by (instance) (statehouse_not_ready{reason=\"STARTING\"}) > 0")
-                .contains("absent(statehouse_raft_role{role=\"LEADER\"} == 1)")
+                .contains("max by (job, cluster, instance) (statehouse_not_ready{reason=\"STARTING\"}) > 0")
+                .anyMatch(expression -> expression.contains(
+                        "unless group by (job, cluster) (statehouse_raft_role{role=\"LEADER\"} == 1)"))
                 // It says NaN.
                 .noneMatch(expression -> expression.contains("sum(statehouse_raft_role"));
+    }
+
+    @Test
+    void noAlertAggregatesAcrossClusters() {
+        assertThat(Yaml.read(ALERTS).getFirst().all("expr"))
+                .noneMatch(Pattern.compile("\\b(sum|max|min|avg|count|group)\\b(?! by \\(job, cluster)")
+                        .asPredicate());
     }
 
     @Test
@@ -128,5 +139,21 @@ class DashboardsTest {
                             .isLessThanOrEqualTo(24);
                     assertThat(panel.at("targets").items()).isNotEmpty();
                 });
+    }
+
+    @Tag("cluster")
+    @Test
+    void alertsFireForEachClusterSeparately() throws Exception {
+        Path cases = Shipped.ROOT.resolve("statehouse-node/src/test/resources/alerts-test.yml");
+        assumeTrue(
+                new ProcessBuilder("sh", "-c", "command -v promtool").start().waitFor() == 0,
+                "promtool is not installed");
+
+        Process promtool = new ProcessBuilder("promtool", "test", "rules", cases.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(promtool.waitFor()).as(output).isZero();
     }
 }

@@ -1,0 +1,29 @@
+# Unit tests of the alert rules with two clusters in one Prometheus, for `promtool test rules`.
+rule_files:
+  - ../../dist/prometheus/alerts.yml
+tests:
+  - name: another cluster's leader does not hide a missing one
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_raft_role{job="statehouse", cluster="a", instance="a1", role="LEADER"}', values: 1x10 }
+      - { series: 'statehouse_raft_role{job="statehouse", cluster="b", instance="b1", role="LEADER"}', values: 0x10 }
+      - { series: 'up{job="statehouse-staging", instance="s1"}', values: 0x10 }
+    promql_expr_test:
+      - expr: count by (alertname, job, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="StatehouseNoLeader", job="statehouse", cluster="b"}', value: 1 }
+          - { labels: '{alertname="StatehouseNoLeader", job="statehouse-staging"}', value: 1 }
+          - { labels: '{alertname="StatehouseNodeDown", job="statehouse-staging"}', value: 1 }
+  - name: elections and members of different clusters are not combined
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_raft_role{job="statehouse", cluster="a", instance="a1", role="LEADER"}', values: 1x10 }
+      - { series: 'statehouse_raft_elections_total{job="statehouse", cluster="a", instance="a1"}', values: 0 4x9 }
+      - { series: 'statehouse_raft_elections_total{job="statehouse", cluster="b", instance="b1"}', values: 0 4x9 }
+      - { series: 'statehouse_raft_follower_lag_entries{job="statehouse", cluster="b", member="n2"}', values: 20000x10 }
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="StatehouseFollowerBehind", cluster="b"}', value: 1 }
