@@ -4,7 +4,8 @@ import { place } from "./place.js";
 import { signal } from "./signal.js";
 import { token } from "./token.js";
 
-const PACKAGE = "/statehouse.v1.";
+/** Relative to ui/files/HASH/, so that requests keep the path prefix of a reverse proxy. */
+const PACKAGE = new URL("../../../statehouse.v1.", import.meta.url).href;
 const ENVELOPE_BYTES = 5;
 const END = 2;
 const PAUSE_MAX_MS = 30_000;

@@ -1,7 +1,8 @@
 /** Where the reader is: every choice stands in the address, so that a link shows the same and "back" goes back. */
 import { signal } from "./signal.js";
 
-const ROOT = "/ui/";
+/** This file is ui/files/HASH/place.js, below any path prefix of a reverse proxy. */
+const ROOT = new URL("../../", import.meta.url).pathname;
 
 /** @typedef {{ page: string, query: Record<string, string> }} Place */
 

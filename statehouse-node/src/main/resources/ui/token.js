@@ -1,7 +1,8 @@
 /** The caller's token: kept for this tab, shared with other tabs of this node, forgotten by all of them at once. */
 import { signal } from "./signal.js";
 
-const KEY = "statehouse.token";
+/** Includes the dashboard's path: clusters behind one reverse proxy share an origin, and must not share tokens. */
+const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
 const ANSWER_MS = 120;
 
 /** Empty = none is shown. */
@@ -24,7 +25,7 @@ export function namespacesOf(token) {
 /** How far log time, by which leases end, is ahead of the clock of this browser. */
 export const aheadMs = signal(0);
 
-const tabs = new BroadcastChannel("statehouse");
+const tabs = new BroadcastChannel(KEY);
 
 tabs.addEventListener("message", ({ data }) => {
     if (data.kind === "who" && token.value) {

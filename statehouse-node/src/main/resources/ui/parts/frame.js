@@ -146,7 +146,7 @@ function Banners() {
     if (since) {
         return html`<div class="banner bad" role="alert">
             This node has not answered since ${moment(since, zone.value, Date.now())}; what is shown is from then.
-            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}${location.pathname}${location.search}`}>Go on with ${member.nodeId}</a>`)}
+            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/${place.value.page}${location.search}`}>Go on with ${member.nodeId}</a>`)}
         </div>`;
     }
     const applied = members.find(member => member.nodeId === nodeId)?.status?.appliedCommitTs;

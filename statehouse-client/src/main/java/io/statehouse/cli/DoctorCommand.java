@@ -98,11 +98,42 @@ final class DoctorCommand extends CliCommand {
         for (ClusterMember member : members) {
             reports.add(examine(admin, member, endpoints.of(member)));
         }
+        if (reports.stream().anyMatch(NodeReport::isSilent) && isBehindProxy(admin, members, reports)) {
+            reports.replaceAll(report -> report.isSilent()
+                    ? NodeReport.notAsked(
+                            report.name(),
+                            report.endpoint(),
+                            "no member answers at its advertised address, not"
+                                    + " even one that is known to be running; a proxy or firewall may be in between")
+                    : report);
+        }
         if (reports.stream().anyMatch(NodeReport::isNotAsked)) {
             // One of these may be the member that cannot be asked at its own address.
             endpoints.silent().forEach(each -> reports.add(silent(each, each)));
         }
         return reports;
+    }
+
+    /**
+     * Returns whether members answer only at endpoints that the caller named. A member that is silent at its advertised address
+     * may then be healthy.
+     */
+    private boolean isBehindProxy(AdminClient admin, List<ClusterMember> members, List<NodeReport> reports) {
+        boolean isAnyRunning = false;
+        for (int i = 0; i < members.size(); i++) {
+            NodeReport report = reports.get(i);
+            String advertised = members.get(i).apiAddress();
+            boolean isAskedThere = report.endpoint().equals(advertised);
+            if (report.isSilent() || (isAskedThere && report.isNotAsked())) {
+                continue;
+            }
+            NodeReport direct = isAskedThere ? report : examine(admin, members.get(i), advertised);
+            if (!direct.isSilent() && !direct.isNotAsked()) {
+                return false;
+            }
+            isAnyRunning = true;
+        }
+        return isAnyRunning;
     }
 
     private List<ClusterMember> members() {
@@ -128,7 +159,12 @@ final class DoctorCommand extends CliCommand {
                         .anyMatch(known -> known.nodeId().equals(member.nodeId()));
         return isAnotherMember
                 ? NodeReport.notAsked(
-                        member.nodeId(), at, "at its advertised address, " + at + ", answers " + report.name())
+                        member.nodeId(),
+                        at,
+                        (at.equals(member.apiAddress())
+                                        ? "at its advertised address, "
+                                        : "at the load-balanced address, ")
+                                + at + ", answers " + report.name())
                 : report;
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Serves the files of the dashboard as they are in the jar. They hold no data: the page asks for that by the calls of the contract.
  *
  * <p>Files stand below a hash of all of them, so that a browser keeps them for good and sees an upgrade at once.
+ * Links and redirects are relative, so the dashboard works under any path prefix of a reverse proxy.
  */
 final class DashboardFiles {
     static final List<String> NAMES = List.of(
@@ -79,6 +80,7 @@ final class DashboardFiles {
     private static final String FILES = "/ui/files/";
     private static final String HASH = "@HASH@";
     private static final int HASH_BYTES = 8;
+    private static final int REDIRECT_DEPTH_MAX = 100;
     private static final String FOR_GOOD = "public, max-age=31536000, immutable";
     private static final Map<String, String> TYPES = Map.of(
             "js", "text/javascript; charset=utf-8",
@@ -139,9 +141,13 @@ final class DashboardFiles {
         response.getHeaders().put("Referrer-Policy", "no-referrer");
         response.getHeaders().put("Cross-Origin-Resource-Policy", "same-origin");
         if (!path.startsWith(ROOT + "/")) {
-            response.setStatus(HttpStatus.FOUND_302);
-            response.getHeaders().put(HttpHeader.LOCATION, ROOT + "/");
-            callback.succeeded();
+            redirect(response, callback, "ui/");
+            return;
+        }
+        int depth = path.substring(ROOT.length() + 1).split("/", -1).length - 1;
+        if (depth > 0 && !path.startsWith(FILES)) {
+            // The page's relative links resolve only directly below the root.
+            redirect(response, callback, "../".repeat(Math.min(depth, REDIRECT_DEPTH_MAX)));
             return;
         }
         File file = path.startsWith(FILES) ? files.get(path) : index;
@@ -150,6 +156,12 @@ final class DashboardFiles {
             return;
         }
         send(request, response, callback, file);
+    }
+
+    private static void redirect(Response response, Callback callback, String relative) {
+        response.setStatus(HttpStatus.FOUND_302);
+        response.getHeaders().put(HttpHeader.LOCATION, relative);
+        callback.succeeded();
     }
 
     private static void send(Request request, Response response, Callback callback, File file) {

@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
 /** The HTTP port of a node: whether it lives, whether it is ready, what it counts, the dashboard, and calls: by the Connect protocol, by MCP and by JSON-RPC. */
 public final class HttpServer implements AutoCloseable {
     private static final int THREADS_MAX = 16;
-    private static final int HEADER_BYTES_MAX = 8 << 10;
+
+    /** Single sign-on proxies add cookies and ID tokens of tens of kilobytes. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
+
     private static final int ACCEPT_QUEUE_MAX = 64;
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
     private static final Set<String> OWN_PAGES = Set.of("/healthz", "/readyz", "/health", "/metrics");

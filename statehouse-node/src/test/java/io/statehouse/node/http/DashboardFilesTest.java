@@ -89,7 +89,7 @@ class DashboardFilesTest {
     @Test
     void thePageAndAllThatItNamesIsServedWithItsHeaders() throws Exception {
         HttpResponse<String> page = get(node, "/ui/");
-        String files = page.body().replaceFirst("(?s).*\"(/ui/files/[0-9a-f]{16}/)app.js\".*", "$1");
+        String files = page.body().replaceFirst("(?s).*\"(files/[0-9a-f]{16}/)app.js\".*", "/ui/$1");
 
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.headers().firstValue("Cache-Control")).contains("no-cache");
@@ -145,7 +145,7 @@ class DashboardFilesTest {
         }
 
         assertThat(get(node, "/ui/").body())
-                .contains("/ui/files/" + HexFormat.of().formatHex(all.digest(), 0, 8) + "/app.js");
+                .contains("\"files/" + HexFormat.of().formatHex(all.digest(), 0, 8) + "/app.js");
     }
 
     @Test
@@ -287,5 +287,26 @@ class DashboardFilesTest {
             assertThat(get(bare, "/ui/").statusCode()).isEqualTo(405);
             assertThat(get(bare, "/", "Accept", "text/html").statusCode()).isEqualTo(405);
         }
+    }
+
+    @Test
+    void linksAndRedirectsAreRelative() throws Exception {
+        assertThat(get(node, "/ui/").body()).doesNotContain("=\"/");
+        assertThat(read("api.js")).doesNotContain("\"/statehouse");
+        for (var redirect : Map.of("/ui", "ui/", "/ui/cluster/", "../").entrySet()) {
+            assertThat(get(node, redirect.getKey())
+                            .previousResponse()
+                            .orElseThrow()
+                            .headers()
+                            .firstValue("Location"))
+                    .contains(redirect.getValue());
+        }
+    }
+
+    @Test
+    void largeSignOnHeadersAreAccepted() throws Exception {
+        String[] headers = {"Cookie", "s=" + "c".repeat(16_000), "X-Forwarded-Access-Token", "t".repeat(16_000)};
+
+        assertThat(get(node, "/ui/", headers).statusCode()).isEqualTo(200);
     }
 }
