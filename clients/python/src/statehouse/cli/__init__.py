@@ -3,11 +3,13 @@
 import argparse
 import io
 import os
+import re
 import sys
 from collections.abc import Sequence
 from datetime import datetime, timezone
+from decimal import Decimal
 
-from .. import _text
+from .. import _text, _times
 from ..exceptions import StatehouseError
 from ..sync import Client
 from . import commands
@@ -68,12 +70,12 @@ def _parser() -> argparse.ArgumentParser:
     replay = _of_agent(verbs.add_parser("replay", help="what an agent did"), commands.replay)
     replay.add_argument("--start-ts", type=int, help="from this commit on")
     replay.add_argument("--end-ts", type=int, help="up to this commit")
-    replay.add_argument("--limit", type=int, help="at most so many events")
+    replay.add_argument("--limit", type=_count, help="at most so many events")
     replay.add_argument("--verbose", action="store_true", help="with transactions and whole values")
     replay.add_argument("--json", action="store_true", help="one JSON object per line")
 
     tail = _of_agent(verbs.add_parser("tail", help="the last events of an agent"), commands.tail)
-    tail.add_argument("-n", "--lines", type=int, default=10, help="how many")
+    tail.add_argument("-n", "--lines", type=_count, default=10, help="how many")
     tail.add_argument("-f", "--follow", action="store_true", help="and those that come")
 
     dump = _of_agent(verbs.add_parser("dump", help="the whole state of an agent, as of one commit"), commands.dump)
@@ -96,10 +98,25 @@ def _moment(text: str) -> int | datetime:
     if text.isdecimal():
         return int(text)
     try:
-        time = datetime.fromisoformat(text.replace("Z", "+00:00"))
-    except ValueError:
+        return _times.instant(text, datetime.now(timezone.utc))
+    except _times.Ambiguous as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+    except (ValueError, OverflowError):
         raise argparse.ArgumentTypeError(
-            f"'{text}' is neither a commit_ts (1041) nor a time (2026-12-01T08:00:00Z, 2026-12-01)"
+            f"'{text}' is neither a commit_ts (1041) nor a time (2026-12-01T08:00:00Z, 2026-12-01, 1h ago)"
         ) from None
-    # As all times that are printed.
-    return time if time.tzinfo else time.replace(tzinfo=timezone.utc)
+
+
+def _count(text: str) -> int:
+    """Parses `500`, `100k` or `1.5M`."""
+    if re.fullmatch(r"\d+,\d+", text):
+        readings = f"{text.replace(',', '.')} or {text.replace(',', '')}"
+        raise argparse.ArgumentTypeError(f"'{text}' is ambiguous: write {readings}")
+    if scaled := re.fullmatch(r"(\d+(?:\.\d+)?) ?([km])", text.lower()):
+        count = Decimal(scaled[1]) * (1_000 if scaled[2] == "k" else 1_000_000)
+        if count == int(count):
+            return int(count)
+    try:
+        return int(text.replace(",", "") if re.fullmatch(r"\d{1,3}(,\d{3})+", text) else text)
+    except ValueError:
+        raise argparse.ArgumentTypeError(f"'{text}' is not a whole number such as 500 or 100k") from None

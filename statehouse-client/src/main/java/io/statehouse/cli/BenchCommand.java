@@ -39,8 +39,12 @@ final class BenchCommand extends CliCommand {
     @Option(names = "--read-ratio", paramLabel = "R", description = "The share of reads, 0 to 1. Default: 0.")
     double readRatio;
 
-    @Option(names = "--value-size", paramLabel = "BYTES", description = "The size of a value. Default: 256.")
     int valueBytes = 256;
+
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "The size of a value. Default: 256.")
+    void valueSize(String text) {
+        valueBytes = (int) Math.min(OptionValues.size(text, "--value-size"), Integer.MAX_VALUE);
+    }
 
     @Option(names = "--agents", paramLabel = "N", description = "Number of agents. Default: 64.")
     int agents = 64;
@@ -93,7 +97,7 @@ final class BenchCommand extends CliCommand {
                 valueBytes,
                 agents,
                 keys,
-                OptionValues.isZero(warmup) ? Duration.ZERO : OptionValues.duration(warmup, "--warmup"),
+                OptionValues.isZero(warmup, "--warmup") ? Duration.ZERO : OptionValues.duration(warmup, "--warmup"),
                 OptionValues.duration(duration, "--duration"),
                 seed);
     }

@@ -241,12 +241,10 @@ final class GlobalOptions {
         if (before == null && !isTls && tlsCa == null && tlsCert == null && tlsKey == null) {
             return given;
         }
-        return new Access(
-                new Tls(
-                        or(tlsCa, before == null ? null : before.authorities()),
-                        or(tlsCert, before == null ? null : before.certificate()),
-                        or(tlsKey, before == null ? null : before.key())),
-                given.token());
+        return given.tls(new Tls(
+                or(tlsCa, before == null ? null : before.authorities()),
+                or(tlsCert, before == null ? null : before.certificate()),
+                or(tlsKey, before == null ? null : before.key())));
     }
 
     private static @Nullable Path or(@Nullable Path typed, @Nullable Path otherwise) {

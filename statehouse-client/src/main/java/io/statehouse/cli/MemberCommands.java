@@ -33,7 +33,8 @@ final class MemberCommands {
 
         @Override
         void run() {
-            Duration patience = OptionValues.isZero(wait) ? Duration.ZERO : OptionValues.duration(wait, "--wait");
+            Duration patience =
+                    OptionValues.isZero(wait, "--wait") ? Duration.ZERO : OptionValues.duration(wait, "--wait");
             long deadline = System.nanoTime() + patience.toNanos();
             long suspectSince = System.nanoTime();
             String said = "";

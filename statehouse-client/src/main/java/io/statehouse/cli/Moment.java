@@ -1,6 +1,7 @@
 package io.statehouse.cli;
 
 import io.statehouse.client.Read;
+import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.TypedTime;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -13,20 +14,21 @@ sealed interface Moment {
     /** After the latest commit at or before this time. */
     record Time(Instant time) implements Moment {}
 
-    /**
-     * Reads {@code 1041}, {@code 2026-11-21T10:15:30Z}, {@code 2026-11-21T10:15:30+01:00}, and, taken as UTC like all
-     * times that statehousectl prints, {@code 2026-11-21T10:15:30}, {@code 2026-11-21 10:15} and {@code 2026-11-21}.
-     */
+    /** Parses a commit_ts such as {@code 1041}, or a time as {@link TypedTime} does, relative to this machine's clock. */
     static Moment parse(String typed) {
         String text = typed.strip();
         if (!text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             return new Commit(commitTs(text));
         }
         try {
-            return new Time(TypedTime.parse(text));
+            return new Time(TypedTime.parse(text, Instant.now()));
+        } catch (AmbiguousAmountException e) {
+            throw new UsageError(String.valueOf(e.getMessage()), e);
         } catch (DateTimeException e) {
             throw new UsageError(
-                    "'" + text + "' is neither a commit_ts (1041) nor a time (2026-11-21T10:15:30Z, 2026-11-21)", e);
+                    "'" + text
+                            + "' is neither a commit_ts (1041) nor a time (2026-11-21T10:15:30Z, 2026-11-21, 1h ago)",
+                    e);
         }
     }
 

@@ -1,13 +1,16 @@
 package io.statehouse.cli;
 
 import io.statehouse.client.Read;
+import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.Amounts;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.TypeConversionException;
 
 /** Parses the values of options, and refuses an invalid one with an example. */
 final class OptionValues {
@@ -17,7 +20,7 @@ final class OptionValues {
 
     /** Reads {@code 10}, {@code 2.5} (seconds), {@code 10s}, {@code 500ms}, {@code 2m}. */
     static Duration duration(String text, String option) {
-        Duration duration = Amounts.duration(text, "s")
+        Duration duration = parse(text, "s", option)
                 .orElseThrow(
                         () -> new UsageError(option + " is '" + text + "'; write seconds (10, 2.5), 500ms, 10s or 2m"));
         if (duration.isZero() || duration.compareTo(DURATION_MAX) > 0) {
@@ -35,16 +38,55 @@ final class OptionValues {
     }
 
     /** Whether a duration was typed that lasts no time, such as {@code 0} or {@code 0s}. */
-    static boolean isZero(String text) {
-        return Amounts.duration(text, "s").filter(Duration::isZero).isPresent();
+    static boolean isZero(String text, String option) {
+        return parse(text, "s", option).filter(Duration::isZero).isPresent();
     }
 
-    /** Reads {@code 90s}, {@code 15m}, {@code 12h}, {@code 30d}. */
+    /** Reads {@code 90s}, {@code 1h30m}, {@code 30d}, {@code 6mo}, {@code 1y}. */
     static Duration age(String text, String option) {
-        return Amounts.duration(text, "")
+        return parse(text, "", option)
                 .filter(age -> age.toMillis() > 0)
                 .orElseThrow(
                         () -> new UsageError(option + " is '" + text + "'; write a time such as 90s, 15m, 12h or 30d"));
+    }
+
+    private static Optional<Duration> parse(String text, String defaultUnit, String option) {
+        try {
+            return Amounts.duration(text, defaultUnit);
+        } catch (AmbiguousAmountException e) {
+            throw new UsageError(option + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Reads {@code 1000000}, {@code 512MiB}, {@code 1.1GB}. */
+    static long size(String text, String option) {
+        try {
+            return Amounts.bytes(text)
+                    .orElseThrow(
+                            () -> new UsageError(option + " is " + text + "; it must be like 1000000, 512MiB or 2GiB"));
+        } catch (AmbiguousAmountException e) {
+            throw new UsageError(option + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Converts the value of any {@code long} option: {@code 500}, {@code 100k}, {@code 1.5M}. */
+    static long count(String text) {
+        try {
+            return Amounts.count(text)
+                    .orElseThrow(() ->
+                            new TypeConversionException("'" + text + "' is not a whole number such as 500 or 100k"));
+        } catch (AmbiguousAmountException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    /** Converts the value of any {@code int} option. */
+    static int smallCount(String text) {
+        long count = count(text);
+        if (count != (int) count) {
+            throw new TypeConversionException("'" + text + "' is out of range; the limit is " + Integer.MAX_VALUE);
+        }
+        return (int) count;
     }
 
     /** Says an age as it may be typed, in the largest unit that fits. */

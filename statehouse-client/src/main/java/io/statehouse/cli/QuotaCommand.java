@@ -1,7 +1,6 @@
 package io.statehouse.cli;
 
 import io.statehouse.client.NamespaceQuota;
-import io.statehouse.proto.text.Amounts;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,11 +94,7 @@ final class QuotaCommand {
         }
 
         private static long size(String text) {
-            return OptionValues.positive(
-                    Amounts.bytes(text)
-                            .orElseThrow(() ->
-                                    new UsageError("--bytes is " + text + "; it must be like 1000000, 512MiB or 2GiB")),
-                    "--bytes");
+            return OptionValues.positive(OptionValues.size(text, "--bytes"), "--bytes");
         }
     }
 

@@ -65,6 +65,9 @@ public final class Statehousectl {
         line.setExpandAtFiles(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(boolean.class, Statehousectl::truth);
+        line.registerConverter(long.class, OptionValues::count);
+        line.registerConverter(Long.class, OptionValues::count);
+        line.registerConverter(int.class, OptionValues::smallCount);
         line.registerConverter(Path.class, InputText::path);
         line.setExecutionStrategy(parsed -> {
             for (CommandLine each : parsed.asCommandLineList()) {

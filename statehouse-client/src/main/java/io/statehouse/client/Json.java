@@ -58,6 +58,9 @@ public final class Json {
         try (var reader = strictReader(text)) {
             walk(reader);
         } catch (IOException | IllegalStateException e) {
+            if (String.valueOf(e.getMessage()).startsWith("Nesting limit")) {
+                throw new IllegalArgumentException("nested deeper than " + JsonWriting.DEPTH_MAX + " levels", e);
+            }
             throw new IllegalArgumentException("not one JSON value: " + placeIn(e) + strangerIn(text), e);
         }
         return new Json(JsonWriting.escapeLoneSurrogates(text));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonWriting {
     static final TypeAdapter<JsonElement> ELEMENTS = new Gson().getAdapter(JsonElement.class);
 
-    private static final int DEPTH_MAX = 255;
+    static final int DEPTH_MAX = 255;
     private static final int USUAL_CHARS = 128;
 
     /** JavaScript once ended lines at these two. */

@@ -1,11 +1,13 @@
 package io.statehouse.node.config;
 
 import io.statehouse.node.audit.AuditPlace;
+import io.statehouse.proto.text.AmbiguousAmountException;
+import io.statehouse.proto.text.TypedTime;
 import io.statehouse.raft.backup.RestorePoint;
 import io.statehouse.statemachine.CommitTs;
 import java.nio.file.Path;
 import java.time.DateTimeException;
-import java.time.OffsetDateTime;
+import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -148,7 +150,13 @@ final class OfflineFlags {
 
     private static long wallMillis(String time) {
         try {
-            return OffsetDateTime.parse(time).toInstant().toEpochMilli();
+            // Unlike a read, a restore discards commits, so the zone is never assumed.
+            if (TypedTime.lacksZone(time)) {
+                throw new DateTimeException("no zone");
+            }
+            return TypedTime.parse(time, Instant.now()).toEpochMilli();
+        } catch (AmbiguousAmountException e) {
+            throw new ConfigException(TO_TIME + ": " + e.getMessage());
         } catch (DateTimeException e) {
             throw new ConfigException(
                     TO_TIME + ": '" + time + "' is no time with its zone, such as 2026-11-21T10:15:30Z");

@@ -306,11 +306,7 @@ public enum Setting {
         if (key.contains(".bytes")) {
             return Amounts.bytes(text);
         }
-        try {
-            return OptionalLong.of(Long.parseLong(text));
-        } catch (NumberFormatException e) {
-            return OptionalLong.empty();
-        }
+        return Amounts.count(text);
     }
 
     boolean isNumber() {

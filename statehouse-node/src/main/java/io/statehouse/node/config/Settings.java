@@ -2,6 +2,7 @@ package io.statehouse.node.config;
 
 import io.statehouse.proto.file.FileProblem;
 import io.statehouse.proto.file.TypedPath;
+import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.Quotes;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.proto.text.TextInput;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,9 +69,11 @@ public final class Settings {
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     private final Map<Setting, Given> values;
+    private final OtelVariables otel;
     private final List<String> warnings;
 
-    private Settings(Map<Setting, Given> values, List<String> warnings) {
+    private Settings(Map<Setting, Given> values, OtelVariables otel, List<String> warnings) {
+        this.otel = otel;
         this.values = values;
         this.warnings = warnings;
     }
@@ -95,8 +99,9 @@ public final class Settings {
         });
         values.putAll(fromEnvironment);
         flags.forEach((setting, text) -> values.put(setting, new Given(text, "flag " + setting.flag())));
-        var settings = new Settings(values, warnings);
+        var settings = new Settings(values, new OtelVariables(environment), warnings);
         warnings.addAll(settings.blankSwitches());
+        warnings.addAll(settings.otel.warnings());
         return settings;
     }
 
@@ -205,6 +210,10 @@ public final class Settings {
                 .toList();
     }
 
+    OtelVariables otel() {
+        return otel;
+    }
+
     String text(Setting setting) {
         return given(setting).text();
     }
@@ -245,12 +254,20 @@ public final class Settings {
     }
 
     long number(Setting setting, long min, long max) {
-        long value = setting.numberIn(text(setting))
+        long value = numberOf(setting)
                 .orElseThrow(() -> new ConfigException(name(setting) + " is not a whole number: " + text(setting)));
         if (value < min || value > max) {
             throw new ConfigException(name(setting) + " is " + value + ", not between " + min + " and " + max);
         }
         return value;
+    }
+
+    private OptionalLong numberOf(Setting setting) {
+        try {
+            return setting.numberIn(text(setting));
+        } catch (AmbiguousAmountException e) {
+            throw new ConfigException(name(setting) + ": " + e.getMessage());
+        }
     }
 
     String name(Setting setting) {
@@ -278,9 +295,9 @@ public final class Settings {
     }
 
     /** Numbers without their units, so that nodes that mean the same say the same. */
-    private static String shown(Setting setting, Given given) {
+    private String shown(Setting setting, Given given) {
         if (setting.isNumber()) {
-            var number = setting.numberIn(given.text());
+            var number = numberOf(setting);
             return number.isPresent() ? Long.toString(number.getAsLong()) : given.text();
         }
         return setting.isSecret() && !given.text().isEmpty() ? "********" : given.text();

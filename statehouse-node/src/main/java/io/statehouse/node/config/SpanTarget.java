@@ -1,43 +1,77 @@
 package io.statehouse.node.config;
 
 import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the spans of calls are sent.
+ * The configuration of span export. The node's {@code otel.*} settings override the standard {@code OTEL_} variables.
  *
- * @param endpoint of an OpenTelemetry collector, for OTLP over HTTP
- * @param percent of the traces that begin here which are sent; what a caller samples is always sent
+ * @param endpoint the collector's URL for traces, for OTLP over HTTP
+ * @param resource attributes that extend or override those of the node
  */
-public record SpanTarget(URI endpoint, int percent) {
+public record SpanTarget(URI endpoint, Sampling sampling, Map<String, String> resource, Delivery delivery) {
+    static final String PATH = "/v1/traces";
+
     private static final int PERCENT_MAX = 100;
-
-    /** Where every collector takes spans, and none at its root. OpenTelemetry's own variables name the collector alone. */
-    private static final String PATH = "/v1/traces";
-
     private static final Pattern WITHOUT_PATH = Pattern.compile("^(https?://[^/?#]+)/?$");
 
-    static @Nullable SpanTarget from(Settings settings) {
-        String text = WITHOUT_PATH.matcher(settings.text(Setting.OTEL_ENDPOINT)).replaceFirst("$1" + PATH);
-        int percent = (int) settings.number(Setting.OTEL_SAMPLE_PERCENT, 0, PERCENT_MAX);
-        if (text.isEmpty()) {
-            return null;
+    /**
+     * Selects the traces to export.
+     *
+     * @param ratio the share of traces, from 0 to 1
+     * @param followsParent whether a caller's sampling decision overrides the ratio
+     */
+    public record Sampling(double ratio, boolean followsParent) {}
+
+    /** Options of the requests to the collector. The last three are PEM text, empty if not configured. */
+    public record Delivery(
+            Map<String, String> headers,
+            Duration timeout,
+            boolean isGzipped,
+            String authorities,
+            String certificate,
+            String key) {
+        /** Omits header values and the key, which are secrets. */
+        @Override
+        public String toString() {
+            return "Delivery[headers=" + headers.keySet() + ", timeout=" + timeout + ", isGzipped=" + isGzipped + "]";
         }
-        try {
-            URI endpoint = URI.create(text);
-            if (("http".equals(endpoint.getScheme()) || "https".equals(endpoint.getScheme()))
-                    && endpoint.getHost() != null) {
-                return new SpanTarget(endpoint, percent);
-            }
-        } catch (IllegalArgumentException e) {
-            throw refused(settings, text);
-        }
-        throw refused(settings, text);
     }
 
-    private static ConfigException refused(Settings settings, String text) {
-        return new ConfigException(
-                settings.name(Setting.OTEL_ENDPOINT) + " is not like http://collector:4318/v1/traces: " + text);
+    /** Returns null if spans are not exported. */
+    static @Nullable SpanTarget from(Settings settings) {
+        OtelVariables variables = settings.otel();
+        Sampling sampling = settings.isDefault(Setting.OTEL_SAMPLE_PERCENT)
+                ? variables.sampling()
+                : new Sampling(
+                        (double) settings.number(Setting.OTEL_SAMPLE_PERCENT, 0, PERCENT_MAX) / PERCENT_MAX, true);
+        URI endpoint = settings.isDefault(Setting.OTEL_ENDPOINT) ? variables.endpoint() : configuredEndpoint(settings);
+        return endpoint == null
+                ? null
+                : new SpanTarget(endpoint, sampling, Map.copyOf(variables.resource()), variables.delivery());
+    }
+
+    private static @Nullable URI configuredEndpoint(Settings settings) {
+        String text = WITHOUT_PATH.matcher(settings.text(Setting.OTEL_ENDPOINT)).replaceFirst("$1" + PATH);
+        URI endpoint = httpUrl(text);
+        if (endpoint == null && !text.isEmpty()) {
+            throw new ConfigException(
+                    settings.name(Setting.OTEL_ENDPOINT) + " is not like http://collector:4318/v1/traces: " + text);
+        }
+        return endpoint;
+    }
+
+    /** Returns null unless the text is an HTTP or HTTPS URL. */
+    static @Nullable URI httpUrl(String text) {
+        try {
+            URI url = URI.create(text);
+            boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+            return isHttp && url.getHost() != null ? url : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 }

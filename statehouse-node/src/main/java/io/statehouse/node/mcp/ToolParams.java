@@ -4,6 +4,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.TypedTime;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
@@ -16,6 +17,7 @@ import io.statehouse.statemachine.json.JsonParser;
 import io.statehouse.statemachine.json.JsonSyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +118,10 @@ final class ToolParams {
             return new ReadPoint.Moment.AtCommit(new CommitTs(Long.parseLong(commit.group(1))));
         }
         try {
-            return new ReadPoint.Moment.AtWall(TypedTime.parse(text).toEpochMilli());
+            return new ReadPoint.Moment.AtWall(
+                    TypedTime.parse(text, Instant.now()).toEpochMilli());
+        } catch (AmbiguousAmountException e) {
+            throw Refusals.invalid(name, String.valueOf(e.getMessage()));
         } catch (DateTimeException | ArithmeticException e) {
             throw Refusals.invalid(
                     name, "neither a time, such as 2026-11-21T10:15Z or 2026-11-21, nor a commit number");

@@ -1,7 +1,6 @@
 package io.statehouse.node.tracing;
 
 import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.SpanKind;
@@ -17,8 +16,10 @@ import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.statehouse.node.config.SpanTarget;
 import io.statehouse.node.service.Trace;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +32,39 @@ public final class SpanExport implements AutoCloseable {
     private static final int QUEUED_MAX = 2_048;
     private static final int BATCH_MAX = 512;
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration SEND_MAX = Duration.ofSeconds(5);
     private static final long CLOSE_SECONDS_MAX = 5;
-    private static final double PERCENT = 100.0;
 
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("rpc.system");
+    private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("rpc.service");
     private static final AttributeKey<String> METHOD = AttributeKey.stringKey("rpc.method");
+    private static final AttributeKey<Long> STATUS_CODE = AttributeKey.longKey("rpc.grpc.status_code");
+
+    /** Not a standard attribute; kept for existing queries. */
     private static final AttributeKey<String> STATUS = AttributeKey.stringKey("rpc.grpc.status");
 
-    /** What is no fault of the node is no error of its span. */
-    private static final Set<String> FAULTS = Set.of("UNKNOWN", "INTERNAL", "UNAVAILABLE", "DATA_LOSS");
+    /** The names of the gRPC status codes, indexed by number. */
+    private static final List<String> CODES = List.of(
+            "OK",
+            "CANCELLED",
+            "UNKNOWN",
+            "INVALID_ARGUMENT",
+            "DEADLINE_EXCEEDED",
+            "NOT_FOUND",
+            "ALREADY_EXISTS",
+            "PERMISSION_DENIED",
+            "RESOURCE_EXHAUSTED",
+            "FAILED_PRECONDITION",
+            "ABORTED",
+            "OUT_OF_RANGE",
+            "UNIMPLEMENTED",
+            "INTERNAL",
+            "UNAVAILABLE",
+            "DATA_LOSS",
+            "UNAUTHENTICATED");
+
+    /** The codes that the semantic conventions count as errors of a server span. */
+    private static final Set<String> FAULTS =
+            Set.of("UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS");
 
     private final SdkTracerProvider provider;
     private final Tracer tracer;
@@ -50,33 +74,53 @@ public final class SpanExport implements AutoCloseable {
         this.tracer = provider.get("io.statehouse");
     }
 
-    /** One that sends there. OpenTelemetry is loaded only by this call. */
+    /** Starts exporting to the target. OpenTelemetry is loaded only by this call. */
     public static SpanExport to(SpanTarget target, String node, String version) {
-        var exporter = OtlpHttpSpanExporter.builder()
-                .setEndpoint(target.endpoint().toString())
-                .setTimeout(SEND_MAX)
-                .build();
-        var resource = Resource.create(Attributes.of(
-                AttributeKey.stringKey("service.name"), "statehouse",
-                AttributeKey.stringKey("service.instance.id"), node,
-                AttributeKey.stringKey("service.version"), version));
+        var resource = Resource.builder()
+                .put("service.name", "statehouse")
+                .put("service.instance.id", node)
+                .put("service.version", version);
+        target.resource().forEach(resource::put);
+        Sampler byRatio = Sampler.traceIdRatioBased(target.sampling().ratio());
         return new SpanExport(SdkTracerProvider.builder()
-                .setResource(resource)
-                .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(target.percent() / PERCENT)))
-                .addSpanProcessor(BatchSpanProcessor.builder(exporter)
+                .setResource(resource.build())
+                .setSampler(target.sampling().followsParent() ? Sampler.parentBased(byRatio) : byRatio)
+                .addSpanProcessor(BatchSpanProcessor.builder(exporter(target))
                         .setMaxQueueSize(QUEUED_MAX)
                         .setMaxExportBatchSize(BATCH_MAX)
                         .setScheduleDelay(INTERVAL)
-                        .setExporterTimeout(SEND_MAX)
+                        .setExporterTimeout(target.delivery().timeout())
                         .build())
                 .build());
     }
 
+    private static OtlpHttpSpanExporter exporter(SpanTarget target) {
+        SpanTarget.Delivery delivery = target.delivery();
+        var exporter = OtlpHttpSpanExporter.builder()
+                .setEndpoint(target.endpoint().toString())
+                .setTimeout(delivery.timeout())
+                .setCompression(delivery.isGzipped() ? "gzip" : "none");
+        delivery.headers().forEach(exporter::addHeader);
+        if (!delivery.authorities().isEmpty()) {
+            exporter.setTrustedCertificates(ascii(delivery.authorities()));
+        }
+        if (!delivery.certificate().isEmpty()) {
+            exporter.setClientTls(ascii(delivery.key()), ascii(delivery.certificate()));
+        }
+        return exporter.build();
+    }
+
+    private static byte[] ascii(String pem) {
+        return pem.getBytes(StandardCharsets.US_ASCII);
+    }
+
     Span begin(String rpc, @Nullable Trace caller) {
+        int slash = rpc.lastIndexOf('/');
         var span = tracer.spanBuilder(rpc)
                 .setSpanKind(SpanKind.SERVER)
                 .setAttribute(SYSTEM, "grpc")
-                .setAttribute(METHOD, rpc);
+                .setAttribute(SERVICE, rpc.substring(0, Math.max(0, slash)))
+                .setAttribute(METHOD, rpc.substring(slash + 1));
         return caller == null
                 ? span.setNoParent().startSpan()
                 : span.setParent(Context.root().with(Span.wrap(remote(caller)))).startSpan();
@@ -103,6 +147,7 @@ public final class SpanExport implements AutoCloseable {
 
     static void end(Span span, String status) {
         span.setAttribute(STATUS, status);
+        span.setAttribute(STATUS_CODE, CODES.indexOf(status));
         if (FAULTS.contains(status)) {
             span.setStatus(StatusCode.ERROR);
         }

@@ -145,7 +145,8 @@ class NodeConfigTest {
         assertThat(config(Map.of()).spans()).isNull();
         assertThat(config(Map.of(Setting.OTEL_ENDPOINT, "https://collector:4318/v1/traces"))
                         .spans())
-                .isEqualTo(new SpanTarget(java.net.URI.create("https://collector:4318/v1/traces"), 100));
+                .extracting(SpanTarget::endpoint)
+                .hasToString("https://collector:4318/v1/traces");
         for (String wrong : new String[] {"collector:4318", "ftp://collector/v1", "http://", "no url"}) {
             refused(Map.of(Setting.OTEL_ENDPOINT, wrong), "otel.endpoint", "http://collector:4318/v1/traces", wrong);
         }
@@ -156,7 +157,8 @@ class NodeConfigTest {
     @ValueSource(strings = {"http://collector:4318", "http://collector:4318/", "http://collector:4318/v1/traces"})
     void aCollectorMayBeNamedWithoutItsPath(String endpoint) {
         assertThat(config(Map.of(Setting.OTEL_ENDPOINT, endpoint)).spans())
-                .isEqualTo(new SpanTarget(java.net.URI.create("http://collector:4318/v1/traces"), 100));
+                .extracting(SpanTarget::endpoint)
+                .hasToString("http://collector:4318/v1/traces");
     }
 
     @Test
@@ -344,5 +346,15 @@ class NodeConfigTest {
                 .singleElement()
                 .asString()
                 .contains("fsync.on.commit");
+    }
+
+    @Test
+    void ambiguousAmountsAreRejectedWithBothReadings() {
+        refused(
+                Map.of(java.util.Objects.requireNonNull(Setting.ofKey("call.timeout.ms")), "1M"),
+                "call.timeout.ms",
+                "1mo for months",
+                "1m for minutes");
+        refused(Map.of(Setting.AUDIT_FILE_BYTES_MAX, "1,5GB"), "audit.file.bytes.max", "1.5GB or 15GB");
     }
 }

@@ -3,6 +3,8 @@ package io.statehouse.node.agent.budget;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.proto.text.AmbiguousAmountException;
+import io.statehouse.proto.text.Amounts;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
@@ -47,12 +49,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
             // The parser bounds numbers, but not strings, and millions of digits take minutes to read.
             throw Refusals.invalid(unit.word(), "more than " + JsonParser.NUMBER_CHARS_MAX + " characters");
         }
-        BigDecimal amount;
-        try {
-            amount = new BigDecimal(text).stripTrailingZeros();
-        } catch (NumberFormatException | ArithmeticException e) {
-            throw Refusals.invalid(unit.word(), "not a number, nor a string that is one");
-        }
+        BigDecimal amount = number(unit, text);
         if (amount.signum() < 0) {
             throw Refusals.invalid(unit.word(), "negative");
         }
@@ -63,6 +60,18 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
             throw Refusals.invalid(unit.word(), "not a whole number");
         }
         return amount;
+    }
+
+    private static BigDecimal number(Unit unit, String text) {
+        try {
+            return (unit.isWhole() ? Amounts.decimal(text) : Amounts.money(text))
+                    .orElseGet(() -> new BigDecimal(text))
+                    .stripTrailingZeros();
+        } catch (AmbiguousAmountException e) {
+            throw Refusals.invalid(unit.word(), String.valueOf(e.getMessage()));
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw Refusals.invalid(unit.word(), "not a number, nor a string that is one");
+        }
     }
 
     /** Amounts as {@link #toNode} wrote them, or as edits made sums of them. */
