@@ -3,7 +3,7 @@
  * name of the package changed.
  */
 
-import { credentials, isExposed, parsed, variable } from "./options.js";
+import { authorization, isExposed, type Options, parsed, variable } from "./options.js";
 
 export interface EntityBase {
   id: string;
@@ -132,6 +132,7 @@ interface Answer {
 export class StateEngineClient {
   private readonly url: string;
   private readonly headers: Readonly<Record<string, string>>;
+  private readonly authorization: Options["headers"];
   private requestId = 0;
 
   constructor(options: StateEngineClientOptions) {
@@ -141,14 +142,14 @@ export class StateEngineClient {
       "Content-Type": "application/json",
       ...(timeline !== "" && { "Statehouse-Timeline": timeline }),
       ...(options.namespace !== undefined && { "Statehouse-Namespace": options.namespace }),
-      ...shown(options),
     };
+    this.authorization = shown(options);
   }
 
   private async call<T>(method: string, params: object): Promise<T> {
     const response = await fetch(this.url, {
       method: "POST",
-      headers: this.headers,
+      headers: { ...this.headers, ...this.authorization() },
       body: JSON.stringify({ jsonrpc: "2.0", id: ++this.requestId, method, params }),
     });
     if (!response.ok) {
@@ -282,9 +283,9 @@ export class StateEngineClient {
 }
 
 /** The header with the token. Where others could read it, that of the environment is left out, and a given one is refused. */
-function shown({ url, token }: StateEngineClientOptions): Readonly<Record<string, string>> {
+function shown({ url, token }: StateEngineClientOptions): Options["headers"] {
   const addresses = [parsed(url) ?? []].flat();
-  return token === undefined && addresses.some(isExposed) ? {} : credentials(token, addresses);
+  return token === undefined && addresses.some(isExposed) ? () => ({}) : authorization({ token }, addresses);
 }
 
 const execution = (userId: string, sessionId: string, goalId: string, toolName: string, toolInput: unknown): object => ({

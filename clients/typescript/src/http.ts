@@ -56,8 +56,8 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
     "the node speaks no TLS; write http:// before its address",
   ],
   [
-    /CERT|SELF_SIGNED|UnknownIssuer/,
-    "the node's certificate is not trusted; in Node name its authority with NODE_EXTRA_CA_CERTS",
+    /CERT|SELF_SIGNED|UNABLE_TO_VERIFY|UnknownIssuer/,
+    "the node's certificate is not trusted; in Node name its CA with tls.ca, STATEHOUSE_TLS_CA or NODE_EXTRA_CA_CERTS",
   ],
 ];
 
@@ -163,7 +163,7 @@ export async function unary(
     const response = await options.fetch(`${address}/statehouse.v1.${method}`, {
       method: "POST",
       headers: {
-        ...options.headers,
+        ...options.headers(),
         "content-type": "application/json",
         // A little less, so that the node's own answer to a call that is late still arrives: it says more than silence.
         "connect-timeout-ms": String(Math.ceil(Math.min(timeoutMs, TIMER_MS_MAX) * 0.95)),
@@ -206,11 +206,12 @@ export async function* stream(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<unknown, void, undefined> {
   const guard = new Guard(signal);
+  const credentials = options.headers();
   try {
     guard.expect(silenceMs);
     const response = await options.fetch(`${address}/statehouse.v1.${method}`, {
       method: "POST",
-      headers: { ...options.headers, "content-type": "application/connect+json" },
+      headers: { ...credentials, "content-type": "application/connect+json" },
       body: envelope(request.text),
       signal: guard.signal,
       redirect: "manual",
@@ -226,7 +227,10 @@ export async function* stream(
       if ((prefix.getUint8(0) & END) !== 0) {
         const { error } = JSON.parse(message) as { error?: ConnectError };
         if (error !== undefined) {
-          throw new FailedTry(ofError(error));
+          // The node ends a stream when its token is revoked or expires. With a new token it can be resumed.
+          const isDenied = error.code === "unauthenticated" || error.code === "permission_denied";
+          const isRenewed = isDenied && credentials.authorization !== options.headers().authorization;
+          throw new FailedTry(isRenewed ? judge("UNAVAILABLE", "the token was renewed") : ofError(error));
         }
         return;
       }

@@ -49,6 +49,7 @@ export type {
   Sessions,
 } from "./sessions.js";
 export type { KeyOfAgent, MergeOptions, NewTimeline, Timeline, TimelineChange, Timelines } from "./timelines.js";
+export type { TlsFiles } from "./tls.js";
 export type { OnceOptions, ToolStatus, Tools } from "./tools.js";
 export type { Transaction } from "./transaction.js";
 export type {

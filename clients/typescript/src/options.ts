@@ -1,6 +1,9 @@
 /** How a client finds the cluster, how it authenticates, and how long it waits. */
 
+import { durationMs } from "./duration.js";
+import { hasFiles, readText, reloading } from "./files.js";
 import { MAIN } from "./placing.js";
+import { defaultAuthorities, type TlsFiles, tlsFetch } from "./tls.js";
 import { Nodes } from "./tries.js";
 
 /** What a client is opened with. What is left out comes from the environment, where there is one, or is the default. */
@@ -16,12 +19,19 @@ export interface StatehouseOptions {
   timeline?: string | undefined;
   /** An access token. It is never sent in clear text to another machine. STATEHOUSE_TOKEN. */
   token?: string | undefined;
+  /** A file that holds the token, reloaded when it changes. Ignored if `token` is given. STATEHOUSE_TOKEN_FILE. */
+  tokenFile?: string | undefined;
+  /**
+   * A custom CA and client certificate. Ignored if `fetch` is given. STATEHOUSE_TLS_CERT, STATEHOUSE_TLS_KEY and
+   * STATEHOUSE_TLS_CA, which adds to the default CAs instead of replacing them.
+   */
+  tls?: TlsFiles | undefined;
   /** The time of a call with all its tries. STATEHOUSE_TIMEOUT, in seconds or with a unit; 10,000. */
   timeoutMs?: number | undefined;
   /** Who commits, as the history names it. */
   actor?: string | undefined;
   retry?: { [Name in keyof Retry]?: Retry[Name] | undefined } | undefined;
-  /** Sends the requests, for authorities and certificates of one's own; the platform's `fetch`. */
+  /** Sends the requests. Default: the platform's `fetch`. */
   fetch?: Fetch | undefined;
 }
 
@@ -47,7 +57,8 @@ export interface Options {
   readonly timeoutMs: number;
   readonly actor: string;
   readonly retry: Retry;
-  readonly headers: Readonly<Record<string, string>>;
+  /** Returns the authorization header for the next request. */
+  readonly headers: () => Readonly<Record<string, string>>;
   readonly fetch: Fetch;
   /** What the client has found out about them is shared by its views. */
   readonly nodes: Nodes;
@@ -59,15 +70,6 @@ const RETRY: Retry = { tryTimeoutMs: 2000, firstWaitMs: 10, longestWaitMs: 250, 
 const JSON_TOKEN = /^\{.*"token"\s*:\s*"([^"]+)".*\}$/s;
 /** What stands before a token in a header, from which people copy it. */
 const SCHEME = /^(authorization:\s*)?bearer\s+/i;
-/** The units of times, in milliseconds. */
-const UNITS: readonly (readonly [RegExp, number])[] = [
-  [/^(ms|msecs?|millis|milliseconds?)$/i, 1],
-  [/^(s|secs?|seconds?)$/i, 1000],
-  [/^(m|mins?|minutes?)$/i, 60_000],
-  [/^(h|hrs?|hours?)$/i, 3_600_000],
-  [/^(d|days?)$/i, 86_400_000],
-  [/^(w|weeks?)$/i, 604_800_000],
-];
 /** A day, which is as long as a node lets anybody wait. */
 const WAIT_MS_MAX = 86_400_000;
 const LOOPBACK = /^(localhost|.*\.localhost|127(\.\d{1,3}){3}|\[::1\])$/;
@@ -91,9 +93,8 @@ export function readOptions(given: StatehouseOptions): Options {
     timeoutMs: callTime(given.timeoutMs ?? timeout(variable("STATEHOUSE_TIMEOUT"))),
     actor: given.actor ?? "",
     retry: readRetry(given.retry),
-    headers: credentials(given.token, addresses),
-    // Called by that name: browsers refuse a fetch whose `this` is another object.
-    fetch: given.fetch ?? ((input, init) => fetch(input, init)),
+    headers: authorization(given, addresses),
+    fetch: given.fetch ?? transport(given.tls, addresses),
     nodes: new Nodes([...new Set(addresses.map((url) => url.href.replace(/\/$/, "")))]),
   };
 }
@@ -103,9 +104,7 @@ function timeout(text: string): number {
   if (text === "") {
     return 10_000;
   }
-  const amount = /^([\d_]*\.?\d+)\s*([a-z]+)$/i.exec(text);
-  const unit = UNITS.find(([words]) => words.test(amount?.[2] ?? "s"));
-  const millis = Number((amount?.[1] ?? text).replaceAll("_", "")) * (unit?.[1] ?? 0);
+  const millis = durationMs("STATEHOUSE_TIMEOUT", text);
   if (!(millis > 0)) {
     throw new TypeError(`STATEHOUSE_TIMEOUT is '${text}'; it must be seconds such as 2.5, or a time such as 500ms`);
   }
@@ -158,8 +157,46 @@ export function parsed(text: string): URL | undefined {
   }
 }
 
-/** The header that shows a token at these addresses: the one that was given, or that of the environment. */
-export function credentials(given: string | undefined, addresses: readonly URL[]): Readonly<Record<string, string>> {
+function transport(given: TlsFiles | undefined, addresses: readonly URL[]): Fetch {
+  if (given !== undefined) {
+    const plain = addresses.find((url) => url.protocol !== "https:");
+    if (plain !== undefined) {
+      throw new TypeError(`tls is given, but ${plain.origin} is not encrypted; use https://${plain.host}`);
+    }
+    return tlsFetch(given, []);
+  }
+  const [ca, certificate, key] = ["CA", "CERT", "KEY"].map((name) => variable(`STATEHOUSE_TLS_${name}`) || undefined);
+  if ((ca ?? certificate) !== undefined && hasFiles() && addresses.some((url) => url.protocol === "https:")) {
+    // The variable may be meant for gRPC clients, while HTTP goes through a proxy with a public certificate.
+    return tlsFetch({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")));
+  }
+  // Called by that name: browsers refuse a fetch whose `this` is another object.
+  return (input, init) => fetch(input, init);
+}
+
+/** Returns the source of the authorization header. Options override variables, and a token overrides a token file. */
+export function authorization(
+  { token, tokenFile }: Pick<StatehouseOptions, "token" | "tokenFile">,
+  addresses: readonly URL[],
+): Options["headers"] {
+  const usesVariable = variable("STATEHOUSE_TOKEN") === "" && hasFiles() && !addresses.some(isExposed);
+  const file = tokenFile ?? (usesVariable ? variable("STATEHOUSE_TOKEN_FILE") : "");
+  if (token !== undefined || file === "") {
+    const fixed = credentials(token, addresses);
+    return () => fixed;
+  }
+  let hadToken = false;
+  return reloading([file], () => {
+    const header = credentials(unquoted(readText(file)), addresses);
+    if (hadToken && header.authorization === undefined) {
+      throw new TypeError(`the token file ${file} is empty`);
+    }
+    hadToken = header.authorization !== undefined;
+    return header;
+  });
+}
+
+function credentials(given: string | undefined, addresses: readonly URL[]): Readonly<Record<string, string>> {
   const token = (given ?? variable("STATEHOUSE_TOKEN")).trim().replace(JSON_TOKEN, "$1").replace(SCHEME, "");
   requireSafe(token, addresses);
   return token === "" ? {} : { authorization: `Bearer ${token}` };
@@ -199,11 +236,13 @@ function positive(name: string, millis: number): number {
   return millis;
 }
 
+const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/, "$2");
+
 /** A variable of the environment without blanks and quotes around it; empty where there is none, as in a browser. */
 export function variable(name: string): string {
   const scope = globalThis as { process?: { env?: Record<string, string | undefined> } };
   try {
-    return (scope.process?.env?.[name] ?? "").trim().replace(/^(["'])(.*)\1$/, "$2");
+    return unquoted(scope.process?.env?.[name] ?? "");
   } catch {
     // Deno was not allowed to read it.
     return "";

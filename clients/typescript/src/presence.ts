@@ -41,7 +41,7 @@ function watch(options: Options, address: string): Watched {
     unanswered++;
     const response = await options.fetch(`${address}/statehouse.v1.StatehouseService/Health`, {
       method: "POST",
-      headers: { ...options.headers, "content-type": "application/json" },
+      headers: { ...options.headers(), "content-type": "application/json" },
       body: "{}",
       signal: aborter.signal,
       redirect: "manual",

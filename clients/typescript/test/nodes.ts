@@ -12,7 +12,7 @@ import { add, Refused, Statehouse } from "../src/index.js";
 
 /** Compiled, this lies in build/test. */
 export const PACKAGE = fileURLToPath(new URL("../..", import.meta.url));
-const ROOT = resolve(PACKAGE, "../..");
+export const ROOT = resolve(PACKAGE, "../..");
 const READY_MS = 300_000;
 /** For calls whose time is not what is tested, on a busy machine. */
 export const PATIENT = { timeoutMs: 120_000, retry: { tryTimeoutMs: 10_000 } };
@@ -53,6 +53,7 @@ export async function freePort(): Promise<number> {
 /** One process of statehoused. */
 export class Node {
   private process: ChildProcess | undefined;
+  private starts = 0;
 
   private constructor(
     readonly name: string,
@@ -83,6 +84,7 @@ export class Node {
       stdio: ["ignore", log, log],
     });
     closeSync(log);
+    this.starts++;
     // The test runner ends, and then stops the nodes, when nothing is left to wait for.
     this.process.unref();
   }
@@ -103,6 +105,10 @@ export class Node {
   }
 
   private async isReady(): Promise<boolean> {
+    if (this.environment.STATEHOUSE_TLS_CERT !== undefined) {
+      // Its HTTP port may require a client certificate.
+      return readFileSync(join(this.home, `${this.name}.log`), "utf8").split("node serves").length > this.starts;
+    }
     try {
       const answer = await fetch(`http://${this.http}/readyz`, { signal: AbortSignal.timeout(2000) });
       // What is not read keeps its connection open.

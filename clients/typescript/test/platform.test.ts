@@ -68,7 +68,10 @@ test("a time in the environment may have a unit", () => {
   try {
     const read = ["10", "10s", "500ms", "2 Minutes", ".5", ""].map(timeoutOf);
     assert.deepEqual(read, [10_000, 10_000, 500, 120_000, 500, 10_000]);
-    for (const text of ["soon", "0", "10 parsecs"]) {
+    assert.deepEqual(["1h30m", "1H30M"].map(timeoutOf), [5_400_000, 5_400_000]);
+    assert.throws(() => timeoutOf("1M"), /1mo for months or 1m for minutes/);
+    assert.throws(() => timeoutOf("2,5"), /write 2\.5 or 25/);
+    for (const text of ["soon", "0", "10 parsecs", "1h30", "30m1h"]) {
       assert.throws(() => timeoutOf(text), /STATEHOUSE_TIMEOUT is/);
     }
   } finally {

@@ -2,11 +2,13 @@
 
 import os
 import re
+from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 import grpc
 
-from . import _addresses
+from . import _addresses, _text
 from .options import File, Tls
 
 _ANSWER_BYTES_MAX = 64 << 20
@@ -43,11 +45,45 @@ def channel_options(address: str, try_timeout: float) -> list[tuple[str, int]]:
     ]
 
 
-def credentials(tls: Tls | None) -> grpc.ChannelCredentials | None:
-    """What encrypts a connection; None = nothing does."""
-    if tls is None:
-        return None
-    return grpc.ssl_channel_credentials(_content(tls.ca), _content(tls.key), _content(tls.certificate))
+class Credentials:
+    """The TLS credentials of a client, reloaded on demand when their files have changed."""
+
+    def __init__(self, tls: Tls | None) -> None:
+        self._tls = tls
+        self._stamps = self._stamp()
+        self._loaded = self._load()
+
+    def current(self) -> grpc.ChannelCredentials | None:
+        """Returns the same object until the files change; None for plaintext connections."""
+        stamps = self._stamp()
+        if stamps != self._stamps:
+            # In the middle of a renewal a file may be missing or empty.
+            with suppress(OSError, ValueError):
+                self._loaded, self._stamps = self._load(), stamps
+        return self._loaded
+
+    def _stamp(self) -> list[_text.Stamp]:
+        tls = self._tls
+        return [_text.stamp(file) for file in (tls.ca, tls.key, tls.certificate)] if tls else []
+
+    def _load(self) -> grpc.ChannelCredentials | None:
+        tls = self._tls
+        if tls is None:
+            return None
+        return grpc.ssl_channel_credentials(_content(tls.ca), _content(tls.key), _content(tls.certificate))
+
+
+def is_denied(error: Any) -> bool:
+    """Returns whether a call failed because of its token."""
+    return error.code() in (grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED)
+
+
+def is_connect_failure(error: Any) -> bool:
+    """Returns whether a call failed because its channel has no connection, and so no calls in flight."""
+    details = (error.details() or "").lower()
+    return error.code() == grpc.StatusCode.UNAVAILABLE and (
+        "failed to connect" in details or "empty address" in details or "security connector" in details
+    )
 
 
 def _content(file: File | None) -> bytes | None:

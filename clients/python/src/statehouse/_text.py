@@ -3,6 +3,7 @@
 import codecs
 import os
 import re
+import stat
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -18,6 +19,8 @@ _MARKS = (
 _BLANKS = "\\s\0\xa0\u200b-\u200f\u2060\ufeff"
 _AROUND = re.compile(f"^[{_BLANKS}]+|[{_BLANKS}]+$")
 
+Stamp = tuple[int, int, int] | None
+
 
 def read(file: str | os.PathLike[str]) -> str:
     """All text of a file without blanks and one pair of quotes around it: UTF-8, or UTF-16 and UTF-32 that mark themselves."""
@@ -27,6 +30,17 @@ def read(file: str | os.PathLike[str]) -> str:
         return bare(content.decode(encoding))
     except UnicodeDecodeError:
         raise ValueError(f"{os.fspath(file)} is not UTF-8 text; save it as UTF-8") from None
+
+
+def stamp(file: str | os.PathLike[str] | None) -> Stamp:
+    """Returns a value that changes when a file is rewritten or replaced; None unless it is a regular file."""
+    if file is None:
+        return None
+    try:
+        found = os.stat(file)
+    except OSError:
+        return None
+    return (found.st_ino, found.st_mtime_ns, found.st_size) if stat.S_ISREG(found.st_mode) else None
 
 
 def variable(environment: Mapping[str, str], name: str) -> str:

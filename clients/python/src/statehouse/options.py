@@ -1,11 +1,10 @@
 """How a client finds the cluster, how it authenticates, and how long it waits."""
 
 import os
-import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
-from . import _addresses, _text
+from . import _addresses, _text, _times, _tokens
 from ._placing import MAIN
 
 ADDRESS_DEFAULT = f"localhost:{_addresses.PORT_DEFAULT}"
@@ -13,26 +12,6 @@ _ADDRESS_VARIABLES = ("STATEHOUSE_ADDRESS", "STATEHOUSE_ADDR", "STATEHOUSE_URL")
 
 WAIT_MAX = 86_400.0
 """A day, which is as long as a node lets anybody wait. Neither nodes nor gRPC know a time without an end."""
-
-_JSON = re.compile(r'^\{.*"token"\s*:\s*"([^"]+)".*\}$', re.DOTALL)
-"""What `statehousectl token create --json` prints."""
-
-_SCHEME = re.compile(r"^(authorization:\s*)?bearer\s+", re.IGNORECASE)
-"""What stands before a token in a header, from which people copy it."""
-
-_AMOUNT = re.compile(r"([\d_]*\.?\d+)\s*([a-z]+)", re.IGNORECASE)
-_UNITS = {
-    unit: seconds
-    for seconds, units in (
-        (0.001, "ms msec msecs millis millisecond milliseconds"),
-        (1.0, "s sec secs second seconds"),
-        (60.0, "m min mins minute minutes"),
-        (3_600.0, "h hr hrs hour hours"),
-        (86_400.0, "d day days"),
-        (604_800.0, "w week weeks"),
-    )
-    for unit in units.split()
-}
 
 _YES = ("1", "t", "true", "y", "yes", "on")
 _NO = ("", "0", "f", "false", "n", "no", "off")
@@ -42,9 +21,9 @@ File = str | os.PathLike[str]
 
 @dataclass(frozen=True)
 class Tls:
-    """The PEM files of encrypted connections.
+    """The PEM files for TLS connections. They are reloaded when a connection fails after they have changed.
 
-    Without `ca` the authorities that gRPC brings are trusted. A certificate and its key are shown to nodes that ask.
+    Without `ca`, gRPC's default CAs are trusted. The certificate and key are used for mutual TLS.
     """
 
     ca: File | None = None
@@ -85,6 +64,8 @@ class Options:
     actor: str
     retry: Retry
     timeline: str = MAIN
+    token_file: str | None = field(default=None, compare=False)
+    """The file from which the token was read, and is reloaded when it changes."""
 
     def __post_init__(self) -> None:
         for name in ("namespace", "timeline"):
@@ -122,10 +103,14 @@ def read(
         addresses = next(
             filter(None, (_text.variable(environment, name) for name in _ADDRESS_VARIABLES)), ADDRESS_DEFAULT
         )
+    token_file = None
+    if token is None:
+        token = _text.variable(environment, "STATEHOUSE_TOKEN")
+        token_file = None if token else _text.variable(environment, "STATEHOUSE_TOKEN_FILE") or None
     return Options(
         _addresses.parse(addresses),
         namespace if namespace is not None else _text.variable(environment, "STATEHOUSE_NAMESPACE") or "default",
-        _SCHEME.sub("", _JSON.sub(r"\1", _text.bare(token) if token is not None else _token(environment))) or None,
+        _tokens.bare(_text.read(token_file) if token_file else token or "") or None,
         _tls(tls, environment) or (Tls() if tls is not False and _addresses.asks_for_tls(addresses) else None),
         timeout
         if timeout is not None
@@ -133,14 +118,8 @@ def read(
         actor,
         retry,
         timeline if timeline is not None else _text.variable(environment, "STATEHOUSE_TIMELINE") or MAIN,
+        token_file,
     )
-
-
-def _token(environment: Mapping[str, str]) -> str:
-    if token := _text.variable(environment, "STATEHOUSE_TOKEN"):
-        return token
-    file = _text.variable(environment, "STATEHOUSE_TOKEN_FILE")
-    return _text.read(file) if file else ""
 
 
 def _tls(given: bool | File | Tls | None, environment: Mapping[str, str]) -> Tls | None:
@@ -163,12 +142,13 @@ def _seconds(text: str, default: float) -> float:
     """A time as the clients of all languages read it: `10`, `2.5s`, `500ms`."""
     if not text:
         return default
-    amount = _AMOUNT.fullmatch(text)
-    number, unit = (amount[1], amount[2].lower()) if amount else (text, "s")
     try:
-        seconds = float(number) * _UNITS[unit]
-    except (KeyError, ValueError):
-        seconds = 0.0
+        seconds = float(text)
+    except ValueError:
+        try:
+            seconds = _times.seconds(text if text[-1].isalpha() or "," not in text else f"{text}s") or 0.0
+        except _times.Ambiguous as error:
+            raise ValueError(f"STATEHOUSE_TIMEOUT: {error}") from None
     if not seconds > 0:
         raise ValueError(f"STATEHOUSE_TIMEOUT is '{text}'; it must be seconds such as 2.5, or a time such as 500ms")
     return seconds

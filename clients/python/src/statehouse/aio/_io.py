@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from weakref import WeakSet
@@ -11,7 +12,8 @@ from weakref import WeakSet
 import grpc
 from grpc import aio
 
-from .._channels import channel_options, credentials
+from .._channels import Credentials, channel_options, is_connect_failure, is_denied
+from .._tokens import Bearer, Metadata
 from .._wire import Method
 from ..exceptions import StatehouseError
 from ..options import Options
@@ -37,6 +39,7 @@ class _Opened:
 
     channels: dict[str, aio.Channel] = field(default_factory=dict)
     calls: dict[tuple[str, str], Any] = field(default_factory=dict)
+    opened_with: dict[str, grpc.ChannelCredentials | None] = field(default_factory=dict)
 
 
 class Connections:
@@ -44,9 +47,9 @@ class Connections:
 
     def __init__(self, options: Options) -> None:
         self.is_closed: bool = False
-        self._tls = credentials(options.tls)
+        self._tls = Credentials(options.tls)
         self._try_timeout = options.retry.try_timeout
-        self._metadata = (("authorization", f"Bearer {options.token}"),) if options.token else ()
+        self._bearer = Bearer(options.token, options.token_file)
         self._loops: dict[asyncio.AbstractEventLoop, _Opened] = {}
 
     async def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
@@ -59,7 +62,10 @@ class Connections:
             )
             calls[address, method.path] = call
         try:
-            return await call(request, timeout=timeout, metadata=self._metadata)
+            return await call(request, timeout=timeout, metadata=self._bearer.metadata())
+        except grpc.RpcError as error:
+            await self._renew_channel(address, error)
+            raise
         except asyncio.CancelledError:
             if _is_task_cancelled():
                 raise
@@ -70,7 +76,23 @@ class Connections:
         opened = self._channel(address).unary_stream(
             method.path, method.request.SerializeToString, method.answer.FromString
         )
-        return Stream(opened(request, metadata=self._metadata))
+        metadata = self._bearer.metadata()
+        return Stream(opened(request, metadata=metadata), partial(self._stream_failed, address, metadata))
+
+    async def _stream_failed(self, address: str, metadata: Metadata, error: Any) -> None:
+        if is_denied(error) and metadata != self._bearer.metadata():
+            # The previous token was revoked or has expired; the caller reconnects with the new one.
+            raise Silence from None
+        await self._renew_channel(address, error)
+
+    async def _renew_channel(self, address: str, error: Any) -> None:
+        """Closes a channel that cannot connect if the TLS files have changed since it was opened."""
+        if not is_connect_failure(error):
+            return
+        opened = self._opened()
+        if address in opened.channels and opened.opened_with[address] is not self._tls.current():
+            opened.calls.clear()
+            await opened.channels.pop(address).close()
 
     def _opened(self) -> _Opened:
         loop = asyncio.get_running_loop()
@@ -87,8 +109,9 @@ class Connections:
         channels = self._opened().channels
         if address not in channels:
             options = channel_options(address, self._try_timeout)
+            tls = self._opened().opened_with[address] = self._tls.current()
             channels[address] = (
-                aio.secure_channel(address, self._tls, options) if self._tls else aio.insecure_channel(address, options)
+                aio.secure_channel(address, tls, options) if tls else aio.insecure_channel(address, options)
             )
         return channels[address]
 
@@ -114,7 +137,8 @@ def _cancelled_call() -> aio.AioRpcError:
 class Stream:
     """The answers of one call, one at a time."""
 
-    def __init__(self, call: Any) -> None:
+    def __init__(self, call: Any, on_error: Callable[[Any], Awaitable[None]] | None = None) -> None:
+        self._on_error = on_error
         self._call = call
         self._is_cancelled = False
 
@@ -122,6 +146,10 @@ class Stream:
         """The next answer; None at the end."""
         try:
             answer = await asyncio.wait_for(self._call.read(), timeout)
+        except grpc.RpcError as error:
+            if self._on_error is not None:
+                await self._on_error(error)
+            raise
         except asyncio.CancelledError:
             if self._is_cancelled:
                 return None

@@ -5,12 +5,14 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
+from functools import partial
 from inspect import iscoroutine
 from typing import Any, Generic, TypeVar
 
 import grpc
 
-from .._channels import channel_options, credentials
+from .._channels import Credentials, channel_options, is_connect_failure, is_denied
+from .._tokens import Bearer, Metadata
 from .._wire import Method
 from ..options import Options
 
@@ -33,40 +35,64 @@ class Connections:
 
     def __init__(self, options: Options) -> None:
         self.is_closed: bool = False
-        self._tls = credentials(options.tls)
+        self._tls = Credentials(options.tls)
         self._try_timeout = options.retry.try_timeout
-        self._metadata = (("authorization", f"Bearer {options.token}"),) if options.token else ()
+        self._bearer = Bearer(options.token, options.token_file)
         self._lock = threading.Lock()
         self._channels: dict[str, grpc.Channel] = {}
         self._calls: dict[tuple[str, str], Any] = {}
+        self._opened_with: dict[str, grpc.ChannelCredentials | None] = {}
         self._watchdog = _Watchdog()
 
     def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
         """One try of a call at one node."""
         key = (address, method.path)
-        call = self._calls.get(key)
+        calls = self._calls
+        call = calls.get(key)
         if call is None:
             call = self._channel(address).unary_unary(
                 method.path, method.request.SerializeToString, method.answer.FromString
             )
-            self._calls[key] = call
-        return call(request, timeout=timeout, metadata=self._metadata)
+            calls[key] = call
+        try:
+            return call(request, timeout=timeout, metadata=self._bearer.metadata())
+        except grpc.RpcError as error:
+            self._renew_channel(address, error)
+            raise
 
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
         """Opens a stream of answers at one node."""
         opened = self._channel(address).unary_stream(
             method.path, method.request.SerializeToString, method.answer.FromString
         )
-        return Stream(opened(request, metadata=self._metadata), self._watchdog)
+        metadata = self._bearer.metadata()
+        return Stream(
+            opened(request, metadata=metadata), self._watchdog, partial(self._stream_failed, address, metadata)
+        )
+
+    def _stream_failed(self, address: str, metadata: Metadata, error: Any) -> None:
+        if is_denied(error) and metadata != self._bearer.metadata():
+            # The previous token was revoked or has expired; the caller reconnects with the new one.
+            raise Silence from None
+        self._renew_channel(address, error)
+
+    def _renew_channel(self, address: str, error: Any) -> None:
+        """Drops a channel that cannot connect if the TLS files have changed since it was opened."""
+        if not is_connect_failure(error):
+            return
+        with self._lock:
+            if address in self._channels and self._opened_with[address] is not self._tls.current():
+                # Another thread may be about to use it, so closing is left to the garbage collector.
+                del self._channels[address]
+                self._calls = {}
 
     def _channel(self, address: str) -> grpc.Channel:
         with self._lock:
             if address not in self._channels:
                 options = channel_options(address, self._try_timeout)
+                tls = self._opened_with[address] = self._tls.current()
                 self._channels[address] = (
-                    grpc.secure_channel(address, self._tls, options)
-                    if self._tls
-                    else grpc.insecure_channel(address, options)
+                    grpc.secure_channel(address, tls, options) if tls else grpc.insecure_channel(address, options)
                 )
             return self._channels[address]
 
@@ -82,7 +108,8 @@ class Connections:
 class Stream:
     """The answers of one call, one at a time."""
 
-    def __init__(self, call: Any, watchdog: "_Watchdog") -> None:
+    def __init__(self, call: Any, watchdog: "_Watchdog", on_error: Callable[[Any], None]) -> None:
+        self._on_error = on_error
         self._call = call
         self._watchdog = watchdog
 
@@ -91,9 +118,10 @@ class Stream:
         token = self._watchdog.expect(self._call, timeout)
         try:
             return next(self._call, None)
-        except grpc.RpcError:
+        except grpc.RpcError as error:
             if self._watchdog.has_bitten(token):
                 raise Silence from None
+            self._on_error(error)
             raise
         finally:
             self._watchdog.heard(token)

@@ -15,12 +15,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client's connections are protected, and who it is.
+ * A client's TLS configuration and credentials. A running client picks up renewed files: the token file at the next request, and
+ * the TLS files when it cannot connect with the previous ones.
  *
- * @param tls null = not encrypted
- * @param token shown with every call; null = none
+ * @param tls null for plaintext connections
+ * @param token sent with every request; null for none
+ * @param tokenFile the file from which the token was read, and is reloaded; null if the token is fixed
  */
-public record Access(@Nullable Tls tls, @Nullable String token) {
+public record Access(
+        @Nullable Tls tls, @Nullable String token, @Nullable Path tokenFile) {
     /** No TLS and no token. */
     public static final Access OPEN = new Access(null, null);
 
@@ -47,23 +50,33 @@ public record Access(@Nullable Tls tls, @Nullable String token) {
         }
     }
 
+    /** Creates an instance with a fixed token, or none. */
+    public Access(@Nullable Tls tls, @Nullable String token) {
+        this(tls, token, null);
+    }
+
     private static String bare(String text) {
         String token = JSON.matcher(Quotes.without(text)).replaceFirst("$1");
         return SCHEME.matcher(token).replaceFirst("");
     }
 
-    /** Encrypted. */
+    /** Returns an instance that uses TLS and sends no token. */
     public static Access of(Tls tls) {
         return new Access(tls, null);
     }
 
-    /** The same, showing a token. */
+    /** Returns a copy that uses this TLS configuration. */
+    public Access tls(Tls files) {
+        return new Access(files, token, tokenFile);
+    }
+
+    /** Returns a copy that sends this token. */
     public Access token(String shown) {
         return new Access(tls, shown);
     }
 
     /**
-     * The same, showing the token that a file holds.
+     * Returns a copy that sends the token in a file, and reloads it when the file changes.
      *
      * @throws IllegalArgumentException if the file cannot be read, or holds no token or more than one
      */
@@ -72,7 +85,7 @@ public record Access(@Nullable Tls tls, @Nullable String token) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("the token file " + file + " is empty");
         }
-        return token(text);
+        return new Access(tls, text, file);
     }
 
     private static String textOf(Path file) {
@@ -93,8 +106,8 @@ public record Access(@Nullable Tls tls, @Nullable String token) {
     }
 
     /**
-     * What these variables say: {@code STATEHOUSE_TLS_CA}, {@code STATEHOUSE_TLS_CERT} and {@code STATEHOUSE_TLS_KEY} name
-     * PEM files; {@code STATEHOUSE_TLS} set to {@code true} alone encrypts and believes the authorities that Java brings.
+     * Reads the environment. {@code STATEHOUSE_TLS_CA}, {@code STATEHOUSE_TLS_CERT} and {@code STATEHOUSE_TLS_KEY} name
+     * PEM files; {@code STATEHOUSE_TLS} set to {@code true} alone enables TLS with the JDK's default CAs.
      * {@code STATEHOUSE_TOKEN} is a token, {@code STATEHOUSE_TOKEN_FILE} a file that holds one; an empty one is no token, as
      * an empty variable is none, for nodes that ask for none.
      *
@@ -113,7 +126,7 @@ public record Access(@Nullable Tls tls, @Nullable String token) {
             return access.token(token);
         }
         String text = tokenFile == null ? "" : textOf(tokenFile);
-        return text.isEmpty() ? access : access.token(text);
+        return text.isEmpty() ? access : new Access(access.tls(), text, tokenFile);
     }
 
     /** A word that is not understood must not mean plain text. */

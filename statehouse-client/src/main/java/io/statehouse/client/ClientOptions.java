@@ -1,5 +1,6 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.Amounts;
 import io.statehouse.proto.text.Quotes;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public record ClientOptions(
             throw new IllegalArgumentException("a client needs 1 to " + ENDPOINTS_MAX + " endpoints");
         }
         if (access.tls() == null && endpoints.stream().anyMatch(NodeAddress::asksForTls)) {
-            access = new Access(new Tls(null, null, null), access.token());
+            access = access.tls(new Tls(null, null, null));
         }
         if (namespace.isEmpty()) {
             throw new IllegalArgumentException("namespace is empty");
@@ -268,10 +269,14 @@ public record ClientOptions(
     }
 
     private static Duration seconds(String text) {
-        return Amounts.duration(text, "s")
-                .filter(time -> !time.isZero())
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "STATEHOUSE_TIMEOUT is '" + text + "'; it must be seconds such as 2.5, and more than 0"));
+        try {
+            return Amounts.duration(text, "s")
+                    .filter(time -> !time.isZero())
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "STATEHOUSE_TIMEOUT is '" + text + "'; it must be seconds such as 2.5, and more than 0"));
+        } catch (AmbiguousAmountException e) {
+            throw new IllegalArgumentException("STATEHOUSE_TIMEOUT: " + e.getMessage(), e);
+        }
     }
 
     /** The options one by one, so that one of them can be changed. */

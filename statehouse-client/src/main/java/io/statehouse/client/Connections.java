@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,10 +34,8 @@ final class Connections implements AutoCloseable {
      */
     private static final long PING_SECONDS = 20;
 
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final ConcurrentHashMap<NodeAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NodeAddress, Opened> channels = new ConcurrentHashMap<>();
+    private final @Nullable BearerToken bearer;
     private final Access access;
     private final int answerBytesMax;
     private final @Nullable Executor callbacks;
@@ -46,9 +45,14 @@ final class Connections implements AutoCloseable {
     private volatile boolean hasOpened;
     private volatile boolean closed;
 
+    /** A channel, and the state of the TLS files when it was built. */
+    private record Opened(ManagedChannel channel, List<@Nullable FileStamp> tlsFiles) {}
+
     /** With null, gRPC's own pool runs the callbacks: a thread for each that is busy. */
     Connections(ClientOptions options, @Nullable Executor callbacks) {
         this.access = options.access();
+        String token = access.token();
+        this.bearer = token == null ? null : new BearerToken(token, access.tokenFile());
         this.answerBytesMax = options.answerBytesMax();
         this.transport = options.transport();
         this.loops = transport == Transport.OWN_THREADS ? new EventLoops() : null;
@@ -67,27 +71,53 @@ final class Connections implements AutoCloseable {
      * @throws IllegalArgumentException if none was ever opened: then the options are wrong, and to try again does not help
      */
     ManagedChannel to(NodeAddress endpoint) {
-        ManagedChannel channel = channels.computeIfAbsent(endpoint, this::open);
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.enterIdle();
+        Opened opened = channels.computeIfAbsent(endpoint, this::open);
+        if (opened.channel().getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+            return opened.channel();
         }
-        return channel;
+        opened.channel().enterIdle();
+        return channels.compute(endpoint, (at, failed) -> failed == null ? open(at) : renewed(at, failed))
+                .channel();
+    }
+
+    /** Replaces a channel whose TLS files have changed, unless they are unusable, as in the middle of a renewal. */
+    private Opened renewed(NodeAddress endpoint, Opened failed) {
+        if (failed.tlsFiles().equals(tlsFiles())) {
+            return failed;
+        }
+        try {
+            Opened renewed = open(endpoint);
+            failed.channel().shutdown();
+            return renewed;
+        } catch (IllegalStateException e) {
+            return failed;
+        }
+    }
+
+    private List<@Nullable FileStamp> tlsFiles() {
+        Tls tls = access.tls();
+        return tls == null
+                ? List.of()
+                : Arrays.asList(
+                        FileStamp.of(tls.authorities()), FileStamp.of(tls.certificate()), FileStamp.of(tls.key()));
     }
 
     /** Closes the connection to a discovered endpoint once its running calls have ended. */
     void drop(NodeAddress endpoint) {
-        ManagedChannel channel = channels.remove(endpoint);
-        if (channel != null) {
-            channel.shutdown();
+        Opened opened = channels.remove(endpoint);
+        if (opened != null) {
+            opened.channel().shutdown();
         }
     }
 
-    private ManagedChannel open(NodeAddress endpoint) {
+    private Opened open(NodeAddress endpoint) {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
         try {
-            ManagedChannel opened = build(endpoint);
+            // Taken before the files are read, so that a change in between is noticed.
+            List<@Nullable FileStamp> stamps = tlsFiles();
+            var opened = new Opened(build(endpoint), stamps);
             hasOpened = true;
             return opened;
         } catch (RuntimeException e) {
@@ -106,9 +136,8 @@ final class Connections implements AutoCloseable {
                 .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
                 // Given null, gRPC takes its own.
                 .executor(callbacks);
-        String token = access.token();
-        if (token != null) {
-            channel.intercept(sending(AUTHORIZATION, "Bearer " + token));
+        if (bearer != null) {
+            channel.intercept(bearer);
         }
         return channel.build();
     }
@@ -159,7 +188,7 @@ final class Connections implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        var open = channels.values().stream().toList();
+        var open = channels.values().stream().map(Opened::channel).toList();
         open.forEach(ManagedChannel::shutdownNow);
         try {
             awaitEnd(open, System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX));
