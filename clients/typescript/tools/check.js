@@ -83,6 +83,18 @@ function testAdapters(names, environment) {
   run("tests of langgraph-js", vitest, ["run", ...reporters, ...patterns], environment, LANGGRAPH);
 }
 
+/** Runs a few sequences of the differential tests, which is all that the quick layer has time for. */
+function testAdaptersBriefly(environment) {
+  run("build the client", process.execPath, ["tools/build.js"]);
+  for (const folder of OTHERS) {
+    install(folder);
+    if (compile(folder)) {
+      const examples = { STATEHOUSE_TEST_EXAMPLES: process.env.STATEHOUSE_TEST_EXAMPLES ?? "3" };
+      testFolder(folder, (file) => file === "differential.test.js", [], { ...environment, ...examples });
+    }
+  }
+}
+
 /** A name as a pattern that means just that. */
 const literal = (name) => name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 
@@ -115,6 +127,8 @@ async function test(isChosen, isLong, names) {
     if (isLong) {
       const { withReleasedData } = await import(join(HOME, "build/test/release-fixtures.js"));
       await withReleasedData((nodes) => testAdapters(names, { ...environment, STATEHOUSE_TEST_RELEASED: nodes.join(",") }));
+    } else if (names.length === 0) {
+      testAdaptersBriefly(environment);
     }
   } finally {
     await stop();
