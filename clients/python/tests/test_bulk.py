@@ -91,8 +91,9 @@ def test_values_stay_inline_unless_there_is_no_room() -> None:
     assert not plan(*[1000] * 1000).is_bulk
     wide = plan(*[200_000] * 24)
     assert (wide.is_bulk, wide.parts) == (True, {})
-    wider = plan(*[100_000] * 300, *[200_000] * 100).transaction["operations"]
-    assert ["parts" in one for one in wider] == [False] * 300 + [True] * 83 + [False] * 17
+    wider = plan(*[100_000] * 100, *[200_000] * 100).transaction["operations"]
+    assert ["parts" in one for one in wider] == [False] * 100 + [True] * 67 + [False] * 33
+    assert not plan(*[2000] * 12_000).parts
 
 
 def test_a_commit_above_the_ceiling_is_refused_before_anything_is_sent() -> None:

@@ -59,7 +59,9 @@ export function plan({ operations = [], conditions = [], readSet = [] }: Ask<Tra
   ) {
     return { isBulk: false, large: ordinary };
   }
-  const large = largest(sizes, BULK_BYTES_MAX - fixed, REFERENCE_BYTES);
+  // Inline bytes cost the node heap, so use only half the room unless that takes too many parts.
+  const lean = largest(sizes, BULK_BYTES_MAX / 2 - fixed, REFERENCE_BYTES);
+  const large = sumOf(lean, countParts) > BULK_PARTS_MAX ? largest(sizes, BULK_BYTES_MAX - fixed, REFERENCE_BYTES) : lean;
   requireAtMost("largeTransactionBytesMax", BULK_LARGE_BYTES_MAX, sumOf(large));
   if (sumOf(large, countParts) > BULK_PARTS_MAX) {
     requireAtMost("transactionBytesMax", BULK_BYTES_MAX, fixed + sum(sizes));

@@ -85,7 +85,10 @@ def plan(transaction: Fields) -> Plan:
     )
     if is_bulk:
         fixed = edits + sum(map(_key_bytes, operations))
-        large = _largest(sizes, _BULK_BYTES_MAX - fixed, _REFERENCE_BYTES)
+        # Inline bytes cost the node heap, so use only half the room unless that takes too many parts.
+        large = _largest(sizes, _BULK_BYTES_MAX // 2 - fixed, _REFERENCE_BYTES)
+        if sum(_count_parts(sizes[index]) for index in large) > _BULK_PARTS_MAX:
+            large = _largest(sizes, _BULK_BYTES_MAX - fixed, _REFERENCE_BYTES)
         _require("largeTransactionBytesMax", _BULK_LARGE_BYTES_MAX, sum(sizes[index] for index in large))
         if sum(_count_parts(sizes[index]) for index in large) > _BULK_PARTS_MAX:
             _require("transactionBytesMax", _BULK_BYTES_MAX, fixed + sum(sizes))

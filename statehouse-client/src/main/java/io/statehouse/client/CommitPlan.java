@@ -60,7 +60,10 @@ record CommitPlan(boolean isBulk, BitSet large) {
                 && ordinary.largeBytes <= LARGE_BYTES_MAX) {
             return new CommitPlan(false, ordinary.large);
         }
-        Split bulk = Split.of(sizes, fixed + values, BULK_BYTES_MAX, REFERENCE_BYTES);
+        // Inline bytes cost the node heap, so use only half the room unless that takes too many parts.
+        Split lean = Split.of(sizes, fixed + values, BULK_BYTES_MAX / 2, REFERENCE_BYTES);
+        Split bulk =
+                lean.parts > BULK_PARTS_MAX ? Split.of(sizes, fixed + values, BULK_BYTES_MAX, REFERENCE_BYTES) : lean;
         requireAtMost("largeTransactionBytesMax", BULK_LARGE_BYTES_MAX, bulk.largeBytes);
         requireAtMost(
                 "transactionBytesMax", BULK_BYTES_MAX, bulk.parts > BULK_PARTS_MAX ? fixed + values : bulk.inlineBytes);

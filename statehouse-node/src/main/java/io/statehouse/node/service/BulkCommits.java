@@ -11,6 +11,7 @@ import io.statehouse.statemachine.command.StorePart;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +29,11 @@ import java.util.function.Function;
 final class BulkCommits {
     private static final String SIZE_LIMIT = "bulkSerializedBytesMax";
     private static final Limits LIMITS = Limits.DEFAULT;
+
+    /** The leader holds the transaction, and apply its parts, events, rows and journal row, some of them in growing buffers. */
+    private static final long HEAP_PER_BYTE = 12;
+
+    private static final long HEAP_PER_OPERATION = 2_560;
 
     private final StateService state;
     private final ReplicatedLog log;
@@ -75,7 +81,7 @@ final class BulkCommits {
     private CompletableFuture<Reply> propose(CallContext caller, String namespace, CommitTransaction transaction) {
         String account = caller.authority().account();
         String upload = transaction.txnId().value();
-        List<byte[]> contents = split(BulkCodec.encode(transaction));
+        List<byte[]> contents = split(encode(transaction));
         int count = contents.size();
         BulkCommit bulk = new BulkCommit(
                 transaction.txnId(),
@@ -92,8 +98,30 @@ final class BulkCommits {
                 reply instanceof Reply.Done ? log.propose(account, bulk) : CompletableFuture.completedFuture(reply));
     }
 
-    private static List<byte[]> split(byte[] encoded) {
+    private static byte[] encode(CommitTransaction transaction) {
+        byte[] encoded = BulkCodec.encode(transaction);
         LimitGuard.atMost(SIZE_LIMIT, LIMITS.bulkSerializedBytesMax(), encoded.length);
+        requireHeap(
+                encoded.length,
+                transaction.operations().size(),
+                Runtime.getRuntime().maxMemory());
+        return encoded;
+    }
+
+    /** Refuses a commit that apply might not have the heap for: once it is in the log, every restart would fail on it again. */
+    static void requireHeap(long encodedBytes, int operations, long heapBytes) {
+        long needed = HEAP_PER_BYTE * encodedBytes + HEAP_PER_OPERATION * operations;
+        long max = heapBytes - heapBytes / 3;
+        if (needed > max) {
+            throw new ServiceException(
+                    ErrorKind.LIMIT_EXCEEDED,
+                    "this commit needs about " + needed + " bytes of heap, and the node allows " + max
+                            + "; give all members a larger heap (-Xmx), or commit less at once",
+                    Map.of("limit", "bulkHeapBytesMax", "max", Long.toString(max), "actual", Long.toString(needed)));
+        }
+    }
+
+    private static List<byte[]> split(byte[] encoded) {
         List<byte[]> parts = new ArrayList<>();
         for (int from = 0; from < encoded.length; from += LIMITS.partBytes()) {
             parts.add(Arrays.copyOfRange(encoded, from, Math.min(encoded.length, from + LIMITS.partBytes())));
