@@ -143,6 +143,16 @@ def test_direct_puts_may_fork_and_start_over(either: Saver) -> None:
     assert [one.config for one in either.list(root)] == [*reversed(written), first]
 
 
+def test_listing_outside_a_run_does_not_affect_direct_puts(saver: StatehouseSaver) -> None:
+    root = thread("t1", checkpoint_ns="")
+    latest = saver.put(root, {**empty_checkpoint(), "id": "2"}, {}, {})
+    assert list(saver.list(root, before=latest, limit=1)) == []
+    saver.put(root, {**empty_checkpoint(), "id": "1"}, {}, {})
+    found = saver.get_tuple(root)
+    assert found is not None
+    assert found.config == latest
+
+
 def test_direct_put_after_clearing_an_empty_thread(either: Saver) -> None:
     root = thread("t1", checkpoint_ns="")
     assert either.get_tuple(root) is None

@@ -14,7 +14,7 @@ from . import _index, _reads
 from ._checkpoints import Checkpoints, item_numbers
 from ._flows import Emit, Flow, Request
 from ._matching import field_of
-from ._memory import Head, Parent, unique
+from ._memory import Head, Parent, comes_from_run, unique
 from ._names import Place, agent, thread
 
 _PAGE = 100
@@ -75,7 +75,6 @@ class Listing:
         bound: Mapping[str, Any] = before.get("configurable", before) if before else {}
         self._before = str(bound.get("checkpoint_id") or "")
         self._left = limit
-        self._is_single = limit == 1
         self._namespace: str | None = None
         self._id = ""
         self._page: list[Listed] = []
@@ -89,7 +88,7 @@ class Listing:
             return
         if named.get("thread_id") is None:
             yield from self._all_threads()
-        elif self._is_single and self._namespace is not None:
+        elif self._left == 1 and self._namespace is not None and config and comes_from_run(config):
             yield from self._starting_point(Place(str(named["thread_id"]), self._namespace))
         else:
             yield from self._merge([str(named["thread_id"])])

@@ -6,6 +6,8 @@ from dataclasses import dataclass, field, replace
 from threading import Lock
 from typing import Any
 
+from langchain_core.runnables import RunnableConfig
+
 from statehouse import Entry
 
 from ._names import Place
@@ -128,6 +130,11 @@ class Memory:
         """Whether this run stored the subgraph checkpoint."""
         with self._lock:
             return run is not None and self._runs.get(place) is run
+
+
+def comes_from_run(config: RunnableConfig) -> bool:
+    """Whether a graph run is calling, which passes its runtime in the config."""
+    return any(name.startswith("__pregel_") for name in config["configurable"])
 
 
 def unique(id: str) -> str:

@@ -31,7 +31,7 @@ from . import _index, _reads, _transcripts, _versions
 from ._checkpoints import Checkpoints
 from ._codec import READABLE, Codec, text
 from ._flows import Flow, commit
-from ._memory import Head, Memory, Parent, Ticket, unique
+from ._memory import Head, Memory, Parent, Ticket, comes_from_run, unique
 from ._names import DELETED, Place, unescape
 from ._values import Division
 from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
@@ -62,7 +62,7 @@ class Writer:
         new_versions: ChannelVersions,
     ) -> Flow[RunnableConfig]:
         """Stores a checkpoint atomically."""
-        origin, is_run = Place.of(config), _is_run(config)
+        origin, is_run = Place.of(config), comes_from_run(config)
         # A run passes its own id object to the next put. Any other caller passes the one that is returned.
         place = origin.at(str(checkpoint["id"]) if is_run else unique(checkpoint["id"]))
         checkpoint = _versions.uniform(checkpoint)
@@ -99,7 +99,7 @@ class Writer:
                 return place.config
             record = fields | {"values": _divide(division, checkpoint, new_versions, parent.record)}
             # As in other savers, importing an old checkpoint does not make it the latest.
-            is_latest = is_run or is_guarded or origin.id == head.newest or place.id > head.newest
+            is_latest = is_run or origin.id == head.newest or place.id > head.newest
             try:
                 newest = place.id if is_latest else head.newest
                 written = yield from self._store(place, newest, head, parent, division, record, transcripts)
@@ -195,7 +195,7 @@ class Writer:
         yield from self._start_index()
         # A run may store a task's writes before the checkpoint that they belong to, and then has no ticket for it.
         ticket = self.memory.ticket(place)
-        since = ticket.head.since if ticket else self.memory.since(place.thread_id) if _is_run(config) else None
+        since = ticket.head.since if ticket else self.memory.since(place.thread_id) if comes_from_run(config) else None
         try:
             yield from _commit_writes(place, operations, since)
         except Conflict:
@@ -214,11 +214,6 @@ def batches(puts: Iterable[Put]) -> list[list[Put]]:
         found[-1].append(put)
         size += length
     return found
-
-
-def _is_run(config: RunnableConfig) -> bool:
-    """Whether a graph run is calling, which passes its runtime in the config."""
-    return any(name.startswith("__pregel_") for name in config["configurable"])
 
 
 def _commit_writes(place: Place, operations: Sequence[Put | PutIfAbsent], since: int | None) -> Flow[None]:
