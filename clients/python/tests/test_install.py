@@ -65,7 +65,7 @@ def test_a_package_is_whole_as_a_wheel_and_as_sources(package: str, packed: Path
         str(file.relative_to(source)) for file in source.rglob("*") if file.suffix in (".py", ".typed", ".binpb")
     ]
     assert set(written) <= set(in_wheel)
-    assert any(file.endswith("/LICENSE") for file in in_wheel)
+    assert {"LICENSE", "NOTICE"} <= {file.rpartition("/")[2] for file in in_wheel}
     root = sources.name.removesuffix(".tar.gz")
     assert {f"{root}/{file}" for file in ("pyproject.toml", "README.md", *(f"src/{one}" for one in written))} <= set(
         in_sources
