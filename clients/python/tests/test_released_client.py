@@ -31,7 +31,7 @@ with Client(address, namespace=namespace, timeout=60) as db:
 
     db.sessions.create("talk")
     db.sessions.append("talk", "user_message", "hello")
-    assert db.sessions.state("talk").event_count == 1
+    assert db.sessions.state("talk").version == 1
     with db.leases("w").held("door") as lease:
         db.commit(Put("ada", "open", True), fence=lease)
     approvals = db.approvals("buyer")

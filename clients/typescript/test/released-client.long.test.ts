@@ -28,7 +28,7 @@ test("the released client works", async (context) => {
   assert.deepEqual((await db.get("ada", "plan")).value, { step: 1 });
   const operations: number[] = [];
   for await (const event of db.replay("ada")) {
-    operations.push(event.changes.length);
+    operations.push(event.operations.length);
   }
   assert.deepEqual(operations, [2]);
 
@@ -38,7 +38,7 @@ test("the released client works", async (context) => {
   }
   await db.sessions.create({ id: "talk" });
   await db.sessions.append("talk", "user_message", "hello");
-  assert.equal((await db.sessions.state("talk")).eventCount, 1);
+  assert.equal((await db.sessions.state("talk")).version, 1);
 
   await db.timelines.create("try");
   await db.with({ timeline: "try" }).put("ada", "idea", "walk");
