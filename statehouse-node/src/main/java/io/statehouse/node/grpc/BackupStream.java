@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.service.BackupService;
-import io.statehouse.node.service.Refusals;
 import io.statehouse.proto.v1.BackupBegin;
 import io.statehouse.proto.v1.BackupChunk;
 import io.statehouse.proto.v1.BackupFile;
@@ -43,11 +42,8 @@ final class BackupStream extends HoldingStream<BackupService.Backup, BackupChunk
             send(BackupChunk.newBuilder().setPiece(piece(piece)).build());
             return;
         }
-        BackupChunk last = BackupChunk.newBuilder().setEnd(manifest(from)).build();
-        if (last.getSerializedSize() > limits.responseBytesMax()) {
-            throw Refusals.limitExceeded("responseBytesMax", limits.responseBytesMax(), last.getSerializedSize());
-        }
-        finish(from, last);
+        // Exempt from the response limit, which 80,000 files exceed: like a single value, the manifest cannot be split.
+        finish(from, BackupChunk.newBuilder().setEnd(manifest(from)).build());
     }
 
     @Override
