@@ -73,6 +73,9 @@ public final class FeatureLevel {
     /** Members present a forwarding key with the commits of agent methods; the log itself is the same. */
     public static final int FORWARDING_KEYS = 10;
 
+    /** Delete events on a timeline for inherited values that expire. */
+    public static final int INHERITED_EXPIRY = 10;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 10;
 

@@ -221,7 +221,7 @@ final class Execution {
             budget = EntryBudget.at(raise.level());
             heads.learnFeatureLevel(raise.level());
         }
-        if (applied.featureLevel() < FeatureLevel.BOUNDED_STEPS && raise.level() >= FeatureLevel.BOUNDED_STEPS) {
+        if (applied.featureLevel() < FeatureLevel.INHERITED_EXPIRY && raise.level() >= FeatureLevel.INHERITED_EXPIRY) {
             Timelines.all(unit).forEach(timeline -> InheritedDeadlines.schedule(timeline, applied.commitTs(), unit));
         }
         applied = applied.withFeatureLevel(raise.level());
@@ -355,7 +355,7 @@ final class Execution {
     private Reply create(CreateTimeline create, CommitPoint point) {
         TimelineChanges.Outcome outcome = new TimelineChanges(point, unit).create(create);
         LivingTimeline made = outcome.commit() == null ? null : Timelines.find(unit, create.namespace(), create.name());
-        if (made != null && applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+        if (made != null && applied.featureLevel() >= FeatureLevel.INHERITED_EXPIRY) {
             InheritedDeadlines.schedule(made, applied.commitTs(), unit);
         }
         return take(outcome);

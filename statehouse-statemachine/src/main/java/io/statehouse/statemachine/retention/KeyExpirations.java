@@ -74,7 +74,7 @@ public final class KeyExpirations {
             if (heads.headOf(key).expiresMillis() == expiresMillis) {
                 due.add(key);
             }
-            if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
+            if (applied.featureLevel() >= FeatureLevel.INHERITED_EXPIRY) {
                 var others = timelines.computeIfAbsent(key.agent().namespace(), name -> Timelines.all(unit, name));
                 passOn(key, expiresMillis, others, heads, unit);
                 checks.spend(others.size());

@@ -131,7 +131,7 @@ public final class NaiveState {
         }
         if (command instanceof RaiseFeatureLevel raise) {
             replies.raise(raise.level());
-            if (!inheritsExpiry && raise.level() >= FeatureLevel.BOUNDED_STEPS) {
+            if (!inheritsExpiry && raise.level() >= FeatureLevel.INHERITED_EXPIRY) {
                 inheritsExpiry = true;
                 timelines.living().keySet().forEach(timeline -> deadlineScans.put(timeline, commits.size()));
             }
