@@ -12,6 +12,7 @@ from weakref import WeakSet
 import grpc
 from grpc import aio
 
+from .. import _fork
 from .._channels import Credentials, channel_options, is_connect_failure, is_denied
 from .._tokens import Bearer, Metadata
 from .._wire import Method
@@ -98,6 +99,7 @@ class Connections:
         loop = asyncio.get_running_loop()
         opened = self._loops.get(loop)
         if opened is None:
+            _fork.require_asyncio_usable()
             # Other threads may begin to use the client in loops of their own meanwhile.
             for other in list(self._loops):
                 if other.is_closed():
@@ -113,6 +115,7 @@ class Connections:
             channels[address] = (
                 aio.secure_channel(address, tls, options) if tls else aio.insecure_channel(address, options)
             )
+            _fork.track(channels[address])
         return channels[address]
 
     async def close(self) -> None:

@@ -1,0 +1,37 @@
+"""Detects a process that was forked while asyncio channels existed.
+
+gRPC serves all asyncio channels from one polling thread, which a forked child does not have. A call there would hang or
+crash, even on a new channel and with gRPC's fork support enabled.
+"""
+
+import os
+from weakref import WeakSet
+
+from grpc import aio
+
+_channels: WeakSet[aio.Channel] = WeakSet()
+_is_broken = False
+
+
+def track(channel: aio.Channel) -> None:
+    """Records a channel for as long as it exists."""
+    _channels.add(channel)
+
+
+def require_asyncio_usable() -> None:
+    """Raises `RuntimeError` if this process was forked while its parent had an asyncio channel."""
+    if _is_broken:
+        raise RuntimeError(
+            "this process was forked after its parent used Statehouse with asyncio, which gRPC does not support; "
+            "make the first call after the fork (under gunicorn --preload, in a worker's startup hook), "
+            'or start workers with the "spawn" method'
+        )
+
+
+def _after_fork() -> None:
+    global _is_broken  # noqa: PLW0603
+    _is_broken = _is_broken or bool(_channels)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)

@@ -1,0 +1,34 @@
+"""Workers that are forked from a preloaded parent."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+
+from statehouse import Client
+
+PROGRAM = """
+import asyncio, multiprocessing, sys
+from statehouse import AsyncClient
+
+db = AsyncClient(sys.argv[1], namespace=sys.argv[2])
+
+def work():
+    print("worker read", asyncio.run(db.get("ada", "plan")).exists, flush=True)
+
+if sys.argv[3] == "warm":
+    asyncio.run(db.get("ada", "plan"))
+worker = multiprocessing.get_context("fork").Process(target=work)
+worker.start()
+worker.join(50)
+worker.kill()
+"""
+
+
+@pytest.mark.parametrize(("parent", "expected"), [("cold", "worker read False"), ("warm", "first call after the fork")])
+def test_a_forked_asyncio_worker_works_or_names_the_remedy(db: Client, parent: str, expected: str) -> None:
+    command = [sys.executable, "-c", PROGRAM, os.environ["STATEHOUSE_TEST_ADDRESS"], db.namespace, parent]
+    run = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+
+    assert expected in run.stdout + run.stderr
