@@ -51,7 +51,8 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <!-- Generated code refuses an older runtime, and Spring Boot and Quarkus choose the runtime of an application. -->
+          <protocVersion>4.32.1</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
