@@ -15,7 +15,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <spring-ai.version>2.0.3</spring-ai.version>
+    <spring-ai.version>2.1.1</spring-ai.version>
     <spring-boot.version>4.2.0</spring-boot.version>
   </properties>
 

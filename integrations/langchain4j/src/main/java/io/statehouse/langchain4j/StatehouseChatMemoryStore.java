@@ -12,7 +12,6 @@ import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.memory.Conversations;
 import io.statehouse.memory.Conversations.Step;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -48,10 +47,8 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
         conversations.save(id, request(id), all, step(messages));
     }
 
-    /** JSON has no form for half of an emoji, such as a text ends with that was shortened: it becomes a question mark. */
     private static Json json(ChatMessage message) {
-        byte[] utf8 = ChatMessageSerializer.messageToJson(message).getBytes(StandardCharsets.UTF_8);
-        return Json.parse(new String(utf8, StandardCharsets.UTF_8));
+        return Json.parse(ChatMessageSerializer.messageToJson(message));
     }
 
     /** What names the request: each call of an AI service has an id of its own. Otherwise only the memory has one. */

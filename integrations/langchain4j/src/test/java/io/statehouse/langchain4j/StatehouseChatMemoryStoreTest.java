@@ -89,7 +89,7 @@ class StatehouseChatMemoryStoreTest {
 
         store.updateMessages("trip", texts("sunny 😀".substring(0, 7)));
 
-        assertThat(store.getMessages("trip")).isEqualTo(texts("sunny ?"));
+        assertThat(store.getMessages("trip")).isEqualTo(texts("sunny 😀".substring(0, 7)));
     }
 
     @ParameterizedTest

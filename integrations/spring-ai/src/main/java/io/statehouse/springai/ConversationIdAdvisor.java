@@ -15,6 +15,7 @@ import reactor.core.publisher.Flux;
  *
  * <p>Answers that are streamed come on any thread, and an application may have one String for all requests of a user.
  */
+@SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class ConversationIdAdvisor implements CallAdvisor, StreamAdvisor {
     @Override
     public ChatClientResponse adviseCall(ChatClientRequest request, CallAdvisorChain chain) {

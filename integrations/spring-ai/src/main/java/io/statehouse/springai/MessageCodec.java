@@ -19,12 +19,16 @@ import org.springframework.ai.chat.messages.ToolResponseMessage.ToolResponse;
 import org.springframework.ai.chat.messages.UserMessage;
 import org.springframework.ai.content.Media;
 import org.springframework.ai.content.MediaContent;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.MimeType;
 
-/** Messages as JSON and back: their text, media, calls of tools and the answers to them, and their metadata. */
+/** Converts messages to JSON and back, with their text, media, tool calls, tool results, parts and metadata. */
 final class MessageCodec {
     /** Each message adds it to its metadata itself. */
     private static final String TYPE_IN_METADATA = "messageType";
+
+    private static final boolean HAS_PARTS = ClassUtils.isPresent(
+            "org.springframework.ai.chat.messages.part.MessagePart", Message.class.getClassLoader());
 
     private MessageCodec() {}
 
@@ -53,7 +57,11 @@ final class MessageCodec {
         Map<String, Object> metadata = new LinkedHashMap<>(message.getMetadata());
         metadata.remove(TYPE_IN_METADATA);
         putIfAny(fields, "metadata", PlainValues.of(metadata));
-        return Json.of(PlainValues.wellFormed(fields));
+        // Parts are stored only if the other fields lose something, so most messages keep the format of Spring AI 2.0.
+        if (HAS_PARTS && !PartsCodec.encode(message).equals(PartsCodec.encode(withoutParts(fields)))) {
+            fields.put("parts", PartsCodec.encode(message));
+        }
+        return Json.of(fields);
     }
 
     private static void putIfAny(Map<String, Object> fields, String name, @Nullable Object value) {
@@ -62,7 +70,7 @@ final class MessageCodec {
         }
     }
 
-    private static Map<String, Object> encode(ToolCall call) {
+    static Map<String, Object> encode(ToolCall call) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", call.id());
         fields.put("type", call.type());
@@ -79,7 +87,7 @@ final class MessageCodec {
         return fields;
     }
 
-    private static Map<String, Object> encode(Media media) {
+    static Map<String, Object> encode(Media media) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("type", media.getMimeType().toString());
         putIfAny(fields, "id", media.getId());
@@ -94,12 +102,17 @@ final class MessageCodec {
 
     static Message decode(Json json) {
         Map<String, @Nullable Object> fields = json.toMap();
+        Message message = withoutParts(fields);
+        return HAS_PARTS && fields.containsKey("parts") ? PartsCodec.withParts(message, fields) : message;
+    }
+
+    private static Message withoutParts(Map<?, ?> fields) {
         String text = (String) fields.get("text");
         Map<String, Object> metadata = PlainValues.read(fields.get("metadata"));
         return switch (MessageType.valueOf(text(fields, "type").toUpperCase(Locale.ROOT))) {
             case USER ->
                 UserMessage.builder()
-                        .text(text(fields, "text"))
+                        .text(text == null ? "" : text)
                         .media(media(fields))
                         .metadata(metadata)
                         .build();
@@ -125,11 +138,11 @@ final class MessageCodec {
 
     // Some models give calls no ids, though the types of the framework ask for them.
     @SuppressWarnings("NullAway")
-    private static String text(Map<?, ?> fields, String name) {
+    static String text(Map<?, ?> fields, String name) {
         return (String) fields.get(name);
     }
 
-    private static <T> List<T> all(Map<?, ?> fields, String name, Function<Map<?, ?>, T> decoder) {
+    static <T> List<T> all(Map<?, ?> fields, String name, Function<Map<?, ?>, T> decoder) {
         List<T> decoded = new ArrayList<>();
         if (fields.get(name) instanceof List<?> elements) {
             elements.forEach(element -> decoded.add(decoder.apply((Map<?, ?>) element)));
@@ -137,7 +150,7 @@ final class MessageCodec {
         return decoded;
     }
 
-    private static ToolCall toolCall(Map<?, ?> fields) {
+    static ToolCall toolCall(Map<?, ?> fields) {
         return new ToolCall(text(fields, "id"), text(fields, "type"), text(fields, "name"), text(fields, "arguments"));
     }
 
@@ -149,7 +162,7 @@ final class MessageCodec {
         return all(fields, "media", MessageCodec::medium);
     }
 
-    private static Media medium(Map<?, ?> fields) {
+    static Media medium(Map<?, ?> fields) {
         Media.Builder medium = Media.builder().mimeType(MimeType.valueOf(text(fields, "type")));
         if (fields.get("id") instanceof String id) {
             medium.id(id);

@@ -1,7 +1,6 @@
 package io.statehouse.springai;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -45,24 +44,6 @@ final class PlainValues {
                 || value instanceof Long
                 || value instanceof BigDecimal;
         return isPlain ? value : String.valueOf(value);
-    }
-
-    /** JSON has no form for half of an emoji, such as a text ends with that was shortened: it becomes a question mark. */
-    static @Nullable Object wellFormed(@Nullable Object value) {
-        if (value instanceof String text) {
-            return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-        }
-        if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            map.forEach((name, field) -> fields.put(String.valueOf(wellFormed(name)), wellFormed(field)));
-            return fields;
-        }
-        if (value instanceof List<?> elements) {
-            List<@Nullable Object> list = new ArrayList<>();
-            elements.forEach(element -> list.add(wellFormed(element)));
-            return list;
-        }
-        return value;
     }
 
     /** The metadata of a message, of which none is null; there may be none. */

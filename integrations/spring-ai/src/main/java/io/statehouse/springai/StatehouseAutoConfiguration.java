@@ -23,6 +23,7 @@ import org.springframework.core.env.Environment;
 // Otherwise that one would keep the conversations in memory.
 @AutoConfiguration(beforeName = "org.springframework.ai.model.chat.memory.autoconfigure.ChatMemoryAutoConfiguration")
 @EnableConfigurationProperties(StatehouseProperties.class)
+@SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public class StatehouseAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -36,8 +37,9 @@ public class StatehouseAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(ChatMemoryRepository.class)
-    StatehouseChatMemoryRepository statehouseChatMemoryRepository(StatehouseClient client) {
-        return new StatehouseChatMemoryRepository(client);
+    StatehouseChatMemoryRepository statehouseChatMemoryRepository(StatehouseClient client, Environment environment) {
+        String timeline = environment.getProperty("statehouse.timeline", "");
+        return new StatehouseChatMemoryRepository(timeline.isEmpty() ? client : client.onTimeline(timeline));
     }
 
     /** What tells the requests of chat clients apart, where the application has them. */

@@ -18,6 +18,7 @@ import org.springframework.util.Assert;
  * io.statehouse.memory.ConversationTakenOverException}. Which request a message belongs to tell the String that is the conversation's id,
  * if each request has one of its own, as with {@link ConversationIdAdvisor}, and otherwise the thread.
  */
+@SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class StatehouseChatMemoryRepository implements ChatMemoryRepository {
     private final Conversations conversations;
 

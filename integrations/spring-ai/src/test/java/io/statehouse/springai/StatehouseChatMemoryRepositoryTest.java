@@ -51,6 +51,7 @@ import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 
 @StatehouseTest
+@SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 class StatehouseChatMemoryRepositoryTest {
     private static final int REQUESTS = 12;
 
@@ -122,9 +123,9 @@ class StatehouseChatMemoryRepositoryTest {
 
         assertThat(repository.findByConversationId("trip"))
                 .containsExactly(
-                        new UserMessage("sunny ?"),
+                        new UserMessage(cut),
                         ToolResponseMessage.builder()
-                                .responses(List.of(new ToolResponse("call-1", "weather", "sunny ?")))
+                                .responses(List.of(new ToolResponse("call-1", "weather", cut)))
                                 .build());
     }
 
@@ -254,6 +255,21 @@ class StatehouseChatMemoryRepositoryTest {
             // As its message says: the request is sent again.
             return false;
         }
+    }
+
+    @Test
+    void theTimelinePropertyKeepsConversationsOffMain(StatehouseClient client) {
+        client.timelines().create("try");
+
+        application()
+                .withBean(StatehouseClient.class, () -> client)
+                .withPropertyValues("statehouse.timeline=try")
+                .run(context -> context.getBean(ChatMemory.class).add("trip", new UserMessage("hello")));
+
+        assertThat(new StatehouseChatMemoryRepository(client).findConversationIds())
+                .isEmpty();
+        assertThat(new StatehouseChatMemoryRepository(client.onTimeline("try")).findConversationIds())
+                .containsExactly("trip");
     }
 
     private static ApplicationContextRunner application() {
