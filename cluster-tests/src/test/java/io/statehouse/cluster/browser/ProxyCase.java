@@ -86,7 +86,7 @@ class ProxyCase {
         assumeTrue(Browser.obstacle().isEmpty(), Browser.obstacle());
         try (var client = cluster.client();
                 var browser = new Browser(Files.createDirectory(directory.resolve("browser")))) {
-            client.put("proxied-agent", "k", Json.of(1));
+            client.withTimeout(Browser.PATIENCE).put("proxied-agent", "k", Json.of(1));
             browser.open("http://127.0.0.1:" + plainPort + "/statehouse/ui");
             browser.await("proxied-agent");
             browser.ask("[1, 2, 3, 4, 5].map(n => document.cookie = `sso${n}=${'c'.repeat(4000)}; path=/`).length");
