@@ -12,7 +12,6 @@ from pathlib import Path
 from soak_cluster import ROOT, Clock, Node, wait_until
 from soak_report import COMMITS, MIB, STORE, Report
 from soak_workload import Worker
-
 from statehouse import Client
 
 NAMESPACE = "soak"
@@ -77,7 +76,9 @@ class Soak:
         for node in self._nodes:
             self._verify(node)
         written = sum(worker.written_bytes for worker in self._workers)
-        print(f"{backup.commit_ts:,} commits with {written / MIB:,.0f} MiB of values; backup of {backup.bytes / MIB:,.0f} MiB")
+        print(
+            f"{backup.commit_ts:,} commits with {written / MIB:,.0f} MiB of values; backup of {backup.bytes / MIB:,.0f} MiB"
+        )
 
     def _burst(self, worker: Worker) -> None:
         for _ in range(self._options.tasks):
@@ -119,7 +120,10 @@ class Soak:
             for operation in ("put", "get", "list", "turn"):
                 self.report.add(f"p99 {operation}, ms", round_, *worker.latencies[operation])
             worker.latencies.clear()
-        print(f"day {self._clock.offset.days:3}: {commits:,} commits, {len(files)} files, {store / MIB:.1f} MiB", flush=True)
+        print(
+            f"day {self._clock.offset.days:3}: {commits:,} commits, {len(files)} files, {store / MIB:.1f} MiB",
+            flush=True,
+        )
 
     def _restart(self, round_: int, number: int) -> None:
         node = self._nodes[1 + number % 2]

@@ -11,7 +11,6 @@ from typing import Annotated, TypedDict
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.graph import START, StateGraph
-
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse import Append, Client, DeletePrefix, Put
 

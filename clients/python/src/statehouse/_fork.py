@@ -29,7 +29,7 @@ def require_asyncio_usable() -> None:
 
 
 def _after_fork() -> None:
-    global _is_broken  # noqa: PLW0603
+    global _is_broken
     _is_broken = _is_broken or bool(_channels)
 
 
