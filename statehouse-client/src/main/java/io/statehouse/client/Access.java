@@ -15,16 +15,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's TLS configuration and credentials. A running client picks up renewed files: the token file at the next request, and
- * the TLS files when it cannot connect with the previous ones.
+ * A client's TLS configuration and credentials.
  *
- * @param tls null for plaintext connections
- * @param token sent with every request; null for none
- * @param tokenFile the file from which the token was read, and is reloaded; null if the token is fixed
+ * <p>A running client picks up renewed files: the token file at the next request, and the TLS files when it cannot
+ * connect with the previous ones.
+ *
+ * @param tls the TLS configuration, or null for plaintext connections
+ * @param token the token sent with every request, or null for none
+ * @param tokenFile the file from which the token was read and is reloaded, or null if the token is fixed
  */
 public record Access(
         @Nullable Tls tls, @Nullable String token, @Nullable Path tokenFile) {
-    /** No TLS and no token. */
+    /** Plaintext connections without a token. */
     public static final Access OPEN = new Access(null, null);
 
     private static final int TOKEN_FILE_BYTES_MAX = 1 << 16;
@@ -35,7 +37,11 @@ public record Access(
     /** What {@code statehousectl token create --json} prints. */
     private static final Pattern JSON = Pattern.compile("^\\{.*\"token\"\\s*:\\s*\"([^\"]+)\".*\\}$", Pattern.DOTALL);
 
-    /** Takes the quotes and blanks around a token away, and refuses what no token has: it comes from where it was copied. */
+    /**
+     * Normalizes a pasted token by removing surrounding quotes, whitespace and a {@code Bearer} prefix.
+     *
+     * @throws IllegalArgumentException if the token contains whitespace, control characters or non-ASCII characters
+     */
     public Access {
         token = token == null ? null : bare(token);
         if (token != null) {
@@ -50,7 +56,12 @@ public record Access(
         }
     }
 
-    /** Creates an instance with a fixed token, or none. */
+    /**
+     * Creates an instance with a fixed token, or none.
+     *
+     * @param tls the TLS configuration, or null for plaintext connections
+     * @param token the token sent with every request, or null for none
+     */
     public Access(@Nullable Tls tls, @Nullable String token) {
         this(tls, token, null);
     }
@@ -60,25 +71,38 @@ public record Access(
         return SCHEME.matcher(token).replaceFirst("");
     }
 
-    /** Returns an instance that uses TLS and sends no token. */
+    /**
+     * {@return an instance that uses TLS and sends no token}
+     *
+     * @param tls the TLS configuration
+     */
     public static Access of(Tls tls) {
         return new Access(tls, null);
     }
 
-    /** Returns a copy that uses this TLS configuration. */
+    /**
+     * {@return a copy that uses the given TLS configuration}
+     *
+     * @param files the TLS configuration
+     */
     public Access tls(Tls files) {
         return new Access(files, token, tokenFile);
     }
 
-    /** Returns a copy that sends this token. */
+    /**
+     * {@return a copy that sends the given token}
+     *
+     * @param shown the access token
+     */
     public Access token(String shown) {
         return new Access(tls, shown);
     }
 
     /**
-     * Returns a copy that sends the token in a file, and reloads it when the file changes.
+     * {@return a copy that sends the token stored in a file and reloads it when the file changes}
      *
-     * @throws IllegalArgumentException if the file cannot be read, or holds no token or more than one
+     * @param file the token file
+     * @throws IllegalArgumentException if the file cannot be read or does not contain exactly one token
      */
     public Access tokenOf(Path file) {
         String text = textOf(file);
@@ -106,12 +130,17 @@ public record Access(
     }
 
     /**
-     * Reads the environment. {@code STATEHOUSE_TLS_CA}, {@code STATEHOUSE_TLS_CERT} and {@code STATEHOUSE_TLS_KEY} name
-     * PEM files; {@code STATEHOUSE_TLS} set to {@code true} alone enables TLS with the JDK's default CAs.
-     * {@code STATEHOUSE_TOKEN} is a token, {@code STATEHOUSE_TOKEN_FILE} a file that holds one; an empty one is no token, as
-     * an empty variable is none, for nodes that ask for none.
+     * Reads the TLS configuration and the token from environment variables.
      *
-     * @throws IllegalArgumentException if they do not fit together
+     * <p>{@code STATEHOUSE_TLS_CA}, {@code STATEHOUSE_TLS_CERT} and {@code STATEHOUSE_TLS_KEY} name PEM files. Setting
+     * only {@code STATEHOUSE_TLS} to {@code true} enables TLS with the JDK's default CAs. {@code STATEHOUSE_TOKEN} is a
+     * token and takes precedence over {@code STATEHOUSE_TOKEN_FILE}, which names a token file. An empty variable or
+     * token file means no token.
+     *
+     * @param environment the variables, such as {@code System.getenv()}
+     * @return the configured access
+     * @throws IllegalArgumentException if a variable is invalid, the token file cannot be read, or only one of
+     *     certificate and key is set
      */
     public static Access fromEnvironment(Map<String, String> environment) {
         boolean isWanted = isWanted(ClientOptions.present(environment, "STATEHOUSE_TLS"));
@@ -142,7 +171,7 @@ public record Access(
         return text == null ? null : TypedPath.of(text);
     }
 
-    /** Never the token. */
+    /** {@return a description in which the token is masked} */
     @Override
     public String toString() {
         return "Access[tls=" + tls + ", token=" + (token == null ? "none" : "********") + "]";

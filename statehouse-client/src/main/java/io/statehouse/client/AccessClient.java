@@ -22,9 +22,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls about access tokens. Got from {@link StatehouseClient#access()}, shares its connections and ends with it.
+ * Manages access tokens. Obtain an instance from {@link StatehouseClient#access()}. It shares that client's connections
+ * and is closed with it.
  *
- * <p>They throw {@link StatehouseException}; with PERMISSION_DENIED when the caller is not admin of all that a token grants.
+ * <p>Calls throw {@link StatehouseException} on failure. Creating or revoking a token is refused with
+ * {@code PERMISSION_DENIED} unless the caller is an admin of every namespace that the token covers.
  */
 public final class AccessClient {
     private static final int SECRET_BYTES = 32;
@@ -38,19 +40,26 @@ public final class AccessClient {
     }
 
     /**
-     * Makes a token. Its secret is made here and the server hears its hash only, so this is the one time it is seen.
+     * Creates a token that does not expire. The secret is generated locally and only its hash is sent to the server, so
+     * it cannot be retrieved later.
      *
-     * @param name who shows it: a-z 0-9 _ -, at most 63
-     * @return the token, to be given to {@link Access#token}
+     * @param name the token's name: up to 63 characters from {@code a-z 0-9 _ -}
+     * @param grants the roles that the token grants
+     * @return the token, for use with {@link Access#token(String)}
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public String createToken(String name, List<TokenGrant> grants) {
         return createToken(name, grants, Duration.ZERO);
     }
 
     /**
-     * The same of a token that expires.
+     * Creates a token with a limited lifetime; see {@link #createToken(String, List)}.
      *
-     * @param life from now, by the clocks of the cluster; zero = it does not expire
+     * @param name the token's name: up to 63 characters from {@code a-z 0-9 _ -}
+     * @param grants the roles that the token grants
+     * @param life the lifetime, measured from now by the cluster's clock, or zero for no expiry
+     * @return the token, for use with {@link Access#token(String)}
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public String createToken(String name, List<TokenGrant> grants, Duration life) {
         byte[] random = new byte[SECRET_BYTES];
@@ -68,7 +77,12 @@ public final class AccessClient {
         return "sh1." + name + "." + secret;
     }
 
-    /** Makes a token worthless. One that does not exist is no error for an admin of all namespaces. */
+    /**
+     * Revokes a token. For an admin of all namespaces, revoking a token that does not exist is not an error.
+     *
+     * @param name the token's name
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     */
     public void revokeToken(String name) {
         String id = ids.next();
         var request = RevokeTokenRequest.newBuilder().setName(name).setTxnId(id).build();
@@ -76,8 +90,9 @@ public final class AccessClient {
     }
 
     /**
-     * The quota of a namespace.
+     * {@return the quota and usage of a namespace}
      *
+     * @param namespace the namespace
      * @deprecated use {@link StatehouseClient#quotas()}
      */
     @Deprecated
@@ -88,6 +103,10 @@ public final class AccessClient {
     /**
      * Sets the quota of a namespace.
      *
+     * @param namespace the namespace
+     * @param bytesMax the limit on stored bytes, or 0 for none
+     * @param agentsMax the limit on agents, or 0 for none
+     * @param operationsPerSecondMax the limit on operations per second, or 0 for none
      * @deprecated use {@link StatehouseClient#quotas()}
      */
     @Deprecated
@@ -106,12 +125,12 @@ public final class AccessClient {
                 caller.ask(AccessServiceGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance(), null));
     }
 
-    /** The tokens that the caller could revoke, by name. */
+    /** {@return the tokens that the caller is allowed to revoke, sorted by name} */
     public List<Token> tokens() {
         return list().getTokensList().stream().map(AccessClient::token).toList();
     }
 
-    /** The token that this client shows; null = the cluster asks for none. */
+    /** {@return the metadata of this client's token, or null if the cluster does not require authentication} */
     public @Nullable Token own() {
         GetCallerResponse found = caller.await(
                 caller.ask(CallerServiceGrpc.getGetCallerMethod(), GetCallerRequest.getDefaultInstance(), null));
@@ -119,14 +138,17 @@ public final class AccessClient {
     }
 
     /**
-     * What is known of a token.
+     * The metadata of a token, without its secret.
      *
-     * @param createdBy the token by which it was made
-     * @param createdMillis when, in milliseconds since 1970
-     * @param expiresMillis from when on it is worth nothing, in milliseconds since 1970; 0 = it does not expire
+     * @param name the token's name
+     * @param grants the roles that the token grants
+     * @param createdBy the name of the token that created this one
+     * @param createdMillis the creation time, in epoch milliseconds
+     * @param expiresMillis the expiry time, in epoch milliseconds, or 0 if the token does not expire
      */
     public record Token(
             String name, List<TokenGrant> grants, String createdBy, long createdMillis, long expiresMillis) {
+        /** Creates an instance with immutable copies of the given collections. */
         public Token {
             grants = List.copyOf(grants);
         }

@@ -25,9 +25,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of an operator. Got from {@link StatehouseClient#admin()}, shares its connections and ends with it.
+ * Cluster administration: status, membership, snapshots, verification and backups. Obtain an instance from
+ * {@link StatehouseClient#admin()}. It shares that client's connections and is closed with it.
  *
- * <p>Blocking calls throw {@link StatehouseException}; futures end with it.
+ * <p>On failure, blocking calls throw {@link StatehouseException} and futures complete exceptionally with it.
  */
 public final class AdminClient {
     private final CallSender caller;
@@ -36,45 +37,59 @@ public final class AdminClient {
         this.caller = caller;
     }
 
-    /** The cluster as seen by the leader, or by any member that answers. */
+    /** {@return the cluster's status as seen by the leader or by any other member that responds} */
     public ClusterStatus clusterStatus() {
         return caller.await(clusterStatusAsync());
     }
 
-    /** As {@link #clusterStatus()}, without waiting. */
+    /**
+     * Asynchronous version of {@link #clusterStatus()}.
+     *
+     * @return a future of the status
+     */
     public CompletableFuture<ClusterStatus> clusterStatusAsync() {
         return status(null);
     }
 
     /**
-     * The cluster as seen by the node at one endpoint, and by no other.
+     * {@return the cluster's status as seen by one specific node} The call does not fail over.
      *
-     * @param endpoint {@code host:port} of its API
-     * @throws StatehouseException.Unavailable if that node does not answer within the call's time
+     * @param endpoint the node's API address, as {@code host:port}
+     * @throws StatehouseException.Unavailable if the node does not respond before the call timeout
      */
     public ClusterStatus clusterStatusOf(String endpoint) {
         return caller.await(clusterStatusOfAsync(endpoint));
     }
 
-    /** As {@link #clusterStatusOf}, without waiting. */
+    /**
+     * Asynchronous version of {@link #clusterStatusOf}.
+     *
+     * @param endpoint the node's API address, as {@code host:port}
+     * @return a future of the status
+     */
     public CompletableFuture<ClusterStatus> clusterStatusOfAsync(String endpoint) {
         return status(node(endpoint));
     }
 
     /**
-     * Transfers leadership to a member and waits until it leads.
+     * Transfers leadership and waits until the new leader has taken over. A transfer to a named member is idempotent,
+     * so the client retries it as needed.
      *
-     * @param nodeId the member; "" = any other voter. Naming it makes the call safe to repeat, and the client then
-     *     repeats it as needed
-     * @return the member that leads now
-     * @throws StatehouseException.Unavailable if it was not done within the call's time, or, for "", if it is not known
-     *     whether it was: look at {@link #clusterStatus()}
+     * @param nodeId the ID of the target member, or empty for any other voter
+     * @return the ID of the new leader
+     * @throws StatehouseException.Unavailable if the transfer did not finish before the call timeout or, for an empty
+     *     ID, if its outcome is unknown; check {@link #clusterStatus()}
      */
     public String transferLeadership(String nodeId) {
         return caller.await(transferLeadershipAsync(nodeId));
     }
 
-    /** As {@link #transferLeadership}, without waiting. */
+    /**
+     * Asynchronous version of {@link #transferLeadership}.
+     *
+     * @param nodeId the ID of the target member, or empty for any other voter
+     * @return a future of the new leader's ID
+     */
     public CompletableFuture<String> transferLeadershipAsync(String nodeId) {
         var request = TransferLeadershipRequest.newBuilder().setNodeId(nodeId).build();
         var method = ClusterServiceGrpc.getTransferLeadershipMethod();
@@ -83,10 +98,10 @@ public final class AdminClient {
     }
 
     /**
-     * Resets log time, which expires keys and timestamps commits, to the members' clocks after these ran ahead for a long time.
-     * Commits after it have earlier times than those before.
+     * Resets log time to the members' clocks. Log time timestamps commits and expires keys. Use this after correcting
+     * clocks that ran ahead for a long time. Commits after the reset have earlier timestamps than those just before it.
      *
-     * @return how far log time was ahead; zero if there was nothing to do
+     * @return how far log time was ahead, or zero if no reset was needed
      */
     public Duration resetLogTime() {
         var method = ClusterServiceGrpc.getResetLogTimeMethod();
@@ -95,8 +110,8 @@ public final class AdminClient {
     }
 
     /**
-     * Log time, by which keys and tokens expire, as the node that answers knows it. A release that does not tell it leaves the clock of
-     * this process.
+     * {@return the responding node's log time, which determines when keys and tokens expire} Falls back to the local
+     * clock if the server is too old to report it.
      */
     public Instant logTime() {
         var method = CallerServiceGrpc.getGetCallerMethod();
@@ -113,34 +128,46 @@ public final class AdminClient {
     }
 
     /**
-     * Lets a node that lost its disk in again, as a new peer in the place of the old one.
+     * Replaces a voter that lost its disk with an empty node that has the same ID and addresses.
      *
-     * <p>Returns when the node holds everything and votes. Copying the state may take longer than a call; the change goes
-     * on meanwhile, and asking again waits for it.
+     * <p>Returns once the new node has caught up and votes. Copying the state can outlast the call timeout. The change
+     * then continues in the background, and calling again waits for it.
      *
-     * @param nodeId the voter that is gone; a node of that name waits at its addresses
-     * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if it would be unsafe, no member has that id, no node
-     *     waits there, or another change is under way; the detail {@code reason} says which
-     * @throws StatehouseException.Unavailable if it was not done within the call's time
+     * @param nodeId the ID of the voter to replace
+     * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if the change is unsafe, no member has the ID, no
+     *     node is waiting to join, or another change is in progress; see the detail {@code reason}
+     * @throws StatehouseException.Unavailable if the change did not finish before the call timeout
      */
     public void replaceMember(String nodeId) {
         replaceMember(nodeId, new NewMember("", "", ""));
     }
 
-    /** As {@link #replaceMember(String)}, by any node; what is left empty in it is as the old one has it. */
+    /**
+     * Replaces a voter with a node that may have a different ID or addresses; see {@link #replaceMember(String)}.
+     *
+     * @param nodeId the ID of the voter to replace
+     * @param successor the new node; empty fields default to those of the replaced voter
+     */
     public void replaceMember(String nodeId, NewMember successor) {
         change(ChangeMembersRequest.newBuilder()
                 .setReplace(ReplaceMember.newBuilder().setNodeId(nodeId).setSuccessor(wire(successor))));
     }
 
-    /** Lets a node in beside the others. As patient and as repeatable as {@link #replaceMember(String)}. */
+    /**
+     * Adds a node to the cluster. Waits, fails and can be retried like {@link #replaceMember(String)}.
+     *
+     * @param newcomer the node that is waiting to join
+     */
     public void addMember(NewMember newcomer) {
         change(ChangeMembersRequest.newBuilder().setAdd(wire(newcomer)));
     }
 
     /**
-     * Takes a voter out of the cluster; its process, if it has one, stops. A leader transfers leadership first. One that
-     * is removed from the cluster already is no error.
+     * Removes a voter from the cluster, and its process stops if it is running. A leader transfers leadership first.
+     * Removing a member that was already removed is not an error.
+     *
+     * @param nodeId the ID of the voter to remove
+     * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if the change is unsafe
      */
     public void removeMember(String nodeId) {
         change(ChangeMembersRequest.newBuilder()
@@ -174,11 +201,12 @@ public final class AdminClient {
     }
 
     /**
-     * Has the node at one endpoint force its state to its disk now and purge its Raft log as far as whole files allow.
+     * Makes one node flush its state to disk and purge the Raft log segments that it no longer needs.
      *
-     * @param endpoint {@code host:port} of its API
-     * @throws StatehouseException.Refused if it keeps its state in memory
-     * @throws StatehouseException.Unavailable if it does not answer within the call's time
+     * @param endpoint the node's API address, as {@code host:port}
+     * @return the snapshot's position and the number of purged entries
+     * @throws StatehouseException.Refused if the node keeps its state in memory
+     * @throws StatehouseException.Unavailable if the node does not respond before the call timeout
      */
     public SnapshotResult takeSnapshot(String endpoint) {
         var method = ClusterServiceGrpc.getTakeSnapshotMethod();
@@ -188,10 +216,10 @@ public final class AdminClient {
     }
 
     /**
-     * Asks the node at one endpoint how it is.
+     * {@return one node's diagnostics: readiness, clock, disk space, settings and certificates}
      *
-     * @param endpoint {@code host:port} of its API
-     * @throws StatehouseException.Unavailable if it does not answer within the call's time
+     * @param endpoint the node's API address, as {@code host:port}
+     * @throws StatehouseException.Unavailable if the node does not respond before the call timeout
      */
     public NodeExamination examine(String endpoint) {
         var method = ClusterServiceGrpc.getExamineNodeMethod();
@@ -204,13 +232,16 @@ public final class AdminClient {
     }
 
     /**
-     * Proves the store of the node at one endpoint against its journal while the node goes on, and waits for the verdict.
-     * There is no bound on the whole; a node that says nothing for {@link ClientOptions#streamIdleTimeout()} is given up.
+     * Verifies one node's store against its journal and waits for the result. The node keeps serving meanwhile. There
+     * is no overall timeout, but the call fails if the node is silent for {@link ClientOptions#streamIdleTimeout()}.
      *
-     * @param endpoint {@code host:port} of its API
-     * @param fromCommitTs the first commit to prove; 0 = all of them
-     * @param progress hears how far it has come, from the thread that called
-     * @throws StatehouseException.Unavailable if the node does not answer, or stops, or its store is replaced meanwhile
+     * @param endpoint the node's API address, as {@code host:port}
+     * @param fromCommitTs the first commit to verify, or 0 for all
+     * @param progress receives the last verified {@code commit_ts} and the target {@code commit_ts}, on the calling
+     *     thread
+     * @return the result; a damaged store is reported here, not as an exception
+     * @throws StatehouseException.Unavailable if the node does not respond, stops, or has its store replaced during
+     *     verification
      */
     public VerifyResult verify(String endpoint, long fromCommitTs, BiConsumer<Long, Long> progress) {
         var request = VerifyRequest.newBuilder().setStartTs(fromCommitTs).build();
@@ -227,19 +258,22 @@ public final class AdminClient {
     }
 
     /**
-     * Writes a consistent copy of the state of the node at one endpoint into a directory, while the node goes on. It holds
-     * every commit acknowledged before this call. Every file is compared with the checksum that the node sends, and forced to
-     * the disk; a backup that comes to no end leaves nothing behind.
+     * Writes a consistent copy of one node's state to a local directory while the node keeps serving. The backup
+     * contains every commit acknowledged before this call. Each file is checked against the node's checksum and
+     * fsynced. A backup that fails removes its partial files.
      *
-     * <p>There is no bound on the whole; a node that says nothing for {@link ClientOptions#streamIdleTimeout()} is given up.
-     * Before the first byte it reads all of its state; then it is waited for as long as it answers other calls.
+     * <p>There is no overall timeout, but the call fails if the node is silent for
+     * {@link ClientOptions#streamIdleTimeout()}. The node reads its whole state before it sends the first byte; during
+     * that phase the client waits as long as the node responds to other requests.
      *
-     * @param endpoint {@code host:port} of its API
-     * @param directory is made; it may exist if it is empty
-     * @param progress hears how many bytes have come, and how many there are, from the thread that called
-     * @throws IOException if it cannot be written
-     * @throws BackupFailedException if what arrives is no sound backup, or the directory is in use
-     * @throws StatehouseException.Unavailable if the node does not answer, or stops
+     * @param endpoint the node's API address, as {@code host:port}
+     * @param directory the destination, which must be empty or not exist
+     * @param progress receives the bytes transferred and the total bytes, on the calling thread
+     * @return a description of the completed backup
+     * @throws IOException if the directory cannot be written
+     * @throws BackupFailedException if the received data is not a valid backup, or the directory is not empty or is in
+     *     use
+     * @throws StatehouseException.Unavailable if the node does not respond or stops
      */
     public Backup backup(String endpoint, Path directory, BiConsumer<Long, Long> progress) throws IOException {
         return new BackupCall(caller, node(endpoint)).run(directory, progress);

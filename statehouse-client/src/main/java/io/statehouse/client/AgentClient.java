@@ -17,11 +17,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The agent layer: sessions, events, tools and leases, each call one transaction or one linearizable read. Got from {@link
- * StatehouseClient#agentLayer()}, shares its connections and ends with it.
+ * The agent layer: sessions, events, tools, leases, approvals and budgets. Obtain an instance from
+ * {@link StatehouseClient#agentLayer()}. It shares that client's connections and is closed with it.
  *
- * <p>The methods and their parameters are listed in docs/agent-methods.md; they are those of JSON-RPC. Blocking calls throw {@link
- * StatehouseException}; futures end with it.
+ * <p>The methods accepted by {@link #query} and {@link #execute(String, Map)} are those of the JSON-RPC API, listed in
+ * {@code docs/agent-methods.md}. Most run as one transaction or one linearizable read; some, such as a lease
+ * acquisition that waits, take several. On failure, blocking calls throw {@link StatehouseException} and futures
+ * complete exceptionally with it.
  */
 public final class AgentClient {
     /** Why methods refuse by what they read. For other reasons a node may refuse before it sees how far an earlier try got. */
@@ -36,18 +38,42 @@ public final class AgentClient {
         this.ids = ids;
     }
 
-    /** Asks a method that changes nothing. */
+    /**
+     * Calls a read-only method, using a linearizable read.
+     *
+     * @param method the method name
+     * @param params the method's parameters, as accepted by {@link Json#of}; null values are omitted
+     * @return the method's result
+     * @throws StatehouseException.Refused if the server rejects the request
+     */
     public Json query(String method, Map<String, ?> params) {
         return caller.await(queryAsync(method, params));
     }
 
-    /** As {@link #query}, without waiting. */
+    /**
+     * Asynchronous version of {@link #query}.
+     *
+     * @param method the method name
+     * @param params the method's parameters, as accepted by {@link Json#of}; null values are omitted
+     * @return a future of the method's result
+     */
     public CompletableFuture<Json> queryAsync(String method, Map<String, ?> params) {
         var answer = caller.read(AgentServiceGrpc.getQueryMethod(), request(method, params, ""), Read.linearizable());
         return SessionPayloads.mayRefer(method) ? withPayloads(answer) : CallSender.map(answer, AgentClient::result);
     }
 
-    /** Calls a method, once however often it has to be sent. */
+    /**
+     * Calls a method that may write, under a new transaction ID. It is applied at most once, even if the client
+     * retries.
+     *
+     * @param method the method name
+     * @param params the method's parameters, as accepted by {@link Json#of}; null values are omitted
+     * @return the method's result
+     * @throws StatehouseException.Refused if the server rejects the request
+     * @throws StatehouseException.Unavailable if no node could serve the request before the call timeout; nothing was
+     *     applied
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     */
     public Json execute(String method, Map<String, ?> params) {
         String id = ids.next();
         long startNanos = System.nanoTime();
@@ -97,8 +123,18 @@ public final class AgentClient {
     }
 
     /**
-     * Calls a method under an id of the caller's: a repetition under it, also after a crash of the caller, changes nothing twice
-     * and is answered alike, for as long as the server keeps ids (24 hours by default).
+     * Calls a method that may write, under the caller's transaction ID. Repeating the call with the same ID, even after
+     * the caller crashes, returns the same result and applies nothing twice, for as long as the server retains IDs (24
+     * hours by default).
+     *
+     * @param transactionId the transaction ID
+     * @param method the method name
+     * @param params the method's parameters, as accepted by {@link Json#of}; null values are omitted
+     * @return the method's result
+     * @throws StatehouseException.Refused if the server rejects the request
+     * @throws StatehouseException.Unavailable if no node could serve the request before the call timeout; nothing was
+     *     applied
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public Json execute(String transactionId, String method, Map<String, ?> params) {
         return caller.await(executeAsync(transactionId, method, params), transactionId);
@@ -112,7 +148,14 @@ public final class AgentClient {
         return caller.await(CallSender.map(answer, AgentClient::result), transactionId);
     }
 
-    /** As {@link #execute(String, String, Map)}, without waiting. */
+    /**
+     * Asynchronous version of {@link #execute(String, String, Map)}.
+     *
+     * @param transactionId the transaction ID
+     * @param method the method name
+     * @param params the method's parameters, as accepted by {@link Json#of}; null values are omitted
+     * @return a future of the method's result
+     */
     public CompletableFuture<Json> executeAsync(String transactionId, String method, Map<String, ?> params) {
         Set<PutPartRequest> parts = new LinkedHashSet<>();
         var request = SessionPayloads.referring(request(method, params, transactionId), parts);
@@ -155,31 +198,40 @@ public final class AgentClient {
     }
 
     /**
-     * What a session of typed events has come to by a reducer. Reads all events, page by page; {@link #fold(String, Reducer,
-     * Folded)} reads only what is new.
+     * Computes the state of an event session by applying a reducer to all its events, which are fetched page by page.
+     * To read only new events, use {@link #fold(String, Reducer, Folded)}.
      *
-     * @throws StatehouseException.Refused KEY_NOT_FOUND when there is no such session
+     * @param <S> the type of the state
+     * @param sessionId the session ID
+     * @param reducer the reducer, which runs in this process
+     * @return the state after the latest event
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the session does not exist
      */
     public <S> Folded<S> fold(String sessionId, Reducer<S> reducer) {
         return fold(sessionId, reducer, new Folded<>(reducer.initial(), 0));
     }
 
     /**
-     * Goes on from what the session had come to by the same reducer, whenever and wherever that was.
+     * Updates an earlier result with the events appended since it was computed.
      *
-     * @return that of the newest event; of the earlier one when nothing was appended since
-     * @throws IllegalArgumentException when the session has fewer events than are in the earlier result
-     * @throws StatehouseException.Refused KEY_NOT_FOUND when there is no such session
+     * @param <S> the type of the state
+     * @param sessionId the session ID
+     * @param reducer the reducer, which runs in this process
+     * @param earlier a result of the same reducer for this session, from any time or process
+     * @return the state after the latest event, which equals {@code earlier} if nothing was appended
+     * @throws IllegalArgumentException if the session has fewer events than {@code earlier} covers
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the session does not exist
      */
     public <S> Folded<S> fold(String sessionId, Reducer<S> reducer, Folded<S> earlier) {
         return new SessionFold(this, sessionId).fold(reducer, earlier);
     }
 
     /**
-     * Deletes an event session with all its events, so that retention can free them. Large sessions take several commits; if the call
-     * fails, repeat it.
+     * Deletes an event session and all its events, so that retention can free them. This is not atomic: a large session
+     * takes several commits. If the call fails, repeat it.
      *
-     * @throws StatehouseException.Refused KEY_NOT_FOUND when there never was such a session
+     * @param sessionId the session ID
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the session never existed
      */
     public void purgeSession(String sessionId) {
         Json answer;
@@ -189,10 +241,11 @@ public final class AgentClient {
     }
 
     /**
-     * Purges the event sessions that have had no event for some time, oldest first. If the call fails, repeat it.
+     * Purges inactive event sessions, oldest first. This is not atomic; if the call fails, repeat it.
      *
-     * @param isDryRun only reports the sessions
-     * @param pruned receives the id of each session
+     * @param olderThan the minimum time since a session's last event
+     * @param isDryRun whether to report the sessions without purging them
+     * @param pruned receives the ID of each session
      */
     public void pruneSessions(Duration olderThan, boolean isDryRun, Consumer<String> pruned) {
         Object next = 1L;
@@ -208,30 +261,43 @@ public final class AgentClient {
         }
     }
 
-    /** Tools whose effects happen once, claimed in a holder's name. */
+    /**
+     * {@return a client that runs the side effects of tools at most once}
+     *
+     * @param holder the name under which this worker claims tool calls
+     */
     public Tools tools(String holder) {
         return new Tools(caller, ids, holder);
     }
 
-    /** Leases with fencing tokens, taken in a holder's name. */
+    /**
+     * {@return a client for leases with fencing tokens}
+     *
+     * @param holder the name under which leases are acquired
+     */
     public Leases leases(String holder) {
         return new Leases(this, holder);
     }
 
-    /** Approvals of actions, requested in the name of an agent. */
+    /**
+     * {@return a client for requesting, deciding and using approvals}
+     *
+     * @param requester the name of the agent that requests approvals
+     */
     public Approvals approvals(String requester) {
         return new Approvals(this, requester);
     }
 
-    /** Budgets of the namespace. */
+    /** {@return a client for the namespace's budgets} */
     public Budgets budgets() {
         return new Budgets(this);
     }
 
     /**
-     * Serves a program that speaks the Model Context Protocol, such as a desktop agent.
+     * Opens a bridge that serves a Model Context Protocol client, such as a desktop agent.
      *
-     * @param out hears the messages to the program, one at a time, on threads of the client
+     * @param out receives the messages for the MCP client, one at a time, on this client's threads
+     * @return the bridge, which the caller must close
      */
     public McpBridge mcp(Consumer<String> out) {
         return new McpBridge(caller, ids, out);

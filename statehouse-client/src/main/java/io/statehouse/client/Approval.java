@@ -6,12 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An approval as it was when the cluster was asked.
+ * A snapshot of an approval request and its decision.
  *
- * @param arguments the exact arguments that the action was requested with
- * @param digest stands for action and arguments; the same whatever the order of members
- * @param decision null = there is none yet
- * @param timeline the name of the timeline on which it was requested; empty if an earlier release stored the request
+ * @param id the ID chosen by the requester
+ * @param status the status when the approval was read
+ * @param action the name of the action
+ * @param arguments the exact arguments that were requested
+ * @param digest a hash of the action and arguments, independent of the order of object members
+ * @param expiresAt the time after which it can no longer be decided or used
+ * @param decision the decision, or null if there is none yet
+ * @param timeline the timeline on which it was requested, or empty if an earlier release stored the request
  * @param session the session that the requester named, or empty
  */
 public record Approval(
@@ -27,7 +31,17 @@ public record Approval(
     /** Where a namespace keeps its decisions. */
     private static final String DECISIONS = "@decisions";
 
-    /** Creates an approval without a timeline and a session. */
+    /**
+     * Creates an approval without a timeline or a session.
+     *
+     * @param id the ID chosen by the requester
+     * @param status the status when the approval was read
+     * @param action the name of the action
+     * @param arguments the exact arguments that were requested
+     * @param digest a hash of the action and arguments, independent of the order of object members
+     * @param expiresAt the time after which it can no longer be decided or used
+     * @param decision the decision, or null if there is none yet
+     */
     public Approval(
             String id,
             Status status,
@@ -39,24 +53,27 @@ public record Approval(
         this(id, status, action, arguments, digest, expiresAt, decision, "", "");
     }
 
-    /** What can be done with an approval. */
+    /** The lifecycle state of an approval. */
     public enum Status {
-        /** It can be decided. */
+        /** Awaiting a decision. */
         PENDING,
-        /** It can be used, once. */
+        /** Approved and available for a single use. */
         APPROVED,
-        /** It was refused, or withdrawn. */
+        /** Refused, or withdrawn after approval. */
         REFUSED,
-        /** It was used. */
+        /** Already consumed. */
         USED,
-        /** Its deadline has passed. */
+        /** Past its deadline. */
         EXPIRED
     }
 
     /**
-     * Who decided, when and why.
+     * The record of who decided an approval, when and why.
      *
-     * @param token the name of the decider's token; empty where the cluster asks for none
+     * @param by the name that the decider gave
+     * @param token the name of the decider's access token, or empty if the cluster does not require authentication
+     * @param reason the decider's explanation
+     * @param at the time of the decision
      */
     public record Decision(String by, String token, String reason, Instant at) {}
 

@@ -9,10 +9,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Approvals of actions with exact arguments: an agent requests one, a person or a policy decides, and one transaction uses it.
+ * Single-use approvals for actions with exact arguments. An agent requests an approval, a person or policy decides, and
+ * one transaction consumes it. Obtain an instance from {@link AgentClient#approvals}.
  *
- * <p>An approval that cannot be used is refused with FENCED; the detail {@code reason} says why: {@code pending}, {@code changed},
- * {@code refused}, {@code used} or {@code expired}.
+ * <p>An attempt to use an approval that is not usable is refused with {@code FENCED}. The detail {@code reason} is then
+ * {@code pending}, {@code changed}, {@code refused}, {@code used} or {@code expired}.
  */
 public final class Approvals {
     /** How long one call waits: a node that is lost meanwhile costs no more. */
@@ -27,22 +28,31 @@ public final class Approvals {
     }
 
     /**
-     * Requests approval, or tells what has become of the request that was made under this id. So an agent that was restarted asks
-     * again and goes on.
+     * Requests an approval, or returns the existing request with this ID. The call is idempotent, so a restarted agent
+     * can repeat it and resume.
      *
-     * @param id chosen by the caller, such as {@code order-7}
-     * @param reason for the person who decides
-     * @param timeToLive after which it can neither be decided nor used
-     * @throws StatehouseException.Refused RULE_BROKEN when the id was used for other arguments
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     * @param action the name of the action
+     * @param arguments the exact arguments of the action
+     * @param reason an explanation for the person who decides
+     * @param timeToLive how long the approval can be decided and used
+     * @return the approval in its current state
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if the ID was used with different arguments
      */
     public Approval request(String id, String action, Json arguments, String reason, Duration timeToLive) {
         return request(id, action, arguments, reason, timeToLive, "");
     }
 
     /**
-     * Like {@link #request(String, String, Json, String, Duration)}, and records the session that needs the approval.
+     * Requests an approval on behalf of a session; see {@link #request(String, String, Json, String, Duration)}.
      *
-     * @param session the id of the session or thread, shown to the person who decides; may be empty
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     * @param action the name of the action
+     * @param arguments the exact arguments of the action
+     * @param reason an explanation for the person who decides
+     * @param timeToLive how long the approval can be decided and used
+     * @param session the ID of the session or thread, shown to the person who decides; may be empty
+     * @return the approval in its current state
      */
     public Approval request(
             String id, String action, Json arguments, String reason, Duration timeToLive, String session) {
@@ -58,12 +68,22 @@ public final class Approvals {
         return new HashMap<>(Map.of("id", id, "action", action, "arguments", arguments));
     }
 
-    /** What has become of it. */
+    /**
+     * {@return the current state of an approval}
+     *
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     */
     public Approval get(String id) {
         return Approval.of(agents.query("approval.get", Map.of("id", id)));
     }
 
-    /** Waits until it is decided or has expired; after the patience it may still be pending. */
+    /**
+     * Waits until an approval is decided or expires.
+     *
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     * @param patience the maximum time to wait
+     * @return the approval, which is still pending if the wait timed out
+     */
     public Approval await(String id, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
@@ -76,12 +96,27 @@ public final class Approvals {
         }
     }
 
-    /** Approves what is pending; for operators of the namespace. */
+    /**
+     * Approves a pending request. Requires the operator role in the namespace.
+     *
+     * @param shown the approval as it was shown to the decider; its digest must match the stored request
+     * @param by the decider's name
+     * @param reason the decider's explanation
+     * @return the updated approval
+     */
     public Approval approve(Approval shown, String by, String reason) {
         return decide(shown, "approved", by, reason);
     }
 
-    /** Refuses what is pending, or withdraws an approval that was not used yet; for operators of the namespace. */
+    /**
+     * Refuses a pending request, or withdraws an approval that has not been used. Requires the operator role in the
+     * namespace.
+     *
+     * @param shown the approval as it was shown to the decider; its digest must match the stored request
+     * @param by the decider's name
+     * @param reason the decider's explanation
+     * @return the updated approval
+     */
     public Approval refuse(Approval shown, String by, String reason) {
         return decide(shown, "refused", by, reason);
     }
@@ -93,17 +128,34 @@ public final class Approvals {
         return Approval.of(agents.execute("approval.decide", decided));
     }
 
-    /** An approval that can be used for exactly these arguments, to be named by {@link Commit.Builder#use}. */
+    /**
+     * Checks that an approval is usable for exactly this action and these arguments, without consuming it.
+     *
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     * @param action the name of the action
+     * @param arguments the exact arguments of the action
+     * @return the approval, to pass to {@link Commit.Builder#use}
+     * @throws StatehouseException.Refused with {@code FENCED} if the approval is not usable
+     */
     public Approval require(String id, String action, Json arguments) {
         return Approval.of(agents.query("approval.check", action(id, action, arguments)));
     }
 
-    /** Uses an approval up, for an action that is no commit and no {@link Tools tool}. */
+    /**
+     * Atomically checks and consumes an approval. Use this for an action that is neither a commit nor a
+     * {@link Tools tool call}.
+     *
+     * @param id the approval ID, chosen by the requester, such as {@code order-7}
+     * @param action the name of the action
+     * @param arguments the exact arguments of the action
+     * @return the consumed approval
+     * @throws StatehouseException.Refused with {@code FENCED} if the approval is not usable
+     */
     public Approval use(String id, String action, Json arguments) {
         return Approval.of(agents.execute("approval.use", action(id, action, arguments)));
     }
 
-    /** All that can be decided. */
+    /** {@return all approvals in the namespace that await a decision} */
     public List<Approval> pending() {
         List<Approval> pending = new ArrayList<>();
         String after = "";

@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * A backup that was written: complete, proven and forced to the disk.
+ * A backup that has been completely written, verified and fsynced.
  *
- * @param directory where it lies
- * @param clusterId the cluster it is of
- * @param nodeId the node that sent it
- * @param commitTs the last commit it holds; 0 = none was ever made
- * @param committedAt wall-clock time of that commit
- * @param chainHash hash over all events up to it, in hex; as {@code verify} tells it of a node
- * @param digest hash over all versions up to it, in hex; likewise
- * @param files how many files the state has
- * @param bytes how many bytes they have together
+ * @param directory the directory that contains it
+ * @param clusterId the ID of the source cluster
+ * @param nodeId the ID of the source node
+ * @param commitTs the last commit included, or 0 if the store had none
+ * @param committedAt the wall-clock time of the commit, with millisecond precision
+ * @param chainHash the hexadecimal hash of all events up to that commit, as {@link AdminClient#verify} reports it
+ * @param digest the hexadecimal hash of all versions up to that commit, as {@link AdminClient#verify} reports it
+ * @param files the number of state files
+ * @param bytes the total size of those files
  */
 public record Backup(
         Path directory,

@@ -2,7 +2,10 @@ package io.statehouse.client;
 
 import java.io.IOException;
 
-/** What arrived is no sound backup, or does not fit on the disk; nothing of it is left. */
+/**
+ * Thrown when a backup is invalid, does not fit on the disk, or targets an unusable directory. No partial backup is
+ * left behind.
+ */
 public final class BackupFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -7,9 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Budgets that bound what agents spend: reserve before a call, settle after it with what it really took.
+ * Spending limits for agents. Reserve an upper bound before a model or tool call, then settle with the actual usage.
+ * Obtain an instance from {@link AgentClient#budgets()}.
  *
- * <p>A budget is {@code namespace}, {@code agent:NAME}, {@code session:ID} or {@code label:TEXT}.
+ * <p>A budget is named {@code namespace}, {@code agent:NAME}, {@code session:ID} or {@code label:TEXT}.
  */
 public final class Budgets {
     private final AgentClient agents;
@@ -18,15 +19,23 @@ public final class Budgets {
         this.agents = agents;
     }
 
-    /** Over what time a budget counts. */
+    /** The period over which spending accumulates. */
     public enum Period {
+        /** All time; spending never resets. */
         TOTAL,
-        /** From midnight to midnight, UTC, by the cluster's time. */
+        /** A calendar day in UTC, by the cluster's clock. */
         DAY,
+        /** A calendar month in UTC, by the cluster's clock. */
         MONTH
     }
 
-    /** Sets all limits of a budget; a unit without one is counted and not bounded. For operators of the namespace. */
+    /**
+     * Replaces all limits of a budget for one period. Requires the operator role in the namespace.
+     *
+     * @param budget the budget's name
+     * @param period the period to which the limits apply
+     * @param limits the limits; a null unit is tracked but unlimited
+     */
     public void set(String budget, Period period, Spend limits) {
         Map<String, @Nullable Object> params = limits.params();
         params.put("budget", budget);
@@ -34,20 +43,34 @@ public final class Budgets {
         agents.execute("budget.set", params);
     }
 
-    /** What is spent, reserved and left of a budget, over each period it is set for; see docs/agents.md. */
+    /**
+     * {@return the spent, reserved and remaining amounts of a budget for each configured period} See
+     * {@code docs/agents.md}.
+     *
+     * @param budget the budget's name
+     */
     public Json get(String budget) {
         return agents.query("budget.get", Map.of("budget", budget));
     }
 
-    /** Amounts that are held for a call until it is settled or released, or its time is over. */
+    /**
+     * Amounts held for a call until they are settled or released, or the reservation expires.
+     *
+     * @param id the reservation ID
+     * @param reserved the amounts held
+     */
     public record Reservation(String id, Spend reserved) {}
 
     /**
-     * Reserves from all budgets that bound the spender, or from none.
+     * Atomically reserves from every budget that applies to the spender. If any has too little left, nothing is
+     * reserved.
      *
-     * @param timeToLive after which an amount that was neither settled nor released is free again
-     * @throws StatehouseException.Refused QUOTA_EXCEEDED when one has too little left; details: {@code budget}, {@code period},
-     *     {@code limit} (the unit), {@code left}
+     * @param spender the spender, which determines the applicable budgets
+     * @param most the most that the call is expected to use
+     * @param timeToLive the time after which the amounts are freed unless settled or released
+     * @return the reservation
+     * @throws StatehouseException.Refused with {@code QUOTA_EXCEEDED} if a budget has too little left; details:
+     *     {@code budget}, {@code period}, {@code limit} (the unit) and {@code left}
      */
     public Reservation reserve(Spender spender, Spend most, Duration timeToLive) {
         Map<String, @Nullable Object> params = new HashMap<>(spender.params());
@@ -59,14 +82,21 @@ public final class Budgets {
     }
 
     /**
-     * What was charged.
+     * The result of settling a reservation.
      *
-     * @param over by how much that is more than was reserved
+     * @param spent the amounts charged
+     * @param over the amounts by which the charge exceeded the reservation
      * @param isLate whether the reservation had expired, so that others may have reserved the same amounts
      */
     public record Settlement(Spend spent, Spend over, boolean isLate) {}
 
-    /** Charges what a call really took, also when that is more than was reserved. A unit that is not said took what was reserved. */
+    /**
+     * Charges the actual usage of a call, even if it exceeds the reservation.
+     *
+     * @param reservation the reservation
+     * @param spent the actual usage; a null unit is charged at its reserved amount
+     * @return the amounts charged
+     */
     public Settlement settle(Reservation reservation, Spend spent) {
         Map<String, @Nullable Object> params = spent.params();
         params.put("id", reservation.id());
@@ -76,7 +106,11 @@ public final class Budgets {
                 Spend.of(told.get("spent")), Spend.of(told.get("over")), Boolean.TRUE.equals(told.get("late")));
     }
 
-    /** Releases a reservation without a charge. */
+    /**
+     * Releases a reservation without charging anything.
+     *
+     * @param reservation the reservation
+     */
     public void release(Reservation reservation) {
         agents.execute("budget.release", Map.of("id", reservation.id()));
     }

@@ -3,47 +3,51 @@ package io.statehouse.client;
 import java.time.Duration;
 
 /**
- * Hears of every try and every call, for metrics and traces. Called on the client's threads: it must be quick, must not
- * block and must be safe for use by several threads.
+ * A listener for calls and their individual attempts, for use in metrics and tracing. It runs on the client's threads,
+ * so implementations must be fast, non-blocking and thread-safe.
  */
 public interface CallObserver {
-    /** How a try or a call ended. */
+    /** The outcome of an attempt or a call. */
     enum Outcome {
-        /** Answered. */
+        /** The request succeeded. */
         OK,
-        /** The server said no. */
+        /** The server rejected the request. */
         REFUSED,
-        /** Certainly not applied; another try may do better. */
+        /** The request was definitely not applied; a retry may succeed. */
         UNAVAILABLE,
-        /** Sent, and not known whether it was applied; for a read: no answer. */
+        /** A write was sent and may have been applied, or a read received no response. */
         UNKNOWN
     }
 
-    /** Hears nothing. */
+    /** An observer that ignores all notifications. */
     CallObserver NONE = new CallObserver() {};
 
-    /** One try at one endpoint has ended. */
+    /**
+     * Called when an attempt at one endpoint finishes.
+     *
+     * @param tried the attempt
+     */
     default void tryEnded(Try tried) {}
 
     /**
-     * A call has ended, after all its tries.
+     * Called when a call finishes, after all its attempts.
      *
      * @param call the name of the call, such as {@code Commit}
-     * @param tries how many tries it took
-     * @param duration from the caller's call to the answer
-     * @param outcome how it ended
+     * @param tries the number of attempts
+     * @param duration the total latency, including retries
+     * @param outcome the outcome
      */
     default void callEnded(String call, int tries, Duration duration, Outcome outcome) {}
 
     /**
-     * One try of a call.
+     * One attempt of a call.
      *
      * @param call the name of the call, such as {@code Commit}
-     * @param endpoint the host and port that was tried
-     * @param attempt which try of the call, counted from 1
-     * @param duration how long it took
-     * @param outcome how it ended
-     * @param status the gRPC status code it ended with, such as {@code OK} or {@code UNAVAILABLE}
+     * @param endpoint the host and port contacted
+     * @param attempt the attempt number, starting at 1
+     * @param duration the latency of this attempt
+     * @param outcome the outcome
+     * @param status the gRPC status code, such as {@code OK} or {@code UNAVAILABLE}
      */
     record Try(String call, String endpoint, int attempt, Duration duration, Outcome outcome, String status) {}
 }

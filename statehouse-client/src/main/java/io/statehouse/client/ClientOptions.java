@@ -10,26 +10,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client finds the cluster and how patient it is. Start from {@link #of} or {@link #fromEnvironment} and change it
- * with the methods named like the parts.
+ * The immutable configuration of a client: endpoints, timeouts, retries and credentials. Start with {@link #of} or
+ * {@link #fromEnvironment}, then derive modified copies. Each method that returns a copy throws
+ * {@link IllegalArgumentException} if the new value is out of range.
  *
- * @param endpoints where nodes are reached, each {@code host:port}; one is enough, all are better. With {@code https://} before
- *     one of them TLS is used, and without other {@code access} the authorities of Java's trust store are trusted
- * @param namespace the namespace of every call that names none
- * @param actor who commits, where a commit does not say; "" = not said
- * @param callTimeout the time a call has, all its tries together; longer for a stream, which starts it anew with every event
- * @param tryTimeout the time one try at one endpoint has, so that a silent node does not eat the whole call
- * @param streamIdleTimeout how long a replay waits for its next event before it turns to another node
- * @param pageSize names per page of a listing, 1 to 1000
- * @param answerBytesMax the largest answer the client takes, in bytes
- * @param retry how it waits between tries
- * @param observer hears of every try and call
- * @param access how the connections are protected and who calls
- * @param transport what carries the calls
- * @param connectTimeout how long a call goes on while no node accepts a connection; null = as long as the call may take
- * @param memberDiscovery whether the client learns the addresses of the other members from one that answers (but never with
- *     a token and without TLS), and turns to
- *     them when none of its own endpoints can be reached
+ * @param endpoints the nodes' addresses, each as {@code host:port}. One is enough, but listing all improves
+ *     availability. An {@code https://} prefix on any of them enables TLS, with the JDK's trust store unless
+ *     {@code access} configures TLS
+ * @param namespace the namespace for calls that do not specify one
+ * @param actor the actor recorded for commits that do not specify one, or empty for none
+ * @param callTimeout the timeout of a call, including all retries; for a stream, it restarts with each event
+ * @param tryTimeout the timeout of one attempt, which keeps an unresponsive node from using up the call timeout
+ * @param streamIdleTimeout how long a replay waits for its next event before failing over
+ * @param pageSize the number of items per page of a listing, from 1 to 1,000
+ * @param answerBytesMax the maximum response size, in bytes
+ * @param retry the backoff and retry limits
+ * @param observer the listener notified of every attempt and call
+ * @param access the TLS configuration and credentials
+ * @param transport the transport
+ * @param connectTimeout how long a call keeps trying while no node accepts a connection, or null to use the call
+ *     timeout
+ * @param memberDiscovery whether to learn the other members' addresses from a responding node and use them when no
+ *     configured endpoint is reachable; discovery is skipped if a token is used without TLS
  */
 public record ClientOptions(
         List<String> endpoints,
@@ -46,13 +48,13 @@ public record ClientOptions(
         Transport transport,
         @Nullable Duration connectTimeout,
         boolean memberDiscovery) {
-    /** Where a client looks when nothing else is said. */
+    /** The default endpoint. */
     public static final String ENDPOINT_DEFAULT = "localhost:" + NodeAddress.PORT_DEFAULT;
 
-    /** The namespace of a client that names none. */
+    /** The default namespace. */
     public static final String NAMESPACE_DEFAULT = "default";
 
-    /** The most endpoints a client takes. */
+    /** The maximum number of endpoints. */
     public static final int ENDPOINTS_MAX = 64;
 
     private static final ClientOptions DEFAULT = new ClientOptions(
@@ -77,7 +79,12 @@ public record ClientOptions(
     private static final List<String> ADDRESS_VARIABLES =
             List.of("STATEHOUSE_ADDRESS", LISTEN_VARIABLE, "STATEHOUSE_URL");
 
-    /** Checks every part and brings the endpoints into the form {@code host:port} or {@code https://host:port}. */
+    /**
+     * Validates the options and normalizes each endpoint to {@code host:port} or {@code https://host:port}.
+     *
+     * @throws IllegalArgumentException if an endpoint is malformed, the namespace is empty, or a count, size or timeout
+     *     is out of range
+     */
     public ClientOptions {
         endpoints = NodeAddress.parseList(String.join(",", endpoints));
         if (endpoints.isEmpty() || endpoints.size() > ENDPOINTS_MAX) {
@@ -103,7 +110,24 @@ public record ClientOptions(
         }
     }
 
-    /** The same with the defaults of {@link #connectTimeout} and {@link #memberDiscovery}. */
+    /**
+     * Creates options with member discovery enabled and no separate connect timeout.
+     *
+     * @param endpoints the nodes' addresses, each as {@code host:port}. One is enough, but listing all improves
+     *     availability. An {@code https://} prefix on any of them enables TLS, with the JDK's trust store unless
+     *     {@code access} configures TLS
+     * @param namespace the namespace for calls that do not specify one
+     * @param actor the actor recorded for commits that do not specify one, or empty for none
+     * @param callTimeout the timeout of a call, including all retries; for a stream, it restarts with each event
+     * @param tryTimeout the timeout of one attempt, which keeps an unresponsive node from using up the call timeout
+     * @param streamIdleTimeout how long a replay waits for its next event before failing over
+     * @param pageSize the number of items per page of a listing, from 1 to 1,000
+     * @param answerBytesMax the maximum response size, in bytes
+     * @param retry the backoff and retry limits
+     * @param observer the listener notified of every attempt and call
+     * @param access the TLS configuration and credentials
+     * @param transport the transport
+     */
     public ClientOptions(
             List<String> endpoints,
             String namespace,
@@ -134,19 +158,26 @@ public record ClientOptions(
                 true);
     }
 
-    /** The defaults, for these endpoints: {@code host:port}, several separated by commas; the port defaults to 50051. */
+    /**
+     * {@return the default options for the given endpoints}
+     *
+     * @param endpoints comma-separated {@code host:port} addresses; the port defaults to 50051
+     * @throws IllegalArgumentException if an endpoint is malformed
+     */
     public static ClientOptions of(String endpoints) {
         return DEFAULT.endpoints(List.of(endpoints));
     }
 
     /**
-     * The defaults, changed by the variables that are set and not blank: {@code STATEHOUSE_ADDRESS},
-     * {@code STATEHOUSE_ADDR} or {@code STATEHOUSE_URL} (the first of them that is set; {@code host:port}, several
-     * separated by commas), {@code STATEHOUSE_NAMESPACE}, {@code STATEHOUSE_TIMEOUT} (seconds, decimals allowed), and those
-     * of {@link Access#fromEnvironment}.
+     * {@return the default options, overridden by environment variables that are set and not blank}
+     *
+     * <p>The endpoints come from the first of {@code STATEHOUSE_ADDRESS}, {@code STATEHOUSE_ADDR} and
+     * {@code STATEHOUSE_URL} that is set, as comma-separated {@code host:port} addresses. {@code STATEHOUSE_NAMESPACE}
+     * sets the namespace, and {@code STATEHOUSE_TIMEOUT} sets the call timeout in seconds (decimals are allowed). See
+     * {@link Access#fromEnvironment} for TLS and tokens.
      *
      * @param environment the variables, such as {@code System.getenv()}
-     * @throws IllegalArgumentException if one of them cannot be read; the message names it
+     * @throws IllegalArgumentException if a variable is invalid; the message names it
      */
     public static ClientOptions fromEnvironment(Map<String, String> environment) {
         ClientOptions options = DEFAULT.access(Access.fromEnvironment(environment));
@@ -176,72 +207,129 @@ public record ClientOptions(
         }
     }
 
-    /** With other endpoints. */
+    /**
+     * {@return a copy with the given endpoints}
+     *
+     * @param hostsAndPorts 1 to 64 addresses, each as {@code host:port}
+     */
     public ClientOptions endpoints(List<String> hostsAndPorts) {
         return with(parts -> parts.endpoints = hostsAndPorts);
     }
 
-    /** With another namespace. */
+    /**
+     * {@return a copy with the given default namespace}
+     *
+     * @param name the namespace, which must not be empty
+     */
     public ClientOptions namespace(String name) {
         return with(parts -> parts.namespace = name);
     }
 
-    /** With another actor. */
+    /**
+     * {@return a copy with the given default actor}
+     *
+     * @param name the actor, or empty for none
+     */
     public ClientOptions actor(String name) {
         return with(parts -> parts.actor = name);
     }
 
-    /** With another time for a whole call. */
+    /**
+     * {@return a copy with the given timeout for a call, including its retries}
+     *
+     * @param time a positive duration; the default is 10 seconds
+     */
     public ClientOptions callTimeout(Duration time) {
         return with(parts -> parts.callTimeout = time);
     }
 
-    /** With another time for one try. */
+    /**
+     * {@return a copy with the given timeout for one attempt}
+     *
+     * @param time a positive duration; the default is 2 seconds
+     */
     public ClientOptions tryTimeout(Duration time) {
         return with(parts -> parts.tryTimeout = time);
     }
 
-    /** With another longest wait for a replay's next event. */
+    /**
+     * {@return a copy with the given idle timeout for streams}
+     *
+     * @param time a positive duration; the default is 30 seconds
+     */
     public ClientOptions streamIdleTimeout(Duration time) {
         return with(parts -> parts.streamIdleTimeout = time);
     }
 
-    /** With pages of another size. */
+    /**
+     * {@return a copy with the given page size for listings}
+     *
+     * @param names the items per page, from 1 to 1,000; the default is 500
+     */
     public ClientOptions pageSize(int names) {
         return with(parts -> parts.pageSize = names);
     }
 
-    /** With another largest answer. */
+    /**
+     * {@return a copy with the given maximum response size}
+     *
+     * @param bytes a positive number of bytes; the default is 64 MiB
+     */
     public ClientOptions answerBytesMax(int bytes) {
         return with(parts -> parts.answerBytesMax = bytes);
     }
 
-    /** With other waits between tries. */
+    /**
+     * {@return a copy with the given retry policy}
+     *
+     * @param policy the backoff and retry limits
+     */
     public ClientOptions retry(RetryPolicy policy) {
         return with(parts -> parts.retry = policy);
     }
 
-    /** With another observer. */
+    /**
+     * {@return a copy with the given observer}
+     *
+     * @param listener the listener notified of every attempt and call
+     */
     public ClientOptions observer(CallObserver listener) {
         return with(parts -> parts.observer = listener);
     }
 
-    /** With other access. */
+    /**
+     * {@return a copy with the given TLS configuration and credentials}
+     *
+     * @param given the TLS configuration and credentials
+     */
     public ClientOptions access(Access given) {
         return with(parts -> parts.access = given);
     }
 
-    /** With another transport. */
+    /**
+     * {@return a copy with the given transport}
+     *
+     * @param carrier the transport; the default is {@link Transport#SHARED_THREADS}
+     */
     public ClientOptions transport(Transport carrier) {
         return with(parts -> parts.transport = carrier);
     }
 
-    /** With another longest search for a node that accepts a connection. */
+    /**
+     * {@return a copy that limits how long a call keeps trying while no node accepts a connection}
+     *
+     * @param time a positive duration
+     */
     public ClientOptions connectTimeout(Duration time) {
         return with(parts -> parts.connectTimeout = time);
     }
 
-    /** With or without learning the addresses of other members; without is right for tunnels and port-forwards. */
+    /**
+     * {@return a copy with member discovery enabled or disabled} Disable it when connecting through a tunnel or port
+     * forward.
+     *
+     * @param isOn whether to learn the other members' addresses; the default is true
+     */
     public ClientOptions memberDiscovery(boolean isOn) {
         return with(parts -> parts.memberDiscovery = isOn);
     }

@@ -3,15 +3,15 @@ package io.statehouse.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as the answering node knows it.
+ * A cluster member, as seen by the responding node.
  *
- * @param nodeId its name
- * @param raftAddress where the other members reach it
- * @param apiAddress where clients reach it
- * @param role what it does
- * @param lagEntries log entries it has not acknowledged; null unless the leader answers
- * @param copiedBytes of the snapshot that a joining node is sent at the moment; 0 = it is sent none
- * @param copyBytes how large that snapshot is; 0 = there is none
+ * @param nodeId the member's ID
+ * @param raftAddress the address that other members connect to
+ * @param apiAddress the address that clients connect to
+ * @param role the member's current role
+ * @param lagEntries the number of log entries that it has not acknowledged, or null unless the leader responded
+ * @param copiedBytes the bytes of a snapshot sent so far to this joining member, or 0 if no transfer is in progress
+ * @param copyBytes the total size of that snapshot, or 0 if there is none
  */
 public record ClusterMember(
         String nodeId,

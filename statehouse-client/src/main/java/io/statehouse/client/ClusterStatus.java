@@ -3,19 +3,20 @@ package io.statehouse.client;
 import java.util.List;
 
 /**
- * The cluster as one node sees it.
+ * The status of the cluster, as seen by one node.
  *
- * @param nodeId the node that answered
- * @param role what it does
- * @param term the election term it is in
- * @param leaderId the leader it knows; "" = none
- * @param appliedCommitTs the last commit it has applied
- * @param durableCommitTs the last commit a crash of it would keep without the replicated log
- * @param applyLagEntries log entries it knows committed and has not applied
- * @param members all members it knows
- * @param version its release
- * @param featureLevel what the cluster uses of what releases have added; 0 = the node does not say
- * @param featureLevelMax what its release knows; 0 = it does not say
+ * @param clusterId the cluster's ID
+ * @param nodeId the ID of the responding node
+ * @param role the node's current role
+ * @param term the node's Raft term
+ * @param leaderId the leader's ID, or empty if the node knows of no leader
+ * @param appliedCommitTs the last commit that the node has applied
+ * @param durableCommitTs the last commit that the node could recover after a crash without the Raft log
+ * @param applyLagEntries the number of log entries that it knows are committed but has not applied
+ * @param members all members known to the node
+ * @param version the node's release version
+ * @param featureLevel the feature level active in the cluster, or 0 if not reported
+ * @param featureLevelMax the highest feature level that the node supports, or 0 if not reported
  */
 public record ClusterStatus(
         String clusterId,
@@ -30,6 +31,7 @@ public record ClusterStatus(
         String version,
         int featureLevel,
         int featureLevelMax) {
+    /** Creates an instance with immutable copies of the given collections. */
     public ClusterStatus {
         members = List.copyOf(members);
     }

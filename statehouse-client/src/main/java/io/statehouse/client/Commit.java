@@ -15,9 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one transaction carries, sent at once: applied as a whole or not at all.
+ * An immutable set of operations and conditions that is sent together and applied atomically. Create one with
+ * {@link #builder()} and pass it to {@link StatehouseClient#commit}.
  *
- * <p>The server's default limits: 1000 operations, 256 MiB of values, 1000 conditions, 1000 recorded reads.
+ * <p>By default, the server allows 1,000 operations, 256 MiB of values, 1,000 conditions and 1,000 recorded reads per
+ * commit.
  */
 public final class Commit {
     private final @Nullable String id;
@@ -41,17 +43,20 @@ public final class Commit {
     /** Where a namespace keeps its leases. */
     private static final String LEASES = "@leases";
 
-    /** An empty transaction to fill. */
+    /** {@return a new, empty builder} */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** The id chosen by the caller; null = each commit of this makes a new id, and is a new transaction. */
+    /**
+     * {@return the transaction ID chosen by the caller, or null if there is none} Without an ID, each submission of
+     * this object is a new transaction.
+     */
     public @Nullable String id() {
         return id;
     }
 
-    /** How many operations it carries. */
+    /** {@return the number of operations} */
     public int size() {
         return changes.size();
     }
@@ -72,7 +77,7 @@ public final class Commit {
         return origin;
     }
 
-    /** Collects what a transaction carries. Not for use by several threads at once. */
+    /** A builder of {@link Commit} instances. It is not thread-safe. */
     public static final class Builder {
         private @Nullable String id;
         private final List<Change> changes = new ArrayList<>();
@@ -85,9 +90,13 @@ public final class Commit {
         private Builder() {}
 
         /**
-         * Chooses the transaction's id: committing the same contents under the same id again answers what the first
-         * commit answered and applies nothing twice, for as long as the server keeps ids (24 hours by default). A good
-         * id is {@link StatehouseClient#newTransactionId()}, kept by the caller before the commit.
+         * Sets the transaction ID, which acts as an idempotency key. Committing the same contents again with this ID
+         * returns the original result and applies nothing twice, for as long as the server retains IDs (24 hours by
+         * default).
+         *
+         * @param transactionId the ID, preferably from {@link StatehouseClient#newTransactionId()} and saved before
+         *     committing
+         * @return this builder
          */
         public Builder id(String transactionId) {
             this.id = transactionId;
@@ -105,12 +114,26 @@ public final class Commit {
             return ByteString.copyFromUtf8(value == null ? "" : value.text());
         }
 
-        /** Puts a value. */
+        /**
+         * Sets the value of a key.
+         *
+         * @param key the key
+         * @param value the new value
+         * @return this builder
+         */
         public Builder put(StateKey key, Json value) {
             return change(key, null, to -> to.setJson(utf8(value)));
         }
 
-        /** Puts a value that the key loses after a time, counted from the commit's own; at least a millisecond. */
+        /**
+         * Sets the value of a key, with an expiry.
+         *
+         * @param key the key
+         * @param value the new value
+         * @param timeToLive the time to live, measured from the commit's timestamp
+         * @return this builder
+         * @throws IllegalArgumentException if the time to live is less than 1 ms
+         */
         public Builder put(StateKey key, Json value, Duration timeToLive) {
             return change(key, required(timeToLive), to -> to.setJson(utf8(value)));
         }
@@ -123,51 +146,100 @@ public final class Commit {
         }
 
         /**
-         * Gives the key's list its next item. Its number, counted from 1 without a gap, is the version that {@link
-         * CommitResult#versions} says for this; it is read back under {@link StateKey#item}.
+         * Appends an item to a list. Items are numbered consecutively from 1. {@link CommitResult#versions} reports the
+         * item's number, and {@link StateKey#item} gives the key from which to read it.
+         *
+         * @param list the key of the list
+         * @param item the item
+         * @return this builder
          */
         public Builder append(StateKey list, Json item) {
             return change(list, null, to -> to.setAppend(utf8(item)));
         }
 
-        /** Gives the key's list an item that is gone after a time, counted from the commit's own; at least a millisecond. */
+        /**
+         * Appends an item that expires; see {@link #append(StateKey, Json)}.
+         *
+         * @param list the key of the list
+         * @param item the item
+         * @param timeToLive the time to live, measured from the commit's timestamp
+         * @return this builder
+         * @throws IllegalArgumentException if the time to live is less than 1 ms
+         */
         public Builder append(StateKey list, Json item, Duration timeToLive) {
             return change(list, required(timeToLive), to -> to.setAppend(utf8(item)));
         }
 
         /**
-         * Adds exactly, without reading first: a number to the number that the key holds, or each number of an object, at any
-         * depth, to the one at its place. What is not there counts as zero.
+         * Increments a value on the server, using exact arithmetic and without a prior read. A missing value or field
+         * counts as zero.
+         *
+         * @param key the key
+         * @param amounts a number to add, or an object whose numbers, at any depth, are added to the corresponding
+         *     fields
+         * @return this builder
          */
         public Builder add(StateKey key, Json amounts) {
             return change(key, null, to -> to.setAdd(utf8(amounts)));
         }
 
-        /** Changes the value by a JSON Merge Patch (RFC 7396); where there is none, an empty object. */
+        /**
+         * Applies a JSON Merge Patch (RFC 7396) to a value. A missing value is treated as an empty object.
+         *
+         * @param key the key
+         * @param patch the patch document
+         * @return this builder
+         */
         public Builder mergePatch(StateKey key, Json patch) {
             return change(key, null, to -> to.setMergePatch(utf8(patch)));
         }
 
         /**
-         * Changes the value by a JSON Patch (RFC 6902); where there is none, an empty object. If a step does not fit, a failed
-         * test among them, the commit is refused with NOT_APPLICABLE.
+         * Applies a JSON Patch (RFC 6902) to a value. A missing value is treated as an empty object. If any step fails,
+         * including a {@code test}, the whole commit is refused with {@code NOT_APPLICABLE}.
+         *
+         * @param key the key
+         * @param patch the patch document
+         * @return this builder
          */
         public Builder jsonPatch(StateKey key, Json patch) {
             return change(key, null, to -> to.setJsonPatch(utf8(patch)));
         }
 
-        /** Puts a value, in the client's namespace. */
+        /**
+         * Sets the value of a key in the client's namespace.
+         *
+         * @param agentId the agent ID
+         * @param key the key
+         * @param value the new value
+         * @return this builder
+         */
         public Builder put(String agentId, String key, Json value) {
             return put(StateKey.of(agentId, key), value);
         }
 
-        /** Puts a value if the key holds none. If it does, this is skipped and its version is 0; all else is done. */
+        /**
+         * Sets the value of a key only if it has none. Otherwise this operation is skipped and reports version 0, and
+         * the rest of the commit still applies.
+         *
+         * @param key the key
+         * @param value the new value
+         * @return this builder
+         */
         public Builder putIfAbsent(StateKey key, Json value) {
             return change(
                     key, null, to -> to.setPutIfAbsent(PutIfAbsent.newBuilder().setJson(utf8(value))));
         }
 
-        /** The same with a time to live, counted from the commit's own; at least a millisecond. */
+        /**
+         * Sets an expiring value only if the key has none; see {@link #putIfAbsent(StateKey, Json)}.
+         *
+         * @param key the key
+         * @param value the new value
+         * @param timeToLive the time to live, measured from the commit's timestamp
+         * @return this builder
+         * @throws IllegalArgumentException if the time to live is less than 1 ms
+         */
         public Builder putIfAbsent(StateKey key, Json value, Duration timeToLive) {
             return change(
                     key,
@@ -176,46 +248,79 @@ public final class Commit {
         }
 
         /**
-         * Gives the value that the key holds another time to live, counted from the commit's own; null = for ever. The value is not
-         * sent. Skipped, with version 0, if the key holds none.
+         * Changes the time to live of a key without resending its value. If the key has no value, this operation is
+         * skipped and reports version 0.
+         *
+         * @param key the key
+         * @param timeToLive the time to live, measured from the commit's timestamp, or null to remove the expiry
+         * @return this builder
+         * @throws IllegalArgumentException if the time to live is less than 1 ms
          */
         public Builder touch(StateKey key, @Nullable Duration timeToLive) {
             Duration checked = timeToLive == null ? null : required(timeToLive);
             return change(key, checked, to -> to.setTouch(TouchKey.getDefaultInstance()));
         }
 
-        /** Deletes a key; deleting one that holds nothing makes a version too. */
+        /**
+         * Deletes a key. This creates a new version even if the key has no value.
+         *
+         * @param key the key
+         * @return this builder
+         */
         public Builder delete(StateKey key) {
             return change(key, null, to -> to.setDelete(DeleteKey.getDefaultInstance()));
         }
 
-        /** Deletes a key, in the client's namespace. */
+        /**
+         * Deletes a key in the client's namespace; see {@link #delete(StateKey)}.
+         *
+         * @param agentId the agent ID
+         * @param key the key
+         * @return this builder
+         */
         public Builder delete(String agentId, String key) {
             return delete(StateKey.of(agentId, key));
         }
 
         /**
-         * Deletes all keys of an agent that begin like this one; with an empty key all that the agent has. {@link
-         * CommitResult#deleted} lists them. A transaction may delete 10,000 keys so.
+         * Deletes all of an agent's keys that start with a prefix. {@link CommitResult#deleted} lists them. One
+         * transaction can delete up to 10,000 keys this way.
+         *
+         * @param prefix the agent and the key prefix; an empty key matches all of the agent's keys
+         * @return this builder
          */
         public Builder deletePrefix(StateKey prefix) {
             return change(prefix, null, to -> to.setDeletePrefix(DeletePrefix.getDefaultInstance()));
         }
 
-        /** Deletes all keys of an agent that begin so, in the client's namespace; see {@link #deletePrefix(StateKey)}. */
+        /**
+         * Deletes keys by prefix in the client's namespace; see {@link #deletePrefix(StateKey)}.
+         *
+         * @param agentId the agent ID
+         * @param prefix the key prefix, or empty for all of the agent's keys
+         * @return this builder
+         */
         public Builder deletePrefix(String agentId, String prefix) {
             return deletePrefix(StateKey.of(agentId, prefix));
         }
 
-        /** Requires something of a key; if it does not hold, the commit is refused with CONFLICT. */
+        /**
+         * Adds a precondition. If it does not hold at commit time, the whole commit is refused with {@code CONFLICT}.
+         *
+         * @param condition the precondition
+         * @return this builder
+         */
         public Builder require(Condition condition) {
             conditions.add(condition);
             return this;
         }
 
         /**
-         * Requires that a lease is still the caller's: not taken by another and not over by the cluster's own time. If it is
-         * not, the commit is refused with FENCED before anything of it is applied.
+         * Makes the commit conditional on a lease. If the lease was taken over or has expired by the cluster's clock,
+         * the whole commit is refused with {@code FENCED}.
+         *
+         * @param lease the lease that must still be held
+         * @return this builder
          */
         public Builder fence(Lease lease) {
             lease.tokens().forEach((resource, token) -> {
@@ -226,39 +331,64 @@ public final class Commit {
         }
 
         /**
-         * Uses an approval up, as {@link Approvals#require} returned it for the arguments of what is done here. If another
-         * transaction has used it, or its deadline has passed, the commit is refused with FENCED before anything of it is applied.
-         * It counts as an operation.
+         * Consumes an approval atomically with the commit. If the approval was already used or has expired, the whole
+         * commit is refused with {@code FENCED}. This counts as one operation.
+         *
+         * @param approval the result of {@link Approvals#require} for the action that this commit performs
+         * @return this builder
          */
         public Builder use(Approval approval) {
             return delete(approval.grant()).require(Condition.exists(approval.grant()));
         }
 
-        /** Records that a version of a key was read to decide this. Not checked; see {@link #require}. */
+        /**
+         * Records that this commit was based on a version of a key, for {@link HistoryClient#explain(String, boolean)}.
+         * The version is not validated; use {@link #require} for that.
+         *
+         * @param key the key
+         * @param version the version that was read
+         * @return this builder
+         */
         public Builder read(StateKey key, long version) {
             readSet.add(new ReadRecord(key, version));
             return this;
         }
 
-        /** Adds a label, or replaces the one of that name. */
+        /**
+         * Sets a label on the commit's event, replacing any label with the same name.
+         *
+         * @param name the label's name
+         * @param value the label's value
+         * @return this builder
+         */
         public Builder label(String name, String value) {
             labels.put(name, value);
             return this;
         }
 
-        /** Says who acts; without it the client's own actor is recorded. */
+        /**
+         * Sets the actor recorded with the commit. The default is {@link ClientOptions#actor()}.
+         *
+         * @param name the actor's name
+         * @return this builder
+         */
         public Builder actor(String name) {
             this.actor = name;
             return this;
         }
 
-        /** Says which trace this belongs to. */
+        /**
+         * Sets the trace ID recorded with the commit.
+         *
+         * @param trace the trace ID
+         * @return this builder
+         */
         public Builder traceId(String trace) {
             this.traceId = trace;
             return this;
         }
 
-        /** The transaction, fixed. */
+        /** {@return an immutable commit with the current contents of this builder} */
         public Commit build() {
             return new Commit(this);
         }

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The answer to a commit that was applied.
+ * The result of a successful commit.
  *
- * @param transactionId the id it was committed under
- * @param commitTs its place in the order of all commits: the first commit of a cluster is 1, the next one 2
- * @param committedAt the wall-clock time the leader gave it, to the millisecond
- * @param versions the version each operation made, in the order of the operations; 0 = it made none of its own
- * @param replayed true when this id had been committed before this call's answering try, and this is the answer of then
- * @param deleted the keys that deletes by prefix deleted, with the versions that this made
+ * @param transactionId the transaction ID
+ * @param commitTs the commit's sequence number in the cluster, starting at 1; not a time
+ * @param committedAt the wall-clock time assigned by the leader, with millisecond precision
+ * @param versions the version created by each operation, in order; 0 for an operation that created none of its own
+ * @param replayed whether the ID had already been committed, possibly by an earlier attempt of this call, so that this
+ *     is the original result
+ * @param deleted the keys removed by prefix deletes, each with the version that the delete created
  */
 public record CommitResult(
         String transactionId,
@@ -23,12 +24,22 @@ public record CommitResult(
         List<Long> versions,
         boolean replayed,
         Map<StateKey, Long> deleted) {
+    /** Creates an instance with immutable copies of the given collections. */
     public CommitResult {
         versions = List.copyOf(versions);
         deleted = Collections.unmodifiableMap(new LinkedHashMap<>(deleted));
     }
 
-    /** Of a commit that deleted nothing by prefix. */
+    /**
+     * Creates the result of a commit that deleted nothing by prefix.
+     *
+     * @param transactionId the transaction ID
+     * @param commitTs the commit's sequence number in the cluster, starting at 1; not a time
+     * @param committedAt the wall-clock time assigned by the leader, with millisecond precision
+     * @param versions the version created by each operation, in order; 0 for an operation that created none of its own
+     * @param replayed whether the ID had already been committed, possibly by an earlier attempt of this call, so that
+     *     this is the original result
+     */
     public CommitResult(
             String transactionId, long commitTs, Instant committedAt, List<Long> versions, boolean replayed) {
         this(transactionId, commitTs, committedAt, versions, replayed, Map.of());

@@ -3,7 +3,7 @@ package io.statehouse.client;
 import java.util.Iterator;
 import java.util.function.Function;
 
-/** The keys that differ between two moments or two agents, in ascending order of their UTF-8 bytes. */
+/** The keys that differ between two points in history or two agents, in ascending order of their UTF-8 bytes. */
 public final class Diff implements Iterable<KeyDiff> {
     private final Listing<KeyDiff> keys;
     private final long beforeTs;
@@ -13,12 +13,12 @@ public final class Diff implements Iterable<KeyDiff> {
         this.beforeTs = beforeTs;
     }
 
-    /** The commit_ts of the side before. */
+    /** {@return the {@code commit_ts} at which the "before" side was read} */
     public long beforeTs() {
         return beforeTs;
     }
 
-    /** The commit_ts of the side after. */
+    /** {@return the {@code commit_ts} at which the "after" side was read} */
     public long afterTs() {
         return keys.readTs();
     }
@@ -28,7 +28,7 @@ public final class Diff implements Iterable<KeyDiff> {
         return keys.iterator();
     }
 
-    /** The keys, fetched page by page. */
+    /** {@return the differences as a listing that fetches pages on demand} */
     public Listing<KeyDiff> keys() {
         return keys;
     }

@@ -10,12 +10,21 @@ import org.jspecify.annotations.Nullable;
 public final class EffectUnknownException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose message is recorded with the call. */
+    /**
+     * Creates an exception without a cause.
+     *
+     * @param message the description recorded with the tool call
+     */
     public EffectUnknownException(String message) {
         this(message, null);
     }
 
-    /** Creates an exception with the failure that left the outcome unknown. */
+    /**
+     * Creates an exception with a cause.
+     *
+     * @param message the description recorded with the tool call
+     * @param cause the failure that left the outcome unknown, or null
+     */
     public EffectUnknownException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -4,25 +4,27 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key holds, with the numbers that made it.
+ * The value of a key and its version metadata.
  *
- * @param value the value; null if the key holds none (deleted or never written)
- * @param version the key's version, counted from 1 over puts and deletes; 0 = never written. A value staged in an open
- *     {@link Transaction} has version 0 too
- * @param commitTs the commit that made this version; 0 where version is 0
- * @param committedAt the wall-clock time of that commit, to the millisecond; the epoch where version is 0
- * @param readTs the commit_ts of the state that answered: nothing later was seen, everything earlier was
+ * @param key the key
+ * @param value the value, or null if the key was deleted or never written
+ * @param version the key's version, which starts at 1 and counts puts and deletes; 0 if the key was never written or
+ *     the entry is staged in an open {@link Transaction}
+ * @param commitTs the commit that created this version, or 0 if the version is 0
+ * @param committedAt the wall-clock time of that commit with millisecond precision, or the epoch if the version is 0
+ * @param readTs the {@code commit_ts} of the snapshot that was read, which includes all commits up to it and none after
+ *     it
  */
 public record Entry(String key, @Nullable Json value, long version, long commitTs, Instant committedAt, long readTs) {
-    /** Whether the key holds a value. */
+    /** {@return whether the key has a value} */
     public boolean exists() {
         return value != null;
     }
 
     /**
-     * The value of a key that holds one.
+     * {@return the value, which must be present}
      *
-     * @throws IllegalStateException if it holds none
+     * @throws IllegalStateException if the key has no value
      */
     public Json require() {
         if (value == null) {

@@ -4,15 +4,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A committed transaction as a replay shows it: only the operations that were asked for.
+ * A committed transaction, limited to the operations that match the query.
  *
- * @param commitTs its commit_ts: the order of all events and the place to go on from
- * @param committedAt its wall-clock time, to the millisecond, never smaller than that of an earlier event
- * @param namespace the namespace that was asked for
- * @param agentId the agent that was asked for; "" in a replay of all agents
- * @param operations the operations, in the order they were staged
- * @param origin who and what it comes from
- * @param readSet what it had read
+ * @param transactionId the transaction ID
+ * @param commitTs the commit's sequence number, which orders all events and serves as a resume position
+ * @param committedAt the wall-clock time of the commit with millisecond precision; it does not decrease from one event
+ *     to the next, except across {@link AdminClient#resetLogTime()}
+ * @param namespace the namespace that was queried
+ * @param agentId the agent that was queried, or empty for a query of all agents
+ * @param operations the operations, in the order in which they were staged
+ * @param origin the transaction's actor, trace ID and labels
+ * @param readSet the versions that the transaction recorded as read
  */
 public record Event(
         String transactionId,
@@ -23,6 +25,7 @@ public record Event(
         List<Operation> operations,
         Origin origin,
         List<ReadRecord> readSet) {
+    /** Creates an instance with immutable copies of the given collections. */
     public Event {
         operations = List.copyOf(operations);
         readSet = List.copyOf(readSet);

@@ -5,27 +5,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decision explained.
+ * The provenance of a transaction: what it wrote, what it read, and which later transactions depended on it.
  *
- * @param event what it wrote, who and what it comes from
- * @param reads what it had read, as it was then
- * @param downstream later decisions that had read what it wrote, where they were asked for
+ * @param event the transaction's writes and origin
+ * @param reads the versions that it read, with their values at that time
+ * @param downstream the later transactions that read its writes, or empty unless requested
  */
 public record Explanation(Event event, List<ExplainedRead> reads, List<DownstreamRead> downstream) {
+    /** Creates an instance with immutable copies of the given collections. */
     public Explanation {
         reads = List.copyOf(reads);
         downstream = List.copyOf(downstream);
     }
 
     /**
-     * A version that a decision had read.
+     * A version that the transaction read.
      *
-     * @param version the version; 0 = the key had never been written
-     * @param commitTs the commit that made it; 0 where there was none
-     * @param transactionId the transaction that made it; "" where there was none
-     * @param value what it held; null = nothing, or it is erased
-     * @param erased it was superseded, and retention has let it go
-     * @param timeline the number of the timeline that it is on; 0 = main
+     * @param key the key
+     * @param version the version, or 0 if the key had never been written
+     * @param commitTs the commit that created the version, or 0 if there is none
+     * @param transactionId the transaction that created the version, or empty if there is none
+     * @param value the value, or null if there was none or it has been erased
+     * @param erased whether the version was superseded and retention has removed its value
+     * @param timeline the number of the version's timeline; 0 is main
      */
     public record ExplainedRead(
             StateKey key,
@@ -35,7 +37,16 @@ public record Explanation(Event event, List<ExplainedRead> reads, List<Downstrea
             @Nullable Json value,
             boolean erased,
             int timeline) {
-        /** One on main. */
+        /**
+         * Creates a read on the main timeline.
+         *
+         * @param key the key
+         * @param version the version, or 0 if the key had never been written
+         * @param commitTs the commit that created the version, or 0 if there is none
+         * @param transactionId the transaction that created the version, or empty if there is none
+         * @param value the value, or null if there was none or it has been erased
+         * @param erased whether the version was superseded and retention has removed its value
+         */
         public ExplainedRead(
                 StateKey key, long version, long commitTs, String transactionId, @Nullable Json value, boolean erased) {
             this(key, version, commitTs, transactionId, value, erased, 0);
@@ -43,21 +54,21 @@ public record Explanation(Event event, List<ExplainedRead> reads, List<Downstrea
     }
 
     /**
-     * A later decision that had read a version this one wrote.
+     * A later transaction's read of a version that the explained transaction wrote.
      *
-     * @param transactionId the later transaction
-     * @param commitTs its commit_ts
-     * @param key the key it had read
-     * @param version the version it had read
+     * @param transactionId the ID of the later transaction
+     * @param commitTs the {@code commit_ts} of the later transaction
+     * @param key the key that it read
+     * @param version the version that it read
      */
     public record DownstreamRead(String transactionId, long commitTs, StateKey key, long version) {}
 
     /**
-     * The commit that made the next version of a key.
+     * The commit that superseded a version of a key.
      *
-     * @param commitTs its commit_ts
-     * @param committedAt when that was, to the millisecond
-     * @param exists false = the key was deleted then, or its deadline had come
+     * @param commitTs the commit's sequence number
+     * @param committedAt the wall-clock time of the commit, with millisecond precision
+     * @param exists whether the key still had a value afterward; false if it was deleted or expired
      */
     public record Replacement(long commitTs, Instant committedAt, boolean exists) {}
 }

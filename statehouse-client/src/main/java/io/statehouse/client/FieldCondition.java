@@ -1,26 +1,38 @@
 package io.statehouse.client;
 
 /**
- * What a field of a listed value must be like.
+ * A server-side filter on a top-level field of the values in a listing.
  *
- * <p>Numbers are compared by value and strings by the bytes of their UTF-8; nothing else is less or greater. A field that is not
- * there is only unequal. A value above 1 MiB meets no condition.
+ * <p>Numbers are ordered by value and strings by their UTF-8 bytes; other types are unordered. A missing field matches
+ * only {@link Comparison#NOT_EQUAL}. A value larger than 1 MiB never matches.
  *
- * @param field its name; a field of the value itself, not of what is in it
- * @param value any JSON value
+ * @param field the name of a top-level field
+ * @param comparison the comparison operator
+ * @param value the JSON value to compare the field with
  */
 public record FieldCondition(String field, Comparison comparison, Json value) {
-    /** How the field compares with the value. */
+    /** A comparison operator, with the field on the left. */
     public enum Comparison {
+        /** The field equals the value. */
         EQUAL,
+        /** The field differs from the value or is missing. */
         NOT_EQUAL,
+        /** The field is less than the value. */
         LESS,
+        /** The field is less than or equal to the value. */
         LESS_OR_EQUAL,
+        /** The field is greater than the value. */
         GREATER,
+        /** The field is greater than or equal to the value. */
         GREATER_OR_EQUAL
     }
 
-    /** The field is this, written in any way. */
+    /**
+     * {@return a condition that the field equals a value, regardless of JSON formatting}
+     *
+     * @param field the name of a top-level field
+     * @param value the JSON value to compare the field with
+     */
     public static FieldCondition equal(String field, Json value) {
         return new FieldCondition(field, Comparison.EQUAL, value);
     }

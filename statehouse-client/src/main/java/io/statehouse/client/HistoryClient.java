@@ -17,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls about the past. Got from {@link StatehouseClient#history()}, shares its connections and ends with it.
+ * Queries and manages history: versions, diffs, reverts, provenance and retention. Obtain an instance from
+ * {@link StatehouseClient#history()}. It shares that client's connections and is closed with it.
  *
- * <p>Blocking calls throw {@link StatehouseException}; futures end with it.
+ * <p>On failure, blocking calls throw {@link StatehouseException} and futures complete exceptionally with it.
  */
 public final class HistoryClient {
     private final CallSender caller;
@@ -32,17 +33,31 @@ public final class HistoryClient {
         this.ids = ids;
     }
 
-    /** The versions of a key with their values, newest first. */
+    /**
+     * {@return the versions of a key with their values, newest first}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     */
     public Listing<KeyVersion> versions(String agentId, String key) {
         return versions(VersionQuery.of(StateKey.of(agentId, key)));
     }
 
-    /** The versions of a key, newest first; a value only where asked for. */
+    /**
+     * {@return the versions that a query selects, newest first} All pages come from one snapshot.
+     *
+     * @param query the key and the listing options
+     */
     public Listing<KeyVersion> versions(VersionQuery query) {
         return new Listing<>(caller.await(versionsAsync(query)), page -> caller.await(versions(query, page)));
     }
 
-    /** The first page of {@link #versions(VersionQuery)}, without waiting. */
+    /**
+     * Fetches the first page of {@link #versions(VersionQuery)} asynchronously.
+     *
+     * @param query the key and the listing options
+     * @return a future of the page
+     */
     public CompletableFuture<Page<KeyVersion>> versionsAsync(VersionQuery query) {
         return versions(query, null);
     }
@@ -72,10 +87,13 @@ public final class HistoryClient {
     }
 
     /**
-     * What makes the state {@code after} of the state {@code before}: two versions of a key, one agent at two moments, or
-     * two agents.
+     * Compares two versions of a key, one agent at two points in history, or two agents.
      *
-     * @throws StatehouseException.Refused with VERSION_NOT_FOUND, COMPACTED or FUTURE_POINT if there is no such side
+     * @param before the old side
+     * @param after the new side
+     * @return the changes that transform {@code before} into {@code after}
+     * @throws StatehouseException.Refused with {@code VERSION_NOT_FOUND}, {@code COMPACTED} or {@code FUTURE_POINT} if
+     *     a side cannot be read
      */
     public Diff diff(DiffSide before, DiffSide after) {
         var request = DiffRequest.newBuilder()
@@ -106,13 +124,15 @@ public final class HistoryClient {
     }
 
     /**
-     * Puts a key or an agent back to what it was, as a new commit; what is in history stays there.
+     * Atomically restores a key or an agent to an earlier state by making a new commit. Existing history is kept.
      *
-     * <p>A key that another transaction changes while the server compares is a conflict; then it is tried again under another
-     * id, as {@link StatehouseClient#transact} does. With an id of the caller's it is tried once.
+     * <p>A concurrent change to an affected key causes a conflict. The client then retries under a new transaction ID,
+     * as {@link StatehouseClient#transact} does, unless the caller supplied an ID.
      *
-     * @throws StatehouseException.Refused with CONFLICT if every try met one; nothing was applied
-     * @throws StatehouseException.OutcomeUnknown if it was sent and no node reported its outcome
+     * @param revert the key or agent and the state to restore
+     * @return the commit and the keys that it changed
+     * @throws StatehouseException.Refused with {@code CONFLICT} if every attempt conflicted; nothing was applied
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public RevertResult revert(Revert revert) {
         if (!revert.id().isEmpty()) {
@@ -128,19 +148,24 @@ public final class HistoryClient {
     }
 
     /**
-     * What a transaction wrote and what it had read, as it was then.
+     * {@return what a transaction wrote and the values that it read}
      *
-     * @param hasDownstream also name the later transactions that had read what it wrote; all of them, page by page
-     * @throws StatehouseException.Refused with TRANSACTION_NOT_FOUND if none was committed under the id
+     * @param transactionId the transaction ID
+     * @param hasDownstream whether to also fetch all later transactions that read its writes
+     * @throws StatehouseException.Refused with {@code TRANSACTION_NOT_FOUND} if no transaction was committed with the
+     *     ID
      */
     public Explanation explain(String transactionId, boolean hasDownstream) {
         return explain(ExplainRequest.newBuilder().setTxnId(transactionId), hasDownstream);
     }
 
     /**
-     * The same for the transaction that made a version of a key.
+     * {@return the explanation of the transaction that created a version of a key}
      *
-     * @throws StatehouseException.Refused with VERSION_NOT_FOUND if there is no such version
+     * @param key the key
+     * @param version the version
+     * @param hasDownstream whether to also fetch all later transactions that read its writes
+     * @throws StatehouseException.Refused with {@code VERSION_NOT_FOUND} if the version does not exist
      */
     public Explanation explain(StateKey key, long version, boolean hasDownstream) {
         return explain(ExplainRequest.newBuilder().setVersion(ref(key, version)), hasDownstream);
@@ -178,9 +203,11 @@ public final class HistoryClient {
     }
 
     /**
-     * What replaced a version that a decision had read, without its value; null while the version is the newest.
+     * {@return the commit that superseded a version, or null if the version is still the latest}
      *
-     * @throws StatehouseException.Refused with VERSION_NOT_FOUND if there is no such version, or its commit was let go
+     * @param read a read from an {@link Explanation}
+     * @throws StatehouseException.Refused with {@code VERSION_NOT_FOUND} if the version does not exist or retention has
+     *     removed its commit
      */
     public Explanation.@Nullable Replacement replacement(Explanation.ExplainedRead read) {
         Read how = Read.linearizable();
@@ -193,14 +220,22 @@ public final class HistoryClient {
         return answer.hasNext() ? ResponseMapper.replacement(answer.getNext()) : null;
     }
 
-    /** When an agent, or a namespace, committed how much. */
+    /**
+     * {@return a histogram of the commits of an agent or a namespace over time}
+     *
+     * @param query the agent, the period and the number of buckets
+     */
     public Activity activity(ActivityQuery query) {
         var request = new RequestMapper(caller.options()).activity(query);
         var answer = caller.read(ActivityServiceGrpc.getGetActivityMethod(), request, query.until());
         return ResponseMapper.activity(caller.await(answer));
     }
 
-    /** How much of its past a namespace keeps, and since when it can be read. */
+    /**
+     * {@return a namespace's retention policy and its oldest readable commit}
+     *
+     * @param namespace the namespace
+     */
     public Retention retention(String namespace) {
         Read how = Read.linearizable();
         var request = GetRetentionRequest.newBuilder()
@@ -212,11 +247,14 @@ public final class HistoryClient {
     }
 
     /**
-     * Has a namespace keep as much of its past as a policy says from now on. What was let go does not come back, and reads
-     * below the floor are refused with COMPACTED.
+     * Sets a namespace's retention policy. History that has been removed cannot be restored, and reads before the
+     * retention floor are refused with {@code COMPACTED}.
      *
-     * @throws StatehouseException.Refused with LIMIT_EXCEEDED if an age or the number of namespaces passes its limit
-     * @throws StatehouseException.OutcomeUnknown if it was sent and no node reported its outcome
+     * @param namespace the namespace
+     * @param policy the new policy
+     * @throws StatehouseException.Refused with {@code LIMIT_EXCEEDED} if the age or the number of namespaces exceeds
+     *     its limit
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public void setRetention(String namespace, RetentionPolicy policy) {
         String id = ids.next();

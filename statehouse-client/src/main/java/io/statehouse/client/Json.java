@@ -17,19 +17,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value, kept as the text it was written with: numbers of any size and the order of fields survive unchanged.
+ * An immutable JSON value that preserves its original text, including field order and numbers of any precision.
  *
- * <p>Two values are equal when their texts are: {@code 1} and {@code 1.0} differ. The server keeps and returns the text
- * byte for byte. Its default limits: 64 MiB of UTF-8 text, 200 levels of nesting.
+ * <p>Equality compares the text, so {@code 1} and {@code 1.0} differ. The server stores and returns the text byte for
+ * byte. By default, it allows 64 MiB of UTF-8 and 200 levels of nesting.
  *
- * <p>One of more than 1 MiB that a server has is fetched when it is first looked at. That call waits, and may fail with a {@link
- * StatehouseException}.
+ * <p>A stored value larger than 1 MiB is fetched lazily. The first method that needs its text blocks and may throw
+ * {@link StatehouseException}.
  */
 public final class Json {
-    /** JSON's {@code null}; a stored value like any other, not the absence of one. */
+    /** The JSON literal {@code null}. It is stored like any other value and does not mean that a key is absent. */
     public static final Json NULL = new Json("null");
 
-    /** The empty object. */
+    /** The empty JSON object. */
     public static final Json EMPTY_OBJECT = new Json("{}");
 
     private static final String DATA = "\"data:";
@@ -50,9 +50,12 @@ public final class Json {
     }
 
     /**
-     * Takes text that is one JSON value (RFC 8259), as it is.
+     * Validates JSON text (RFC 8259) and wraps it without reformatting.
      *
-     * @throws IllegalArgumentException if it is not; the message names the place, never the contents
+     * @param text the text of exactly one JSON value
+     * @return the value
+     * @throws IllegalArgumentException if the text is invalid or nested deeper than 255 levels; the message gives the
+     *     position, not the text
      */
     public static Json parse(String text) {
         try (var reader = strictReader(text)) {
@@ -67,10 +70,12 @@ public final class Json {
     }
 
     /**
-     * Writes a value built of maps with string keys, lists (or other iterables), strings, booleans, numbers, nulls and
-     * {@code Json}. Integers and decimals keep every digit.
+     * Serializes a Java value. Integers and decimals keep their full precision.
      *
-     * @throws IllegalArgumentException if it holds anything else, such as NaN, or nests deeper than 255 levels
+     * @param value a string, boolean, number, null, {@code Json}, or an iterable or string-keyed map of these
+     * @return the JSON value
+     * @throws IllegalArgumentException if the value contains anything else, such as NaN, or is nested deeper than 255
+     *     levels
      */
     public static Json of(@Nullable Object value) {
         if (value instanceof Json json) {
@@ -80,10 +85,13 @@ public final class Json {
     }
 
     /**
-     * Bytes of a type such as {@code image/png}: the JSON string that is their data URL (RFC 2397), {@code
-     * "data:image/png;base64,iVBO…"}.
+     * Encodes binary data as a JSON string that contains a data URL (RFC 2397), such as
+     * {@code "data:image/png;base64,iVBO…"}.
      *
-     * @throws IllegalArgumentException if the type has characters that a media type has not
+     * @param contentType the media type, such as {@code image/png}
+     * @param content the data
+     * @return the JSON string
+     * @throws IllegalArgumentException if the media type is malformed
      */
     public static Json ofBytes(String contentType, byte[] content) {
         if (!contentType.matches("[\\w.+!#$&^-]+/[\\w.+!#$&^=; :/-]+")) {
@@ -92,15 +100,15 @@ public final class Json {
         return new Json(DATA + contentType + BASE64 + Base64.getEncoder().encodeToString(content) + '"');
     }
 
-    /** The type of bytes that this stands for, as {@link #ofBytes} made it; null if it is any other value. */
+    /** {@return the media type of a value encoded by {@link #ofBytes}, or null for any other value} */
     public @Nullable String contentType() {
         return bytes() == null ? null : text().substring(DATA.length(), text().indexOf(BASE64));
     }
 
     /**
-     * The bytes that this stands for.
+     * {@return the binary data of a value encoded by {@link #ofBytes}}
      *
-     * @throws IllegalStateException if {@link #contentType} is null
+     * @throws IllegalStateException if this value is not a base64 data URL
      */
     public byte[] toBytes() {
         byte[] bytes = bytes();
@@ -132,7 +140,7 @@ public final class Json {
         return new Json(text);
     }
 
-    /** The text, exactly as it was written. */
+    /** {@return the JSON text exactly as it was written} */
     public String text() {
         String known = text;
         if (known == null) {
@@ -142,17 +150,18 @@ public final class Json {
         return known;
     }
 
-    /** How long the text is in UTF-8: what the server's limit on values counts. */
+    /** {@return the size of the text in UTF-8 bytes, which is what the server's value limit measures} */
     public int utf8Length() {
         return source == null ? text().getBytes(StandardCharsets.UTF_8).length : Math.toIntExact(sourceBytes);
     }
 
     /**
-     * The value as plain Java: {@code Map<String, Object>} in the order of the text, {@code List<Object>},
-     * {@code String}, {@code Boolean}, {@code null}; whole numbers as {@code Long} or, beyond 64 bits,
-     * {@code BigInteger}; numbers with a fraction or an exponent as {@code BigDecimal}.
+     * Converts this value to plain Java objects. Objects become {@code Map<String, Object>} in document order, and
+     * arrays become {@code List<Object>}. Integers become {@code Long}, or {@code BigInteger} beyond 64 bits. Numbers
+     * with a fraction or an exponent become {@code BigDecimal}.
      *
-     * @throws IllegalStateException if the text nests deeper than 255 levels
+     * @return a map, list, number, string, boolean or null
+     * @throws IllegalStateException if the value is nested deeper than 255 levels
      */
     public @Nullable Object toJava() {
         try (var reader = strictReader(text())) {
@@ -164,9 +173,9 @@ public final class Json {
     }
 
     /**
-     * The fields of an object, as {@link #toJava()} gives them.
+     * {@return the fields of this object, converted as by {@link #toJava()}}
      *
-     * @throws IllegalStateException if this is not an object
+     * @throws IllegalStateException if this value is not an object
      */
     @SuppressWarnings("unchecked") // toJava makes maps with string keys only
     public Map<String, @Nullable Object> toMap() {
@@ -177,9 +186,9 @@ public final class Json {
     }
 
     /**
-     * The elements of an array, as {@link #toJava()} gives them.
+     * {@return the elements of this array, converted as by {@link #toJava()}}
      *
-     * @throws IllegalStateException if this is not an array
+     * @throws IllegalStateException if this value is not an array
      */
     @SuppressWarnings("unchecked") // an unchecked view of a list that toJava made
     public List<@Nullable Object> toList() {
@@ -190,9 +199,9 @@ public final class Json {
     }
 
     /**
-     * The number this is.
+     * {@return this number as a {@code long}}
      *
-     * @throws IllegalStateException if this is not a whole number of 64 bits
+     * @throws IllegalStateException if this value is not an integer that fits in 64 bits
      */
     public long longValue() {
         if (toJava() instanceof Long number) {
@@ -202,9 +211,9 @@ public final class Json {
     }
 
     /**
-     * The string this is, without its quotes and escapes.
+     * {@return the contents of this string, unquoted and unescaped}
      *
-     * @throws IllegalStateException if this is not a string
+     * @throws IllegalStateException if this value is not a string
      */
     public String stringValue() {
         if (toJava() instanceof String string) {
@@ -223,7 +232,7 @@ public final class Json {
         return text().hashCode();
     }
 
-    /** The text. */
+    /** {@return the JSON text, as {@link #text()} does} */
     @Override
     public String toString() {
         return text();

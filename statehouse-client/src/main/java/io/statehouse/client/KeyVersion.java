@@ -4,14 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version of a key, and the transaction that made it.
+ * A version of a key and the transaction that created it.
  *
- * @param version the version, counted from 1 over puts and deletes
- * @param commitTs the commit that made it
- * @param committedAt the wall-clock time of that commit, to the millisecond
- * @param origin who and what the transaction comes from
- * @param exists whether the key held a value then; false = it was deleted
- * @param value the value, where values were asked for and there is one
+ * @param version the version, which starts at 1 and counts puts and deletes
+ * @param commitTs the commit that created the version
+ * @param committedAt the wall-clock time of the commit, with millisecond precision
+ * @param transactionId the transaction ID
+ * @param origin the transaction's actor, trace ID and labels
+ * @param exists whether the key had a value; false for a delete
+ * @param value the value, or null if there is none or values were not requested
  */
 public record KeyVersion(
         long version,

@@ -5,19 +5,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Resources that a holder has for a time, each with a token that is larger than all before it.
+ * A time-limited claim on one or more resources, each with a monotonically increasing fencing token.
  *
- * <p>Being held is no proof: time passes between a look at the clock and a write. So a commit names the lease by {@link
- * Commit.Builder#fence}, and is refused with FENCED when another has taken it or its time is over.
+ * <p>A lease can expire between a local check and a write. Guard writes with {@link Commit.Builder#fence}, which makes
+ * the server refuse the commit with {@code FENCED} if the lease has expired or was taken over.
  *
+ * @param holder the holder's name
  * @param tokens the fencing token of each resource
  */
 public record Lease(String holder, Map<String, Long> tokens) {
+    /** Creates an instance with immutable copies of the given collections. */
     public Lease {
         tokens = Collections.unmodifiableMap(new LinkedHashMap<>(tokens));
     }
 
-    /** The token of a lease on one resource. */
+    /**
+     * {@return the fencing token of a single-resource lease}
+     *
+     * @throws IllegalStateException if the lease does not cover exactly one resource
+     */
     public long token() {
         if (tokens.size() != 1) {
             throw new IllegalStateException("the lease is on " + tokens.size() + " resources");

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Leases on any number of resources at once: all or none, first come first served, ended by time when their holder dies. */
+/**
+ * Acquires, renews and releases leases. Several resources are acquired atomically, waiters are served in FIFO order,
+ * and a lease expires unless its holder renews it. Obtain an instance from {@link AgentClient#leases}.
+ */
 public final class Leases {
     private final AgentClient agents;
     private final String holder;
@@ -18,16 +21,24 @@ public final class Leases {
         this.holder = holder;
     }
 
-    /** Takes all resources if all are free and have no waiting callers; otherwise none. */
+    /**
+     * Acquires all the resources without waiting, provided that all are free and have no waiters.
+     *
+     * @param timeToLive how long the lease lasts unless it is renewed
+     * @param resources the names of the resources
+     * @return the lease, or empty if nothing was acquired
+     */
     public Optional<Lease> tryAcquire(Duration timeToLive, String... resources) {
         return acquire(timeToLive, Duration.ZERO, resources);
     }
 
     /**
-     * Takes all resources, waiting for them in their queues.
+     * Acquires all the resources, waiting in their queues if necessary.
      *
-     * @param timeToLive after which it is over unless it is renewed
-     * @param patience how long to wait, at most about the client's time per call; empty when that was not enough
+     * @param timeToLive how long the lease lasts unless it is renewed
+     * @param patience the maximum time to wait, capped at about the client's call timeout
+     * @param resources the names of the resources
+     * @return the lease, or empty if the wait timed out
      */
     public Optional<Lease> acquire(Duration timeToLive, Duration patience, String... resources) {
         return granted(agents.executeWaiting(
@@ -40,7 +51,13 @@ public final class Leases {
                 patience));
     }
 
-    /** Takes resources from their holders, which are fenced from now on. */
+    /**
+     * Acquires the resources even if they are held. The previous holders are fenced from then on.
+     *
+     * @param timeToLive how long the lease lasts unless it is renewed
+     * @param resources the names of the resources
+     * @return the lease
+     */
     public Lease takeOver(Duration timeToLive, String... resources) {
         var asked = Map.of(
                 "resources", List.of(resources), "holder", holder, "ttl_ms", timeToLive.toMillis(), "take_over", true);
@@ -63,9 +80,11 @@ public final class Leases {
     }
 
     /**
-     * Makes a lease last anew.
+     * Extends a lease.
      *
-     * @throws StatehouseException.Refused with FENCED when it is not held any more
+     * @param lease the lease
+     * @param timeToLive the new time to live, measured from now
+     * @throws StatehouseException.Refused with {@code FENCED} if the lease is no longer held
      */
     public void renew(Lease lease, Duration timeToLive) {
         agents.execute(
@@ -74,9 +93,10 @@ public final class Leases {
     }
 
     /**
-     * Gives a lease back.
+     * Releases all resources of a lease.
      *
-     * @throws StatehouseException.Refused with FENCED when it is not held any more
+     * @param lease the lease
+     * @throws StatehouseException.Refused with {@code FENCED} if the lease is no longer held
      */
     public void release(Lease lease) {
         agents.execute("lease.release", Map.of("fences", fences(lease)));

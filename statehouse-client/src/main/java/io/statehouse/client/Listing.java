@@ -10,10 +10,12 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All names or entries of a range, fetched page by page, all from one consistent cut of the state.
+ * A paginated result whose pages all come from one consistent snapshot.
  *
- * <p>The first page is here; later ones are fetched while iterating, and an iteration may then throw a
- * {@link StatehouseException}. Every iterator starts again at the first page and reads the same cut.
+ * <p>The first page is already loaded. Later pages are fetched during iteration, which may therefore block and throw
+ * {@link StatehouseException}. Every iterator starts at the first page and reads the same snapshot.
+ *
+ * @param <T> the type of the items
  */
 public final class Listing<T> implements Iterable<T> {
     private final Page<T> first;
@@ -24,7 +26,7 @@ public final class Listing<T> implements Iterable<T> {
         this.nextPage = nextPage;
     }
 
-    /** The commit_ts of the cut: nothing later is listed, everything earlier is. */
+    /** {@return the {@code commit_ts} of the snapshot, which includes all commits up to it and none after it} */
     public long readTs() {
         return first.readTs();
     }
@@ -34,12 +36,16 @@ public final class Listing<T> implements Iterable<T> {
         return new PagedIterator();
     }
 
-    /** The same one after another as a stream. */
+    /** {@return a sequential stream of the items} */
     public Stream<T> stream() {
         return StreamSupport.stream(spliterator(), false);
     }
 
-    /** All of it in memory; for ranges known to be small. */
+    /**
+     * Fetches all pages into memory. Use this only for listings that are known to be small.
+     *
+     * @return an immutable list of the items
+     */
     public List<T> toList() {
         List<T> all = new ArrayList<>();
         forEach(all::add);

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages of the Model Context Protocol between a program and the cluster, which answers them. Got from {@link
- * AgentClient#mcp}, shares the client's connections; close it.
+ * Relays Model Context Protocol messages between an MCP client and the cluster. Obtain an instance from
+ * {@link AgentClient#mcp} and close it after use. It shares that client's connections.
  *
- * <p>Each message goes to a node that can answer it, once however often it has to be sent, and so do the subscriptions of the program.
+ * <p>Requests and subscriptions fail over between nodes. A message is applied at most once, even if it is retried.
  */
 public final class McpBridge implements AutoCloseable {
     /** How long a subscription that was cancelled is not noticed while nothing happens. */
@@ -46,7 +46,12 @@ public final class McpBridge implements AutoCloseable {
         this.out = out;
     }
 
-    /** Takes a message and does not wait. What there is to be sent back is given to the consumer, one message at a time. */
+    /**
+     * Submits a message without blocking. Responses, errors and notifications are delivered to the bridge's consumer,
+     * one at a time.
+     *
+     * @param message the JSON-RPC message from the MCP client
+     */
     public void take(String message) {
         Map<String, @Nullable Object> read = read(message);
         if ("notifications/cancelled".equals(read.get("method")) && read.get("params") instanceof Map<?, ?> params) {
@@ -174,7 +179,7 @@ public final class McpBridge implements AutoCloseable {
                         && (!notification.hasKey() || notification.getKey().equals(key.key())));
     }
 
-    /** Waits until all that was taken is answered, which each message is within the client's time per call, and ends the subscriptions. */
+    /** Waits for all in-flight requests, each bounded by the call timeout, and then ends the subscriptions. */
     @Override
     public void close() {
         for (CompletableFuture<?> told : underWay.values()) {

@@ -1,17 +1,17 @@
 package io.statehouse.client;
 
-/** What a member does in the cluster at the moment. */
+/** The current Raft role of a cluster member. */
 public enum MemberRole {
-    /** Decides the order of writes. */
+    /** Orders and replicates writes. */
     LEADER,
-    /** Follows, votes, and may become leader. */
+    /** Replicates the log, votes, and can become leader. */
     FOLLOWER,
-    /** Asks for votes. */
+    /** Is requesting votes in an election. */
     CANDIDATE,
-    /** Follows without a vote. */
+    /** Replicates the log without voting. */
     LISTENER,
-    /** Is catching up, and becomes a voter afterwards. */
+    /** Is catching up and will then become a voter. */
     JOINING,
-    /** Not known to the node that answered. */
+    /** The responding node does not know the member's role. */
     UNKNOWN
 }

@@ -1,11 +1,14 @@
 package io.statehouse.client;
 
-/** What a merge does with a key that the timeline and its parent have both changed. As in git, ours is what is merged into. */
+/**
+ * How a merge resolves a key that both the timeline and its parent changed. As in Git, "ours" is the merge target,
+ * which is the parent.
+ */
 public enum MergeChoice {
-    /** Merges nothing. */
+    /** Refuses the whole merge. */
     REFUSE,
-    /** Leaves what the parent holds. */
+    /** Keeps the parent's value. */
     OURS,
-    /** Takes what the timeline holds; items of a list come behind those of the parent. */
+    /** Takes the timeline's value. List items are appended after the parent's items. */
     THEIRS
 }

@@ -1,14 +1,15 @@
 package io.statehouse.client;
 
 /**
- * What a namespace may take of what all share, and takes.
+ * The quota of a namespace and its current usage.
  *
- * @param bytesMax of the keys and values that it holds now; 0 = not bounded
- * @param agentsMax agents that it lists; 0 = not bounded
- * @param operationsPerSecondMax operations of its transactions; 0 = not bounded
- * @param bytes that it takes
- * @param agents that it lists
- * @param isCounted whether the numbers hold everything: only then the quota binds
+ * @param namespace the namespace
+ * @param bytesMax the limit on the size of current keys and values, or 0 for none
+ * @param agentsMax the limit on listed agents, or 0 for none
+ * @param operationsPerSecondMax the limit on transaction operations per second, or 0 for none
+ * @param bytes the bytes in use
+ * @param agents the number of listed agents
+ * @param isCounted whether usage has been fully counted; the quota is enforced only then
  */
 public record NamespaceQuota(
         String namespace,

@@ -1,9 +1,10 @@
 package io.statehouse.client;
 
 /**
- * A node that was started with an empty disk and {@code --join}, and waits to be let in.
+ * A node that was started with an empty data directory and {@code --join}, and is waiting to be added to the cluster.
  *
- * @param raftAddress {@code host:port} where members talk to each other
- * @param apiAddress {@code host:port} of its API, for hints to clients
+ * @param nodeId the node's ID
+ * @param raftAddress the {@code host:port} that other members connect to
+ * @param apiAddress the {@code host:port} of its API, which is advertised to clients
  */
 public record NewMember(String nodeId, String raftAddress, String apiAddress) {}

@@ -4,32 +4,46 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timeline to be made. Start from {@link #of}.
+ * The options for creating a timeline. Start with {@link #of}.
  *
- * @param name 1 to 63 characters of a-z 0-9 . _ -, beginning with a letter or digit, and not main
- * @param from the moment of its parent with which it begins; one that names none: now
- * @param timeToLive it is deleted after so long; null = it is not
- * @param isWithoutEffects whether no {@link Tools tool} may do on it what has no known outcome
+ * @param name the name: 1 to 63 characters from {@code a-z 0-9 . _ -}, starting with a letter or digit, and not
+ *     {@code main}
+ * @param from the fork point in the parent's history; a read without an as-of point means now
+ * @param timeToLive the time after which the timeline is deleted, or null to keep it
+ * @param isWithoutEffects whether {@link Tools tool calls} without a recorded outcome are refused on the timeline
  */
 public record NewTimeline(String name, Read from, @Nullable Duration timeToLive, boolean isWithoutEffects) {
-    /** One that begins with what there is now. */
+    /**
+     * {@return options for a timeline that forks from the current state}
+     *
+     * @param name the name: 1 to 63 characters from {@code a-z 0-9 . _ -}, starting with a letter or digit, and not
+     *     {@code main}
+     */
     public static NewTimeline of(String name) {
         return new NewTimeline(name, Read.linearizable(), null, false);
     }
 
-    /** The same from a moment on, such as {@code Read.linearizable().asOf(commitTs)}. */
+    /**
+     * {@return a copy that forks from the given point in history}
+     *
+     * @param moment the fork point, such as {@code Read.linearizable().asOf(commitTs)}
+     */
     public NewTimeline from(Read moment) {
         return new NewTimeline(name, moment, timeToLive, isWithoutEffects);
     }
 
-    /** The same with an end. */
+    /**
+     * {@return a copy for a timeline that is deleted automatically}
+     *
+     * @param time the timeline's lifetime
+     */
     public NewTimeline timeToLive(Duration time) {
         return new NewTimeline(name, from, time, isWithoutEffects);
     }
 
     /**
-     * The same for trying out only: a tool gets the outcome that it had on any timeline, and is refused where there is none. Timelines that are
-     * made from it are alike.
+     * {@return a copy that forbids new side effects, for dry runs} A tool call returns the outcome recorded on any
+     * timeline, and is refused if there is none. Child timelines inherit this setting.
      */
     public NewTimeline withoutEffects() {
         return new NewTimeline(name, from, timeToLive, true);

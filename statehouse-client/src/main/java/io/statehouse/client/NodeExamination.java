@@ -6,20 +6,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one node says of itself.
+ * The diagnostics of one node, returned by {@link AdminClient#examine}.
  *
- * @param status the cluster as it sees it
- * @param notReadyReason why it cannot serve; "" = it can
- * @param clockMillis its clock when it answered, in milliseconds since 1970
- * @param ownClockMillis the clock of this process in the middle of the call
- * @param callTime how long the call took: the two clocks are compared no better than half of it
- * @param diskFreeBytes free on the disk of its data directory; 0 when it keeps everything in memory
- * @param diskTotalBytes the size of that disk; 0 when it keeps everything in memory
- * @param diskReserveBytes with less than this free, it takes only deletes
- * @param settings the text of every setting by its name, secrets masked
- * @param certificateEndsMillis when each of its certificates ceases to be valid, in milliseconds since 1970, by the
- *     setting that names the file; 0 = the file cannot be read any more
- * @param diskCompactionRoomBytes free disk space that compaction may need at once; 0 from a node of an earlier release
+ * @param status the cluster's status as seen by the node
+ * @param notReadyReason why the node cannot serve requests, or empty if it is ready
+ * @param clockMillis the node's clock when it responded, in epoch milliseconds
+ * @param ownClockMillis the local clock at the midpoint of the call, in epoch milliseconds
+ * @param callTime the round-trip time; the clock comparison is accurate to half of it
+ * @param diskFreeBytes the free space on the data volume, or 0 for an in-memory node
+ * @param diskTotalBytes the size of the data volume, or 0 for an in-memory node
+ * @param diskReserveBytes the free space below which the node accepts only deletes
+ * @param settings the value of each setting by name, with secrets masked
+ * @param certificateEndsMillis the expiry of each certificate in epoch milliseconds, keyed by the setting that names
+ *     its file; 0 if the file is no longer readable
+ * @param diskCompactionRoomBytes the free space that compaction may need at once, or 0 from a node of an earlier
+ *     release
  */
 public record NodeExamination(
         ClusterStatus status,
@@ -33,12 +34,27 @@ public record NodeExamination(
         Map<String, String> settings,
         Map<String, Long> certificateEndsMillis,
         long diskCompactionRoomBytes) {
+    /** Creates an instance with immutable copies of the given collections. */
     public NodeExamination {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         certificateEndsMillis = Collections.unmodifiableMap(new TreeMap<>(certificateEndsMillis));
     }
 
-    /** Creates an examination without the room for compaction. */
+    /**
+     * Creates an instance whose {@code diskCompactionRoomBytes} is 0.
+     *
+     * @param status the cluster's status as seen by the node
+     * @param notReadyReason why the node cannot serve requests, or empty if it is ready
+     * @param clockMillis the node's clock when it responded, in epoch milliseconds
+     * @param ownClockMillis the local clock at the midpoint of the call, in epoch milliseconds
+     * @param callTime the round-trip time; the clock comparison is accurate to half of it
+     * @param diskFreeBytes the free space on the data volume, or 0 for an in-memory node
+     * @param diskTotalBytes the size of the data volume, or 0 for an in-memory node
+     * @param diskReserveBytes the free space below which the node accepts only deletes
+     * @param settings the value of each setting by name, with secrets masked
+     * @param certificateEndsMillis the expiry of each certificate in epoch milliseconds, keyed by the setting that
+     *     names its file; 0 if the file is no longer readable
+     */
     public NodeExamination(
             ClusterStatus status,
             String notReadyReason,
@@ -64,7 +80,10 @@ public record NodeExamination(
                 0);
     }
 
-    /** How far its clock is before the one of this process; a bound on the error is half of the call's time. */
+    /**
+     * {@return how far the node's clock is ahead of the local clock, or a negative duration if it is behind} The error
+     * is at most half of {@link #callTime()}.
+     */
     public Duration clockAhead() {
         return Duration.ofMillis(clockMillis - ownClockMillis);
     }

@@ -4,13 +4,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One put or delete of a committed transaction.
+ * A put or delete in a committed transaction.
  *
- * @param value the value that was put; null = the key was deleted, or it is erased
- * @param version the version of the key that this made
- * @param erased it was superseded, and retention has let go of what it did
- * @param expiresAt when the key loses the value; null = when it is written again
- * @param isExpiry an expiry: the deadline of the value had passed
+ * @param key the key
+ * @param value the value written, or null if the key was deleted or the operation has been erased
+ * @param version the version that the operation created
+ * @param erased whether the version was superseded and retention has removed its contents
+ * @param expiresAt the time at which the value expires, or null if it does not
+ * @param isExpiry whether this is a delete caused by the value's expiry
  */
 public record Operation(
         StateKey key,
@@ -19,12 +20,18 @@ public record Operation(
         boolean erased,
         @Nullable Instant expiresAt,
         boolean isExpiry) {
-    /** One that is not erased and whose value, if it has one, has no end. */
+    /**
+     * Creates an operation that is not erased and has no expiry.
+     *
+     * @param key the key
+     * @param value the value written, or null if the key was deleted or the operation has been erased
+     * @param version the version that the operation created
+     */
     public Operation(StateKey key, @Nullable Json value, long version) {
         this(key, value, version, false, null, false);
     }
 
-    /** Whether the key was deleted. */
+    /** {@return whether the operation deleted the key} This is false for an erased operation. */
     public boolean isDelete() {
         return value == null && !erased;
     }

@@ -5,16 +5,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Who and what a transaction comes from; recorded with its event.
+ * The provenance metadata recorded with a transaction's event. By default, the server limits its total size to 8 KiB.
  *
- * @param actor who acts; "" = not said
- * @param traceId the trace this belongs to; "" = none
- * @param labels free names and values, in order. Everything here together: at most 8 KiB (the server's default limit)
+ * @param actor the person or program that made the change, or empty
+ * @param traceId the trace ID, or empty
+ * @param labels arbitrary name-value pairs, in insertion order
  */
 public record Origin(String actor, String traceId, Map<String, String> labels) {
-    /** Nothing said. */
+    /** An origin without an actor, a trace ID or labels. */
     public static final Origin NONE = new Origin("", "", Map.of());
 
+    /** Creates an instance with immutable copies of the given collections. */
     public Origin {
         labels = labels.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }

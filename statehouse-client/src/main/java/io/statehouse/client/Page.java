@@ -3,18 +3,20 @@ package io.statehouse.client;
 import java.util.List;
 
 /**
- * A part of a listing.
+ * One page of a listing.
  *
- * @param items the names or entries, in the order of the listing
- * @param readTs the commit_ts of the cut that all pages of this listing read
- * @param nextToken what to ask the next page with; "" = this is the last one
+ * @param <T> the type of the items
+ * @param items the items, in the listing's order
+ * @param readTs the {@code commit_ts} of the snapshot that all pages of the listing share
+ * @param nextToken the continuation token, or empty on the last page
  */
 public record Page<T>(List<T> items, long readTs, String nextToken) {
+    /** Creates an instance with immutable copies of the given collections. */
     public Page {
         items = List.copyOf(items);
     }
 
-    /** Whether another page follows. */
+    /** {@return whether another page follows} */
     public boolean hasNext() {
         return !nextToken.isEmpty();
     }

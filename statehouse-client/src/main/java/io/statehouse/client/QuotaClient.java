@@ -5,7 +5,10 @@ import io.statehouse.proto.v1.GetQuotaResponse;
 import io.statehouse.proto.v1.QuotaServiceGrpc;
 import io.statehouse.proto.v1.SetQuotaRequest;
 
-/** The quotas of namespaces. Got from {@link StatehouseClient#quotas()}, shares its connections and ends with it. */
+/**
+ * Manages namespace quotas. Obtain an instance from {@link StatehouseClient#quotas()}. It shares that client's
+ * connections and is closed with it.
+ */
 public final class QuotaClient {
     private final CallSender caller;
     private final UuidV7 ids;
@@ -15,7 +18,11 @@ public final class QuotaClient {
         this.ids = ids;
     }
 
-    /** The quota of a namespace, and how much of it is used. */
+    /**
+     * {@return the quota and usage of a namespace}
+     *
+     * @param namespace the namespace
+     */
     public NamespaceQuota get(String namespace) {
         var request = GetQuotaRequest.newBuilder().setNamespace(namespace).build();
         GetQuotaResponse found = caller.await(caller.ask(QuotaServiceGrpc.getGetQuotaMethod(), request, null));
@@ -30,9 +37,14 @@ public final class QuotaClient {
     }
 
     /**
-     * Sets the quota of a namespace; 0 = no such limit. Data beyond the quota is kept, and deletes are always accepted.
+     * Replaces the quota of a namespace. Existing data beyond the quota is kept, and deletes are always accepted.
      *
-     * @throws StatehouseException.Refused with INVALID_REQUEST while some member runs a release that knows no quotas
+     * @param namespace the namespace
+     * @param bytesMax the limit on the size of current keys and values, or 0 for none
+     * @param agentsMax the limit on agents, or 0 for none
+     * @param operationsPerSecondMax the limit on operations per second, or 0 for none
+     * @throws StatehouseException.Refused with {@code INVALID_REQUEST} while any member runs a release without quotas
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public void set(String namespace, long bytesMax, long agentsMax, long operationsPerSecondMax) {
         String id = ids.next();

@@ -4,60 +4,78 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fresh a read must be, and which moment it reads.
+ * The consistency level of a read and the point in history that it reads. Without an as-of point, it reads the current
+ * state.
  *
- * @param freshness what the answering node must have applied before it answers
- * @param atLeastCommitTs with {@link Freshness#AT_LEAST}: the commit that must be seen; otherwise 0
- * @param asOfCommitTs read the state as of this commit; null = the present or {@code asOfTime}
- * @param asOfTime read the state as of the latest commit at or before this instant (milliseconds count); null = the
- *     present or {@code asOfCommitTs}
+ * @param freshness the consistency level
+ * @param atLeastCommitTs the commit that must be visible with {@link Freshness#AT_LEAST}; otherwise 0
+ * @param asOfCommitTs the commit as of which to read, or null
+ * @param asOfTime the time as of which to read, with millisecond precision, or null
  */
 public record Read(
         Freshness freshness,
         long atLeastCommitTs,
         @Nullable Long asOfCommitTs,
         @Nullable Instant asOfTime) {
-    /** What a node must have applied before it answers a read. */
+    /** The consistency level: which commits a node must have applied before it responds. */
     public enum Freshness {
-        /** Every commit that was acknowledged to anyone before the call began. */
+        /** Sees every commit acknowledged to any client before the call began. */
         LINEARIZABLE,
-        /** At least the named commit: what a caller needs to see its own writes, without asking the leader. */
+        /** Sees at least a given commit. This provides read-your-writes consistency without contacting the leader. */
         AT_LEAST,
-        /** Whatever the node has: cheap, and possibly old. Two such reads may go back in time. */
+        /**
+         * Sees whatever the node has applied. This is cheap but may be stale, and successive reads may go back in time.
+         */
         LOCAL
     }
 
     private static final Read LINEARIZABLE = new Read(Freshness.LINEARIZABLE, 0, null, null);
     private static final Read LOCAL = new Read(Freshness.LOCAL, 0, null, null);
 
-    /** Checks that at most one moment is named. */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if both {@code asOfCommitTs} and {@code asOfTime} are set
+     */
     public Read {
         if (asOfCommitTs != null && asOfTime != null) {
             throw new IllegalArgumentException("a read is as of a commit or as of a time, not both");
         }
     }
 
-    /** Sees every commit that was acknowledged before the call began. The default. */
+    /** {@return a read that sees every commit acknowledged before the call began} This is the default. */
     public static Read linearizable() {
         return LINEARIZABLE;
     }
 
-    /** Sees at least the commit {@code commitTs}; waits on the answering node until it is there. */
+    /**
+     * {@return a read that waits until the responding node has applied the given commit}
+     *
+     * @param commitTs the commit that must be visible
+     */
     public static Read atLeast(long commitTs) {
         return new Read(Freshness.AT_LEAST, commitTs, null, null);
     }
 
-    /** Sees whatever the answering node has. */
+    /** {@return a read of the responding node's local state, which may be stale} */
     public static Read local() {
         return LOCAL;
     }
 
-    /** This read, of the state as it was right after the commit {@code commitTs}. */
+    /**
+     * {@return a copy that reads the state immediately after a commit}
+     *
+     * @param commitTs the commit's sequence number
+     */
     public Read asOf(long commitTs) {
         return new Read(freshness, atLeastCommitTs, commitTs, null);
     }
 
-    /** This read, of the state as it was after the latest commit at or before {@code time} (milliseconds count). */
+    /**
+     * {@return a copy that reads the state after the latest commit at or before a time}
+     *
+     * @param time the time, with millisecond precision
+     */
     public Read asOf(Instant time) {
         return new Read(freshness, atLeastCommitTs, null, time);
     }

@@ -1,8 +1,9 @@
 package io.statehouse.client;
 
 /**
- * What a transaction had read before it decided; recorded with its event.
+ * A version that a transaction read, recorded with its event.
  *
- * @param version the version that was seen; 0 = the key had never been written
+ * @param key the key
+ * @param version the version read, or 0 if the key had never been written
  */
 public record ReadRecord(StateKey key, long version) {}

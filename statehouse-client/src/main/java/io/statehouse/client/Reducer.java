@@ -1,17 +1,22 @@
 package io.statehouse.client;
 
 /**
- * What the events of a session come to: a pure function of what those before came to and the next one.
+ * A pure function that folds a session's events into a state; see {@link AgentClient#fold(String, Reducer)}.
  *
- * <p>Pure means: the same two give the same result whenever and wherever they are asked, and neither of them is changed. Then a
- * result and the number of its last event stand for all events until there, and can be gone on from at any time.
+ * <p>Implementations must be deterministic and must not modify their arguments. A saved state and the sequence number
+ * of its last event can then replace all earlier events, and folding can resume from there at any time.
  *
- * @param <S> what they come to; unchangeable, best a record
+ * @param <S> the type of the state, which should be immutable, such as a record
  */
 public interface Reducer<S> {
-    /** What a session without events comes to. */
+    /** {@return the state of a session without events} */
     S initial();
 
-    /** What the events come to with one more. */
+    /**
+     * {@return the state after one more event}
+     *
+     * @param state the state before the event
+     * @param event the next event
+     */
     S apply(S state, SessionEvent event);
 }

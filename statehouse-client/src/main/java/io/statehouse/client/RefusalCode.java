@@ -1,56 +1,71 @@
 package io.statehouse.client;
 
-/** Why the server refused a call. */
+/**
+ * The reason why the server refused a call. The details named below are keys of
+ * {@link StatehouseException.Refused#details()}.
+ */
 public enum RefusalCode {
-    /** The request breaks a rule, such as an empty id; the detail {@code field} names it. */
+    /** The request is invalid, for example because an ID is empty. Detail: {@code field}. */
     INVALID_REQUEST,
-    /** A condition did not hold; details: {@code key}, {@code current_version}, {@code current_commit_ts}. */
+    /** A precondition failed. Details: {@code key}, {@code current_version}, {@code current_commit_ts}. */
     CONFLICT,
-    /** An edit did not fit the value that it found, such as a failed test of a patch; details: {@code key}, {@code operation}. */
+    /**
+     * An edit could not be applied to the current value, for example because a patch's {@code test} failed. Details:
+     * {@code key}, {@code operation}.
+     */
     NOT_APPLICABLE,
-    /** A large value lacks a part on the server; the client sends the parts by itself, and gives up after a few times. */
+    /**
+     * The server lacks parts of a large value. The client uploads them automatically and reports this only after
+     * several attempts.
+     */
     PARTS_MISSING,
-    /** A rule of the agent layer was broken, such as that a goal belongs to its session; the message names it. */
+    /**
+     * The request violates a rule of the agent layer, such as that a goal belongs to its session. The message names the
+     * rule.
+     */
     RULE_BROKEN,
     /**
-     * The lease is no longer the caller's; detail: {@code resource}. Or the approval cannot be used; details: {@code approval},
-     * {@code reason}.
+     * The caller no longer holds a lease (detail: {@code resource}), or an approval is not usable (details:
+     * {@code approval}, {@code reason}).
      */
     FENCED,
-    /** A limit was passed; details: {@code limit}, {@code max}, {@code actual}. */
+    /** The request exceeds a limit. Details: {@code limit}, {@code max}, {@code actual}. */
     LIMIT_EXCEEDED,
-    /** No transaction of that id is known. */
+    /** No transaction with this ID is known. */
     TRANSACTION_NOT_FOUND,
-    /** The transaction timed out, or its id was made longer ago than the server keeps ids (24 hours by default). */
+    /** The transaction timed out, or its ID is older than the server's ID retention (24 hours by default). */
     TRANSACTION_EXPIRED,
-    /** The transaction is committed already. */
+    /** The transaction has already been committed. */
     TRANSACTION_ALREADY_COMMITTED,
-    /** The transaction was staged on a node that is gone; nothing was applied. */
+    /** The node on which the transaction was staged is gone. Nothing was applied. */
     TRANSACTION_LOST,
-    /** The id was used before for other contents. */
+    /** The transaction ID was already used with different contents. */
     TRANSACTION_ID_REUSED,
-    /** The id was aborted; nothing was or will be applied under it. */
+    /** The transaction ID was aborted. Nothing was or will be applied under it. */
     TRANSACTION_ABORTED,
-    /** The key was asked for and never written. */
+    /** The requested key was never written, or the named object, such as a session or timeline, does not exist. */
     KEY_NOT_FOUND,
-    /** The version was asked for and does not exist. */
+    /** The requested version does not exist. */
     VERSION_NOT_FOUND,
-    /** The asked point lies below what the server keeps; detail: {@code oldest_commit_ts}. */
+    /** The requested point is older than the retained history. Detail: {@code oldest_commit_ts}. */
     COMPACTED,
-    /** The asked point has not happened yet; detail: {@code latest_commit_ts}. */
+    /** The requested point is in the future. Detail: {@code latest_commit_ts}. */
     FUTURE_POINT,
-    /** The members cannot be changed as asked: it would be unsafe, or there is no such node. */
+    /** The membership change is unsafe or names an unknown node. */
     CHANGE_REFUSED,
-    /** The namespace may not take more; details: {@code limit} (the quota), {@code max}, {@code actual}. */
+    /**
+     * The request exceeds a namespace quota (details: {@code limit}, {@code max}, {@code actual}) or a
+     * {@link Budgets#reserve budget}.
+     */
     QUOTA_EXCEEDED,
-    /** The cluster's disks are full. */
+    /** The cluster is out of disk space. */
     STORAGE_FULL,
-    /** The caller is not known to the server. */
+    /** The server could not authenticate the caller. */
     UNAUTHENTICATED,
-    /** The caller may not do this. */
+    /** The caller is not authorized to make this call. */
     PERMISSION_DENIED,
-    /** The server does not have this call: it is older than the client. */
+    /** The server is older than the client and does not implement this call. */
     UNSUPPORTED,
-    /** Refused for a reason this client does not know; the message says more. */
+    /** A reason that this client does not recognize; see the message. */
     OTHER
 }

@@ -10,11 +10,10 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a replay, one after another, fetched while they are read. Close it, from any thread; all else is not for
- * several threads at once.
+ * An iterator over past events, streamed from the server. A replay only lists history; it does not execute anything.
  *
- * <p>If the node that sends them fails, the replay goes on at another one, without a gap and without a duplicate. At
- * most 256 events are held in memory.
+ * <p>If the serving node fails, the replay resumes on another node without gaps or duplicates. At most 256 events are
+ * buffered. Close it after use. Only {@link #close()} is thread-safe.
  */
 public final class Replay implements Iterator<Event>, AutoCloseable {
     private final CallSender caller;
@@ -30,11 +29,12 @@ public final class Replay implements Iterator<Event>, AutoCloseable {
     }
 
     /**
-     * Whether another event comes; waits until that is known.
+     * Blocks until the next event arrives or the replay ends.
      *
-     * @throws StatehouseException.Refused if the server refuses the replay, such as with COMPACTED
-     * @throws StatehouseException.Unavailable if no node goes on with it within the call's time
-     * @throws IllegalStateException if it was closed before it had ended
+     * @return whether there is another event
+     * @throws StatehouseException.Refused if the server rejects the replay, for example with {@code COMPACTED}
+     * @throws StatehouseException.Unavailable if no node resumes the replay before the call timeout
+     * @throws IllegalStateException if the replay was closed before it ended
      */
     @Override
     public boolean hasNext() {
@@ -48,7 +48,11 @@ public final class Replay implements Iterator<Event>, AutoCloseable {
         return next.event() != null;
     }
 
-    /** The next event; see {@link #hasNext()}. */
+    /**
+     * {@return the next event, blocking and failing as {@link #hasNext()} does}
+     *
+     * @throws NoSuchElementException if the replay has ended
+     */
     @Override
     public Event next() {
         if (!hasNext() || next == null || next.event() == null) {
@@ -62,10 +66,11 @@ public final class Replay implements Iterator<Event>, AutoCloseable {
     }
 
     /**
-     * The rest of the events, each with the agent's state after it. A replay that begins in the middle of the agent's past
-     * begins with the state of then. It holds the state and no history.
+     * {@return an iterator that pairs each event with the agent's state after it} A replay that starts partway through
+     * history first loads the state at that point. Only the latest state is kept in memory.
      *
-     * @throws IllegalStateException if the replay is not of one agent, runs backwards, leaves events out, or has begun
+     * @throws IllegalStateException if the replay does not cover exactly one agent, runs backward, filters events, or
+     *     has already returned an event
      */
     public Iterator<ReplayStep> states() {
         if (hasBegun) {
@@ -74,14 +79,16 @@ public final class Replay implements Iterator<Event>, AutoCloseable {
         return new ReplayStates(this, ReplayStates.before(request, caller));
     }
 
-    /** The rest as a stream; closing it closes the replay. */
+    /** {@return the remaining events as a stream} Closing the stream closes the replay. */
     public Stream<Event> stream() {
         int order = Spliterator.ORDERED | Spliterator.NONNULL;
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(this, order), false)
                 .onClose(this::close);
     }
 
-    /** Stops the replay on the node too. A thread that waits for an event meets an {@link IllegalStateException}. */
+    /**
+     * Cancels the replay, including on the server. A thread waiting for an event gets an {@link IllegalStateException}.
+     */
     @Override
     public void close() {
         arrived.close();

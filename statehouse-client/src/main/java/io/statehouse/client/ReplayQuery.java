@@ -8,21 +8,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which events a replay shows. Start from {@link #of} or {@link #allAgents} and narrow it.
+ * Selects the events of a replay. Start with {@link #of} or {@link #allAgents} and add filters.
  *
- * @param agentId the agent; "" = every agent of the client's namespace
- * @param isOfAllNamespaces every commit of the store, whole; the agent is then ""
- * @param from the first commit_ts, included; null = from the beginning
- * @param to the last commit_ts, included; null = up to the latest commit when the replay began
- * @param limit at most this many events; 0 = all
- * @param newestFirst backwards from the newest
- * @param keyPrefix only events with an operation on a key that starts so; "" = any
- * @param kind only events with such an operation
- * @param actor only events of this actor; "" = any
- * @param labels only events that carry all of these
- * @param fromTime only events at or after this time (milliseconds count); null = any
- * @param toTime only events at or before this time (milliseconds count); null = any
- * @param read how fresh the replay must be
+ * @param agentId the agent ID, or empty for all agents of the client's namespace
+ * @param isOfAllNamespaces whether to include every commit of the store in full; {@code agentId} is then empty
+ * @param from the first {@code commit_ts}, inclusive, or null to start at the beginning
+ * @param to the last {@code commit_ts}, inclusive, or null for the latest commit when the replay starts
+ * @param limit the maximum number of events, or 0 for no limit
+ * @param newestFirst whether to list events in reverse order
+ * @param keyPrefix the prefix of a key that an event must modify, or empty for any
+ * @param kind the type of operation that an event must contain
+ * @param actor the actor that an event must have, or empty for any
+ * @param labels the labels that an event must all have
+ * @param fromTime the earliest commit time, inclusive and with millisecond precision, or null
+ * @param toTime the latest commit time, inclusive and with millisecond precision, or null
+ * @param read the consistency level
  */
 public record ReplayQuery(
         String agentId,
@@ -38,18 +38,23 @@ public record ReplayQuery(
         @Nullable Instant fromTime,
         @Nullable Instant toTime,
         Read read) {
-    /** What an event must hold to be shown. */
+    /** A filter on the type of operation that an event contains. */
     public enum Kind {
-        /** Anything. */
+        /** Matches any operation. */
         ANY,
-        /** A put. */
+        /** Matches puts. */
         PUT,
-        /** A delete, that of an expiry too. */
+        /** Matches deletes, including expiries. */
         DELETE,
-        /** An expiry: a delete without a caller, because the deadline of the key had passed. */
+        /** Matches only the deletes that the server makes when a key expires. */
         EXPIRY
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if {@code limit} is negative
+     */
     public ReplayQuery {
         labels = Collections.unmodifiableMap(new LinkedHashMap<>(labels));
         if (limit < 0) {
@@ -57,7 +62,12 @@ public record ReplayQuery(
         }
     }
 
-    /** Everything one agent did, oldest first. */
+    /**
+     * {@return a query for all events of an agent, oldest first}
+     *
+     * @param agentId the agent ID
+     * @throws IllegalArgumentException if the ID is empty
+     */
     public static ReplayQuery of(String agentId) {
         if (agentId.isEmpty()) {
             throw new IllegalArgumentException("agentId is empty; see allAgents()");
@@ -65,32 +75,49 @@ public record ReplayQuery(
         return new Draft(agentId, false).query();
     }
 
-    /** Everything all agents of the client's namespace did, oldest first. */
+    /** {@return a query for all events in the client's namespace, oldest first} */
     public static ReplayQuery allAgents() {
         return new Draft("", false).query();
     }
 
-    /** Every commit of the store, whole, oldest first; the client's namespace does not count. */
+    /** {@return a query for every commit of the store in full, oldest first} The client's namespace is ignored. */
     public static ReplayQuery allNamespaces() {
         return new Draft("", true).query();
     }
 
-    /** From this commit_ts on, it included. */
+    /**
+     * {@return a copy that starts at the given commit}
+     *
+     * @param commitTs the first commit, inclusive
+     */
     public ReplayQuery from(long commitTs) {
         return with(draft -> draft.from = commitTs);
     }
 
-    /** Up to this commit_ts, it included. */
+    /**
+     * {@return a copy that ends at the given commit}
+     *
+     * @param commitTs the last commit, inclusive
+     */
     public ReplayQuery to(long commitTs) {
         return with(draft -> draft.to = commitTs);
     }
 
-    /** At most this many events; 0 = all. */
+    /**
+     * {@return a copy that lists at most the given number of events}
+     *
+     * @param events the limit, or 0 for none
+     * @throws IllegalArgumentException if the limit is negative
+     */
     public ReplayQuery limit(long events) {
         return with(draft -> draft.limit = events);
     }
 
-    /** The last {@code events} events, newest first, without reading the rest. */
+    /**
+     * {@return a copy that lists the most recent events, newest first, without reading older ones}
+     *
+     * @param events the limit, or 0 for none
+     */
     public ReplayQuery newest(long events) {
         return with(draft -> {
             draft.limit = events;
@@ -98,27 +125,49 @@ public record ReplayQuery(
         });
     }
 
-    /** Only events with an operation on a key that starts so. */
+    /**
+     * {@return a copy restricted to events that modify a key with the given prefix}
+     *
+     * @param start the key prefix
+     */
     public ReplayQuery keyPrefix(String start) {
         return with(draft -> draft.keyPrefix = start);
     }
 
-    /** Only events with such an operation. */
+    /**
+     * {@return a copy restricted to events that contain the given type of operation}
+     *
+     * @param operation the type of operation
+     */
     public ReplayQuery kind(Kind operation) {
         return with(draft -> draft.kind = operation);
     }
 
-    /** Only events of this actor. */
+    /**
+     * {@return a copy restricted to events of the given actor}
+     *
+     * @param name the actor's name
+     */
     public ReplayQuery actor(String name) {
         return with(draft -> draft.actor = name);
     }
 
-    /** Only events that carry this label, beside those asked for before. */
+    /**
+     * {@return a copy that also requires the given label}
+     *
+     * @param name the label's name
+     * @param value the required value
+     */
     public ReplayQuery label(String name, String value) {
         return with(draft -> draft.labels.put(name, value));
     }
 
-    /** Only events from this time to that, both included; null = open. Milliseconds count. */
+    /**
+     * {@return a copy restricted to a time interval, with millisecond precision}
+     *
+     * @param first the earliest time, inclusive, or null for no lower bound
+     * @param last the latest time, inclusive, or null for no upper bound
+     */
     public ReplayQuery between(@Nullable Instant first, @Nullable Instant last) {
         return with(draft -> {
             draft.fromTime = first;
@@ -126,7 +175,11 @@ public record ReplayQuery(
         });
     }
 
-    /** The same, read in another way. */
+    /**
+     * {@return a copy with the given read options}
+     *
+     * @param how the consistency level
+     */
     public ReplayQuery read(Read how) {
         return with(draft -> draft.read = how);
     }

@@ -3,8 +3,9 @@ package io.statehouse.client;
 import java.util.Map;
 
 /**
- * An event and the state of its agent right after it.
+ * An event and the agent's state immediately after it.
  *
- * @param state what each key holds, in the order of the keys; a view that changes with the next step, so copy what is to be kept
+ * @param event the event
+ * @param state the entries in key order; this is a live view that the next step changes, so copy it to keep it
  */
 public record ReplayStep(Event event, Map<String, Entry> state) {}

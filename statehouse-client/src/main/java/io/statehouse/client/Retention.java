@@ -1,10 +1,11 @@
 package io.statehouse.client;
 
 /**
- * What a namespace keeps of its past.
+ * The retention settings of a namespace and the extent of its readable history.
  *
- * @param policy how much
- * @param floorTs the oldest commit as of which it can be read; 0 = all of them
- * @param readTs the last commit that the answering node had applied
+ * @param namespace the namespace
+ * @param policy the retention policy
+ * @param floorTs the oldest commit as of which the namespace can be read, or 0 if all history is readable
+ * @param readTs the last commit that the responding node had applied
  */
 public record Retention(String namespace, RetentionPolicy policy, long floorTs, long readTs) {}

@@ -3,18 +3,23 @@ package io.statehouse.client;
 import java.time.Duration;
 
 /**
- * How much of its past a namespace keeps. Every rule lets go by itself. Whatever they say, what was the present in the last
- * ten seconds stays readable, and so does the newest version of every key.
+ * The limits on how much history a namespace keeps. Each rule removes history independently of the others. The latest
+ * version of every key and the last ten seconds of history always remain readable.
  *
- * @param maxAge what was readable as of every moment that is not longer ago stays so; milliseconds count; zero = no such rule
- * @param maxCommits what was readable as of so many of the namespace's last commits stays so; 0 = no such rule
- * @param keepVersions so many of each key's last versions stay; 0 = no such rule
+ * @param maxAge how far back in time historical reads are possible, with millisecond precision, or zero for no age
+ *     limit
+ * @param maxCommits the number of the namespace's most recent commits as of which reads are possible, or 0 for no limit
+ * @param keepVersions the number of most recent versions to keep per key, or 0 for no limit
  */
 public record RetentionPolicy(Duration maxAge, long maxCommits, long keepVersions) {
-    /** Everything stays. */
+    /** A policy that keeps all history. */
     public static final RetentionPolicy NONE = new RetentionPolicy(Duration.ZERO, 0, 0);
 
-    /** Checks that no rule is negative. */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if any limit is negative
+     */
     public RetentionPolicy {
         if (maxAge.isNegative() || maxCommits < 0 || keepVersions < 0) {
             throw new IllegalArgumentException(
@@ -22,17 +27,29 @@ public record RetentionPolicy(Duration maxAge, long maxCommits, long keepVersion
         }
     }
 
-    /** The same with a rule by age. */
+    /**
+     * {@return a copy with the given age limit}
+     *
+     * @param age how long history is kept, or zero for no limit
+     */
     public RetentionPolicy maxAge(Duration age) {
         return new RetentionPolicy(age, maxCommits, keepVersions);
     }
 
-    /** The same with a rule by the number of the namespace's commits. */
+    /**
+     * {@return a copy with the given limit on the namespace's commits}
+     *
+     * @param commits the number of commits to keep, or 0 for no limit
+     */
     public RetentionPolicy maxCommits(long commits) {
         return new RetentionPolicy(maxAge, commits, keepVersions);
     }
 
-    /** The same with a rule by the number of each key's versions. */
+    /**
+     * {@return a copy with the given limit on versions per key}
+     *
+     * @param versions the number of versions to keep, or 0 for no limit
+     */
     public RetentionPolicy keepVersions(long versions) {
         return new RetentionPolicy(maxAge, maxCommits, versions);
     }

@@ -4,29 +4,38 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next try: a pure function of the tries so far and a source of chance.
+ * Retry limits and exponential backoff with jitter.
  *
- * <p>The wait before round {@code n} is drawn evenly from the upper half of {@code initialDelay * 2^n}, at most
- * {@code maxDelay}; so clients that failed together do not come back together.
+ * <p>The delay after round {@code n} is chosen uniformly from the upper half of
+ * {@code min(initialDelay * 2^n, maxDelay)}, so that clients that fail together do not retry together.
  *
- * @param initialDelay the longest first wait
- * @param maxDelay the longest wait
- * @param triesMax tries of one call, whatever time is left
- * @param conflictTriesMax how often {@link StatehouseClient#transact} runs its body before a conflict is the caller's;
- *     {@link Integer#MAX_VALUE} = until {@link ClientOptions#callTimeout()} is over, and at least ten times
+ * @param initialDelay the upper bound of the first delay
+ * @param maxDelay the upper bound of any delay
+ * @param triesMax the maximum number of attempts per call, even if time remains
+ * @param conflictTriesMax the maximum number of times that {@link StatehouseClient#transact} runs its body before
+ *     reporting a conflict; {@link Integer#MAX_VALUE} retries until {@link ClientOptions#callTimeout()} elapses, with
+ *     at least ten runs
  */
 public record RetryPolicy(Duration initialDelay, Duration maxDelay, int triesMax, int conflictTriesMax) {
-    /** 10 ms growing to 250 ms; 500 tries of a call; a transaction's body is run for as long as a call may take. */
+    /**
+     * The default policy: backoff from 10 ms to 250 ms, up to 500 attempts per call, and conflict retries until the
+     * call timeout.
+     */
     public static final RetryPolicy DEFAULT =
             new RetryPolicy(Duration.ofMillis(10), Duration.ofMillis(250), 500, Integer.MAX_VALUE);
 
-    /** One try of everything. */
+    /** A policy that never retries. */
     public static final RetryPolicy NONE = new RetryPolicy(Duration.ofMillis(10), Duration.ofMillis(250), 1, 1);
 
     // Doubling further would leave the range of a long; maxDelay cuts long before.
     private static final int DOUBLINGS_MAX = 30;
 
-    /** Checks that delays are positive and in order, and that there is at least one try. */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if {@code initialDelay} is not positive or exceeds {@code maxDelay}, or an
+     *     attempt limit is less than 1
+     */
     public RetryPolicy {
         if (initialDelay.isNegative() || initialDelay.isZero() || maxDelay.compareTo(initialDelay) < 0) {
             throw new IllegalArgumentException("retry delays must be positive, and initialDelay at most maxDelay");
@@ -36,7 +45,12 @@ public record RetryPolicy(Duration initialDelay, Duration maxDelay, int triesMax
         }
     }
 
-    /** The wait before the try that follows {@code round} failed rounds, counted from 0. */
+    /**
+     * {@return the backoff before the next attempt}
+     *
+     * @param round the round of attempts, starting at 0
+     * @param chance the source of jitter
+     */
     public Duration delay(int round, RandomGenerator chance) {
         long doubled = initialDelay.toNanos() << Math.min(Math.max(round, 0), DOUBLINGS_MAX);
         long longest = doubled <= 0 ? maxDelay.toNanos() : Math.min(doubled, maxDelay.toNanos());

@@ -4,15 +4,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A committed revert.
+ * The result of a committed revert.
  *
- * @param transactionId the id it was committed under
- * @param committedAt its wall-clock time, to the millisecond
- * @param changedKeys the keys it put or deleted; none if all was as asked already
- * @param replayed whether this id had been committed before and this is the answer of then
+ * @param transactionId the transaction ID
+ * @param commitTs the commit's sequence number
+ * @param committedAt the wall-clock time of the commit, with millisecond precision
+ * @param changedKeys the keys that were written or deleted, or empty if the state already matched
+ * @param replayed whether the ID had already been committed, so that this is the original result
  */
 public record RevertResult(
         String transactionId, long commitTs, Instant committedAt, List<String> changedKeys, boolean replayed) {
+    /** Creates an instance with immutable copies of the given collections. */
     public RevertResult {
         changedKeys = List.copyOf(changedKeys);
     }

@@ -1,9 +1,9 @@
 package io.statehouse.client;
 
 /**
- * What a node says it is.
+ * The build information of a node.
  *
- * @param version its release
- * @param gitSha the commit it was built from
+ * @param version the release version
+ * @param gitSha the Git commit from which it was built
  */
 public record ServerVersion(String version, String gitSha) {}

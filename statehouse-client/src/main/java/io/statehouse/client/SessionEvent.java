@@ -5,20 +5,29 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * One event of a session.
+ * An event in an event session.
  *
- * @param sequenceNumber counted from 1 without a gap
- * @param type {@code user_message}, {@code tool_called}, {@code llm_response} or any other word
- * @param payload any JSON
- * @param timestamp when it was appended, by the server, unless it was imported with a time of its own
+ * @param sessionId the session ID
+ * @param sequenceNumber the event's position in the session, numbered consecutively from 1
+ * @param type the event type, such as {@code user_message}, {@code tool_called} or {@code llm_response}; custom types
+ *     are allowed
+ * @param payload any JSON value
+ * @param timestamp the server's time when the event was appended, unless it was imported with its own timestamp
+ * @param metadata the usage and attribution data
  */
 public record SessionEvent(
         String sessionId, long sequenceNumber, String type, Json payload, Instant timestamp, Metadata metadata) {
     /**
-     * What is told of an event beside its payload; what was not told is empty or 0.
+     * The usage and attribution data of an event. Fields that were not supplied are empty or 0.
      *
-     * @param costUsd exact, in US dollars
-     * @param extra anything else
+     * @param workerId the worker that produced the event
+     * @param tokensIn the number of input tokens
+     * @param tokensOut the number of output tokens
+     * @param model the model's name
+     * @param toolName the tool's name
+     * @param durationMillis the duration, in milliseconds
+     * @param costUsd the exact cost, in US dollars
+     * @param extra any additional name-value pairs
      */
     public record Metadata(
             String workerId,
@@ -29,6 +38,7 @@ public record SessionEvent(
             long durationMillis,
             BigDecimal costUsd,
             Map<String, String> extra) {
+        /** Creates an instance with immutable copies of the given collections. */
         public Metadata {
             extra = Map.copyOf(extra);
         }

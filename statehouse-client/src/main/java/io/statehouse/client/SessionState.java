@@ -9,15 +9,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session comes to by the usual reducer, which is the server's too: {@code events.state} answers the same.
+ * The state of an event session as computed by the default reducer. The server's {@code events.state} method returns
+ * the same result.
  *
- * @param version the number of the last event
- * @param data the latest payload of each type
- * @param lastEventAt null = there is no event
- * @param tokensIn of requests to models and their responses, and so {@code tokensOut} and {@code costUsd}
- * @param costUsd exact, in US dollars
- * @param toolCalls events of type {@code tool_called}
- * @param errors how many events tell of one
+ * @param version the sequence number of the last event
+ * @param data the latest payload of each event type
+ * @param lastEventAt the timestamp of the last event, or null if there is none
+ * @param eventCount the number of events
+ * @param tokensIn the total input tokens of {@code llm_request} and {@code llm_response} events
+ * @param tokensOut the total output tokens of those events
+ * @param costUsd the exact total cost of those events, in US dollars
+ * @param toolCalls the number of {@code tool_called} events
+ * @param errors the number of events of type {@code "error"}
  */
 public record SessionState(
         long version,
@@ -29,9 +32,10 @@ public record SessionState(
         BigDecimal costUsd,
         long toolCalls,
         long errors) {
-    /** The usual reducer. */
+    /** The default reducer. */
     public static final Reducer<SessionState> REDUCER = new Usual();
 
+    /** Creates an instance with immutable copies of the given collections. */
     public SessionState {
         data = Collections.unmodifiableMap(new TreeMap<>(data));
     }

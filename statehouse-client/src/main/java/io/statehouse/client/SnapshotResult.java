@@ -1,11 +1,11 @@
 package io.statehouse.client;
 
 /**
- * What a snapshot that was asked for has brought.
+ * The result of {@link AdminClient#takeSnapshot}.
  *
- * @param nodeId the node that made it
- * @param commitTs up to here a crash of the node needs no Raft log
- * @param logEntriesPurged log entries that are gone since
- * @param logEntriesKept log entries that are left, for members that were away
+ * @param nodeId the node that took the snapshot
+ * @param commitTs the last commit that the node can recover after a crash without the Raft log
+ * @param logEntriesPurged the number of log entries removed
+ * @param logEntriesKept the number of log entries that remain for lagging members
  */
 public record SnapshotResult(String nodeId, long commitTs, long logEntriesPurged, long logEntriesKept) {}

@@ -6,28 +6,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exact amounts; null = not said.
+ * Exact amounts of tokens, money and calls, used for budget limits, reservations and charges.
  *
- * @param money in the one currency that the namespace counts in
+ * @param tokens the number of tokens, or null if unspecified
+ * @param money the amount in the single currency that the namespace uses, or null if unspecified
+ * @param calls the number of calls, or null if unspecified
  */
 public record Spend(
         @Nullable Long tokens,
         @Nullable BigDecimal money,
         @Nullable Long calls) {
-    /** Nothing said; a base for the others. */
+    /** An instance with no amounts specified, from which to derive others. */
     public static final Spend NONE = new Spend(null, null, null);
 
-    /** These with an amount of tokens. */
+    /**
+     * {@return a copy with the given number of tokens}
+     *
+     * @param amount the number of tokens
+     */
     public Spend tokens(long amount) {
         return new Spend(amount, money, calls);
     }
 
-    /** These with an amount of money, such as {@code "0.25"}. */
+    /**
+     * {@return a copy with the given amount of money}
+     *
+     * @param amount a decimal number, such as {@code "0.25"}
+     * @throws NumberFormatException if the amount is not a decimal number
+     */
     public Spend money(String amount) {
         return new Spend(tokens, new BigDecimal(amount), calls);
     }
 
-    /** These with a number of calls. */
+    /**
+     * {@return a copy with the given number of calls}
+     *
+     * @param amount the number of calls
+     */
     public Spend calls(long amount) {
         return new Spend(tokens, money, amount);
     }

@@ -7,38 +7,64 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who makes a call that costs something, and with what: this says which budgets bound it and where it is added up. Empty = not said.
+ * The attribution of a billable call. It determines which budgets apply and how the spending is aggregated. Empty
+ * components are unspecified.
  *
- * @param labels such as {@code team=research}
+ * @param agent the agent's name
+ * @param session the session ID
+ * @param labels the labels, such as {@code team=research}
+ * @param model the model's name
+ * @param tool the tool's name
  */
 public record Spender(String agent, String session, List<String> labels, String model, String tool) {
+    /** Creates an instance with immutable copies of the given collections. */
     public Spender {
         labels = List.copyOf(labels);
     }
 
-    /** An agent. */
+    /**
+     * {@return a spender for the given agent}
+     *
+     * @param name the agent's name
+     */
     public static Spender agent(String name) {
         return new Spender(name, "", List.of(), "", "");
     }
 
-    /** The same in a session. */
+    /**
+     * {@return a copy attributed to the given session}
+     *
+     * @param id the session ID
+     */
     public Spender session(String id) {
         return new Spender(agent, id, labels, model, tool);
     }
 
-    /** The same with one more label. */
+    /**
+     * {@return a copy with an additional label}
+     *
+     * @param label the label, such as {@code team=research}
+     */
     public Spender label(String label) {
         List<String> more = new ArrayList<>(labels);
         more.add(label);
         return new Spender(agent, session, more, model, tool);
     }
 
-    /** The same by a model. */
+    /**
+     * {@return a copy attributed to the given model}
+     *
+     * @param name the model's name
+     */
     public Spender model(String name) {
         return new Spender(agent, session, labels, name, tool);
     }
 
-    /** The same by a tool. */
+    /**
+     * {@return a copy attributed to the given tool}
+     *
+     * @param name the tool's name
+     */
     public Spender tool(String name) {
         return new Spender(agent, session, labels, model, name);
     }

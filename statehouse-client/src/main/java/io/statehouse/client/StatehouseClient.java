@@ -15,12 +15,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a cluster: every call finds the node that can answer it, within its time, and says honestly what
- * became of it.
+ * A client for a Statehouse cluster. It routes each call to a node that can serve it, and retries and fails over until
+ * {@link ClientOptions#callTimeout()} elapses.
  *
- * <p>Every call exists twice: one that waits and throws {@link StatehouseException}, and one named {@code …Async} whose future ends
- * with that exception and may be cancelled. A call ends within {@link ClientOptions#callTimeout()}, all its tries together. Reads are
- * linearizable unless they say otherwise. Safe for use by many threads; one client per process and cluster is enough.
+ * <p>Blocking methods throw {@link StatehouseException}, whose subclasses distinguish a refusal, an unavailable cluster
+ * and an unknown outcome. Methods ending in {@code Async} return a cancelable future that completes exceptionally in
+ * the same cases. Reads are linearizable unless a {@link Read} specifies otherwise.
+ *
+ * <p>This class is thread-safe. One instance per process and cluster is enough.
  */
 public final class StatehouseClient implements AutoCloseable {
     private final CallSender caller;
@@ -37,15 +39,24 @@ public final class StatehouseClient implements AutoCloseable {
         this.isView = isView;
     }
 
-    /** Opens a client. Nothing is sent before the first call, so a cluster that is away is noticed then. */
+    /**
+     * Creates a client. It connects lazily, so an unreachable cluster is reported by the first call.
+     *
+     * @param options the configuration
+     * @return the client, which the caller must close
+     */
     public static StatehouseClient connect(ClientOptions options) {
         return open(options, null);
     }
 
     /**
-     * Opens a client whose futures end on {@code callbacks}, and with them all that hangs on them. Otherwise a pool does
-     * that, with a thread for each that is busy. {@code Runnable::run} means the I/O threads: the least work per call,
-     * and nothing that hangs on a future may then ever block.
+     * Creates a client that completes its futures, and so runs their dependent actions, on the given executor. By
+     * default, a pool with one thread per running callback is used.
+     *
+     * @param options the configuration
+     * @param callbacks the executor; {@code Runnable::run} uses the I/O threads, which has the least overhead, but
+     *     callbacks must then never block
+     * @return the client, which the caller must close
      */
     public static StatehouseClient connect(ClientOptions options, Executor callbacks) {
         return open(options, callbacks);
@@ -56,38 +67,56 @@ public final class StatehouseClient implements AutoCloseable {
         return new StatehouseClient(caller, new UuidV7(InstantSource.system(), new SecureRandom()), false);
     }
 
-    /** Opens a client with default options: {@code host:port}, several separated by commas. */
+    /**
+     * Creates a client with default options.
+     *
+     * @param endpoints comma-separated {@code host:port} addresses
+     * @return the client, which the caller must close
+     * @throws IllegalArgumentException if an endpoint is malformed
+     */
     public static StatehouseClient connect(String endpoints) {
         return connect(ClientOptions.of(endpoints));
     }
 
-    /** The options it was opened with. */
+    /** {@return this client's configuration} */
     public ClientOptions options() {
         return caller.options();
     }
 
-    /** This client in another namespace. It shares the connections and ends with this one; closing it does nothing. */
+    /**
+     * {@return a view of this client that uses another namespace} The view shares this client's connections and is
+     * closed with it; closing the view has no effect.
+     *
+     * @param namespace the namespace
+     */
     public StatehouseClient inNamespace(String namespace) {
         return view(options().namespace(namespace));
     }
 
     /**
-     * This client on a timeline of its namespace, from {@link #timelines()}. It shares the connections and ends with this
-     * one. Calls that know no timelines are refused.
+     * {@return a view of this client that reads and writes a timeline of its namespace} The view shares this client's
+     * connections and is closed with it. Calls that do not support timelines are refused.
      *
-     * @throws StatehouseException.Refused with KEY_NOT_FOUND if the namespace has no such timeline
+     * @param name the timeline's name; see {@link #timelines()}
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the timeline does not exist
      */
     public StatehouseClient onTimeline(String name) {
         int number = name.equals(Timeline.MAIN) ? 0 : timelines().find(name).getNumber();
         return new StatehouseClient(caller.onTimeline(number), ids, true);
     }
 
-    /** The timelines of the namespace. */
+    /** {@return a client for managing the namespace's timelines} */
     public TimelineClient timelines() {
         return new TimelineClient(caller, ids);
     }
 
-    /** This client with another time per call. It shares the connections and ends with this one. */
+    /**
+     * {@return a view of this client with another call timeout} The view shares this client's connections and is closed
+     * with it.
+     *
+     * @param callTimeout the timeout of each call, including retries
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
     public StatehouseClient withTimeout(Duration callTimeout) {
         return view(options().callTimeout(callTimeout));
     }
@@ -96,72 +125,90 @@ public final class StatehouseClient implements AutoCloseable {
         return new StatehouseClient(caller.with(changed), ids, true);
     }
 
-    /** The calls of an operator. */
+    /** {@return a client for cluster administration} */
     public AdminClient admin() {
         return new AdminClient(caller);
     }
 
-    /** The calls about who may do what. */
+    /** {@return a client for managing access tokens} */
     public AccessClient access() {
         return new AccessClient(caller, ids);
     }
 
-    /** The quotas of namespaces. */
+    /** {@return a client for managing namespace quotas} */
     public QuotaClient quotas() {
         return new QuotaClient(caller, ids);
     }
 
-    /** The agent layer: sessions, events, tools, leases. */
+    /** {@return a client for sessions, events, tools, leases, approvals and budgets} */
     public AgentClient agentLayer() {
         return new AgentClient(caller, ids);
     }
 
-    /** The calls about the past. */
+    /** {@return a client for versions, diffs, reverts, provenance and retention} */
     public HistoryClient history() {
         return new HistoryClient(caller, ids);
     }
 
-    /** The health of any node that answers: {@code ok} when it serves. */
+    /** {@return the health of any responding node, which is {@code ok} if the node is serving} */
     public String health() {
         return caller.await(healthAsync());
     }
 
-    /** As {@link #health()}, without waiting. */
+    /**
+     * Asynchronous version of {@link #health()}.
+     *
+     * @return a future of the health status
+     */
     public CompletableFuture<String> healthAsync() {
         return reads.health();
     }
 
-    /** What the node that answers is. */
+    /** {@return the build information of any responding node} */
     public ServerVersion version() {
         return caller.await(versionAsync());
     }
 
-    /** As {@link #version()}, without waiting. */
+    /**
+     * Asynchronous version of {@link #version()}.
+     *
+     * @return a future of the build information
+     */
     public CompletableFuture<ServerVersion> versionAsync() {
         return reads.version();
     }
 
     /**
-     * Makes a transaction id (a UUID of version 7). Keep it before a commit, and the commit can be repeated or asked for
-     * after a crash of the caller too, for as long as the server keeps ids (24 hours by default).
+     * {@return a new transaction ID (a version 7 UUID), generated locally} Save it before committing to be able to
+     * retry or look up the commit after a crash, for as long as the server retains IDs (24 hours by default).
      */
     public String newTransactionId() {
         return ids.next();
     }
 
     /**
-     * Applies a transaction, all of it or nothing, at most once however often it is sent.
+     * Applies a transaction atomically and at most once, even if the client retries. When this method returns, the
+     * commit is durable on a majority of the nodes, unless the server runs in memory.
      *
-     * @throws StatehouseException.Refused if the server said no, such as with CONFLICT; nothing was applied
-     * @throws StatehouseException.Unavailable if no node could serve it in time; nothing was applied
-     * @throws StatehouseException.OutcomeUnknown if it was sent and no node reported its outcome
+     * @param commit the operations and preconditions
+     * @return the commit's sequence number and the versions that it created
+     * @throws StatehouseException.Refused if the server rejected the commit, for example with {@code CONFLICT}; nothing
+     *     was applied
+     * @throws StatehouseException.Unavailable if no node could serve the request before the call timeout; nothing was
+     *     applied
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public CommitResult commit(Commit commit) {
         String id = idOf(commit);
         return ResponseMapper.commitResult(id, caller.await(send(caller.awaited(), id, commit), id));
     }
 
-    /** As {@link #commit}, without waiting. */
+    /**
+     * Asynchronous version of {@link #commit}.
+     *
+     * @param commit the operations and preconditions
+     * @return a future of the result
+     */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
         String id = idOf(commit);
         return CallSender.map(send(caller, id, commit), response -> ResponseMapper.commitResult(id, response));
@@ -176,151 +223,300 @@ public final class StatehouseClient implements AutoCloseable {
         return new LargeValues(sender).commit(toWire.commit(id, commit), id);
     }
 
-    /** Puts one value in a transaction of its own; see {@link #commit}. */
+    /**
+     * Sets the value of a key in its own transaction, with the guarantees and exceptions of {@link #commit}.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param value the new value
+     * @return the result of the commit
+     */
     public CommitResult put(String agentId, String key, Json value) {
         return commit(Commit.builder().put(agentId, key, value).build());
     }
 
-    /** As {@link #put}, without waiting. */
+    /**
+     * Asynchronous version of {@link #put}.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param value the new value
+     * @return a future of the result
+     */
     public CompletableFuture<CommitResult> putAsync(String agentId, String key, Json value) {
         return commitAsync(Commit.builder().put(agentId, key, value).build());
     }
 
-    /** Deletes one key in a transaction of its own; see {@link #commit}. Deleting nothing makes a version too. */
+    /**
+     * Deletes a key in its own transaction, with the guarantees and exceptions of {@link #commit}. This creates a new
+     * version even if the key has no value.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @return the result of the commit
+     */
     public CommitResult delete(String agentId, String key) {
         return commit(Commit.builder().delete(agentId, key).build());
     }
 
-    /** As {@link #delete}, without waiting. */
+    /**
+     * Asynchronous version of {@link #delete}.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @return a future of the result
+     */
     public CompletableFuture<CommitResult> deleteAsync(String agentId, String key) {
         return commitAsync(Commit.builder().delete(agentId, key).build());
     }
 
-    /** What a key holds now. */
+    /**
+     * {@return the current entry for the key, using a linearizable read} If the key has no value,
+     * {@link Entry#exists()} is false.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @throws StatehouseException.Unavailable if no node responded before the call timeout
+     */
     public Entry get(String agentId, String key) {
         return get(StateKey.of(agentId, key), Read.linearizable());
     }
 
     /**
-     * What a key holds, as fresh and at the moment that {@code how} says.
+     * {@return the entry for the key at the given consistency level and point in history}
      *
-     * @throws StatehouseException.Refused with COMPACTED or FUTURE_POINT if the server has no such moment
+     * @param key the key
+     * @param how the consistency level and the point in history
+     * @throws StatehouseException.Refused with {@code COMPACTED} or {@code FUTURE_POINT} if the point is outside the
+     *     retained history
      */
     public Entry get(StateKey key, Read how) {
         return reads.awaitGet(key, how);
     }
 
-    /** As {@link #get(String, String)}, without waiting. */
+    /**
+     * Asynchronous version of {@link #get(String, String)}.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @return a future of the entry
+     */
     public CompletableFuture<Entry> getAsync(String agentId, String key) {
         return getAsync(StateKey.of(agentId, key), Read.linearizable());
     }
 
-    /** As {@link #get(StateKey, Read)}, without waiting. */
+    /**
+     * Asynchronous version of {@link #get(StateKey, Read)}.
+     *
+     * @param key the key
+     * @param how the consistency level and the point in history
+     * @return a future of the entry
+     */
     public CompletableFuture<Entry> getAsync(StateKey key, Read how) {
         return reads.get(key, how);
     }
 
-    /** What many keys and ranges hold, all at one moment. */
+    /**
+     * Reads several keys and ranges from one consistent snapshot.
+     *
+     * @param batch the keys, ranges and read options
+     * @return the entries and the first page of each range
+     */
     public ReadBatch.Answer get(ReadBatch batch) {
         return reads.together(batch);
     }
 
-    /** What a key held right after the commit {@code commitTs}. */
+    /**
+     * {@return the entry for the key as it was immediately after a commit}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param commitTs the commit's sequence number
+     * @throws StatehouseException.Refused with {@code COMPACTED} or {@code FUTURE_POINT} if the commit is outside the
+     *     retained history
+     */
     public Entry getAt(String agentId, String key, long commitTs) {
         return get(StateKey.of(agentId, key), Read.linearizable().asOf(commitTs));
     }
 
-    /** What a key held after the latest commit at or before {@code time} (milliseconds count). */
+    /**
+     * {@return the entry for the key as it was after the latest commit at or before a time}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param time the time, with millisecond precision
+     * @throws StatehouseException.Refused with {@code COMPACTED} or {@code FUTURE_POINT} if the time is outside the
+     *     retained history
+     */
     public Entry getAt(String agentId, String key, Instant time) {
         return get(StateKey.of(agentId, key), Read.linearizable().asOf(time));
     }
 
-    /** What a version of a key held; version 0 in the answer = there is no such version. */
+    /**
+     * {@return a specific version of a key, or an entry with version 0 if that version does not exist}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param version the version, starting at 1
+     */
     public Entry getVersion(String agentId, String key, long version) {
         return caller.await(getVersionAsync(StateKey.of(agentId, key), version));
     }
 
-    /** As {@link #getVersion}, without waiting. */
+    /**
+     * Asynchronous version of {@link #getVersion}.
+     *
+     * @param key the key
+     * @param version the version, starting at 1
+     * @return a future of the entry
+     */
     public CompletableFuture<Entry> getVersionAsync(StateKey key, long version) {
         return reads.getVersion(key, version);
     }
 
-    /** The keys of an agent that hold a value, in ascending order of their UTF-8 bytes. */
+    /**
+     * {@return the agent's keys that have a value, in ascending order of their UTF-8 bytes}
+     *
+     * @param agentId the agent ID
+     */
     public Listing<String> keys(String agentId) {
         return keys(Range.of(agentId));
     }
 
-    /** The keys of a range that hold a value, in ascending order of their UTF-8 bytes. */
+    /**
+     * {@return the keys in a range that have a value} The default order is ascending by UTF-8 bytes.
+     *
+     * @param range the selection and read options
+     */
     public Listing<String> keys(Range range) {
         return new Listing<>(caller.await(keysAsync(range)), page -> caller.await(reads.keys(range, page)));
     }
 
-    /** The first page of {@link #keys(Range)}, without waiting. */
+    /**
+     * Fetches the first page of {@link #keys(Range)} asynchronously.
+     *
+     * @param range the selection and read options
+     * @return a future of the page
+     */
     public CompletableFuture<Page<String>> keysAsync(Range range) {
         return reads.keys(range, null);
     }
 
-    /** The page of {@link #keys(Range)} that follows another, without waiting. */
+    /**
+     * Fetches the next page of {@link #keys(Range)} asynchronously, from the same snapshot.
+     *
+     * @param range the selection and read options
+     * @param after the previous page
+     * @return a future of the page
+     */
     public CompletableFuture<Page<String>> keysAsync(Range range, Page<String> after) {
         return reads.keys(range, after);
     }
 
-    /** The keys of an agent that start so, with what they hold. */
+    /**
+     * {@return the agent's entries whose keys start with a prefix, in key order and from one snapshot}
+     *
+     * @param agentId the agent ID
+     * @param prefix the key prefix, or empty for all keys
+     */
     public Listing<Entry> scan(String agentId, String prefix) {
         return scan(Range.of(agentId).prefix(prefix));
     }
 
-    /** The keys of a range with what they hold. */
+    /**
+     * {@return the entries in a range, from one snapshot}
+     *
+     * @param range the selection and read options
+     */
     public Listing<Entry> scan(Range range) {
         return new Listing<>(caller.await(scanAsync(range)), page -> caller.await(reads.scan(range, page)));
     }
 
-    /** The keys of a range with no more of what they hold than its first bytes, and its length. */
+    /**
+     * {@return previews of the entries in a range, each with the size and the beginning of its value}
+     *
+     * @param range the selection and read options
+     * @param startBytes the number of leading bytes to fetch from each value
+     */
     public Listing<EntryOutline> outline(Range range, int startBytes) {
         return reads.outlines(range, startBytes);
     }
 
-    /** The first page of {@link #scan(Range)}, without waiting. */
+    /**
+     * Fetches the first page of {@link #scan(Range)} asynchronously.
+     *
+     * @param range the selection and read options
+     * @return a future of the page
+     */
     public CompletableFuture<Page<Entry>> scanAsync(Range range) {
         return reads.scan(range, null);
     }
 
-    /** The page of {@link #scan(Range)} that follows another, without waiting. */
+    /**
+     * Fetches the next page of {@link #scan(Range)} asynchronously, from the same snapshot.
+     *
+     * @param range the selection and read options
+     * @param after the previous page
+     * @return a future of the page
+     */
     public CompletableFuture<Page<Entry>> scanAsync(Range range, Page<Entry> after) {
         return reads.scan(range, after);
     }
 
-    /** The agents of the namespace that have ever been written to. */
+    /** {@return the IDs of the namespace's agents that have been written to} */
     public Listing<String> agents() {
         return agents(Range.agents());
     }
 
-    /** The agents of the namespace whose ids start with the range's prefix; its agentId is not looked at. */
+    /**
+     * {@return the IDs of the namespace's agents that start with the range's prefix}
+     *
+     * @param range the selection and read options; its agent ID is ignored
+     */
     public Listing<String> agents(Range range) {
         return new Listing<>(caller.await(agentsAsync(range)), page -> caller.await(reads.agents(range, page)));
     }
 
-    /** The first page of {@link #agents(Range)}, without waiting. */
+    /**
+     * Fetches the first page of {@link #agents(Range)} asynchronously.
+     *
+     * @param range the selection and read options; its agent ID is ignored
+     * @return a future of the page
+     */
     public CompletableFuture<Page<String>> agentsAsync(Range range) {
         return reads.agents(range, null);
     }
 
-    /** All namespaces that have ever been written to. */
+    /** {@return the namespaces that have been written to} */
     public List<String> namespaces() {
         return caller.await(namespacesAsync());
     }
 
-    /** As {@link #namespaces()}, without waiting. */
+    /**
+     * Asynchronous version of {@link #namespaces()}.
+     *
+     * @return a future of the namespaces
+     */
     public CompletableFuture<List<String>> namespacesAsync() {
         return reads.namespaces();
     }
 
-    /** The events of a query, one after another, from as many nodes as it takes. Close it. */
+    /**
+     * Streams the past events that match a query, failing over between nodes as needed.
+     *
+     * @param query the events to select
+     * @return the replay, which the caller must close
+     */
     public Replay replay(ReplayQuery query) {
         return new Replay(caller, caller.placed(toWire.replay(query)));
     }
 
-    /** The same for reactive code: every subscription is a replay of its own and gets as many events as it asks for. */
+    /**
+     * {@return a publisher of the past events that match a query} Each subscription runs its own replay and honors
+     * backpressure.
+     *
+     * @param query the events to select
+     */
     public Flow.Publisher<Event> replayPublisher(ReplayQuery query) {
         return subscriber -> new EventSubscription(
                         caller, new ReplayPosition(caller.placed(toWire.replay(query))), subscriber)
@@ -328,42 +524,68 @@ public final class StatehouseClient implements AutoCloseable {
     }
 
     /**
-     * What is committed, as it happens, from as many nodes as it takes. Without a start, what commits after this call has
-     * returned is delivered. Close it.
+     * Streams matching commits as they happen, failing over between nodes as needed. If the query has no start
+     * position, every matching commit made after this method returns is delivered.
      *
-     * @throws StatehouseException.Unavailable if no node takes it within the call's time
+     * @param query the events to select
+     * @return the watch, which the caller must close
+     * @throws StatehouseException.Unavailable if no node accepts the watch before the call timeout
      */
     public Watch watch(WatchQuery query) {
         return Watch.open(caller, caller.placed(toWire.watch(query)));
     }
 
-    /** The same for reactive code: every subscription is a watch of its own and gets as many events as it asks for. */
+    /**
+     * {@return a publisher of matching commits as they happen} Each subscription runs its own watch and honors
+     * backpressure.
+     *
+     * @param query the events to select
+     */
     public Flow.Publisher<Event> watchPublisher(WatchQuery query) {
         return subscriber -> new EventSubscription(
                         caller, new WatchPosition(caller.placed(toWire.watch(query))), subscriber)
                 .start();
     }
 
-    /** What became of a transaction id. Changes nothing: UNKNOWN may still become COMMITTED; see {@link #resolve}. */
+    /**
+     * Looks up the status of a transaction without changing it. An {@code UNKNOWN} transaction may still commit; use
+     * {@link #resolve} for a final outcome.
+     *
+     * @param transactionId the transaction ID
+     * @return the current status
+     */
     public TransactionFate transaction(String transactionId) {
         return caller.await(transactionAsync(transactionId));
     }
 
-    /** As {@link #transaction}, without waiting. */
+    /**
+     * Asynchronous version of {@link #transaction}.
+     *
+     * @param transactionId the transaction ID
+     * @return a future of the status
+     */
     public CompletableFuture<TransactionFate> transactionAsync(String transactionId) {
         return reads.fate(transactionId);
     }
 
     /**
-     * Resolves an in-doubt transaction: answers its outcome, and makes it ABORTED for good if it has none yet.
+     * Settles an in-doubt transaction. If it has no outcome yet, it is permanently aborted, so that a delayed request
+     * cannot commit it.
      *
-     * @throws StatehouseException.OutcomeUnknown if no node answered in time; it may be called again
+     * @param transactionId the transaction ID
+     * @return the final outcome
+     * @throws StatehouseException.OutcomeUnknown if no node responded in time; the call can safely be repeated
      */
     public TransactionFate resolve(String transactionId) {
         return caller.await(resolveAsync(transactionId), transactionId);
     }
 
-    /** As {@link #resolve}, without waiting. */
+    /**
+     * Asynchronous version of {@link #resolve}.
+     *
+     * @param transactionId the transaction ID
+     * @return a future of the final outcome
+     */
     public CompletableFuture<TransactionFate> resolveAsync(String transactionId) {
         var request =
                 ResolveTransactionRequest.newBuilder().setTxnId(transactionId).build();
@@ -371,26 +593,38 @@ public final class StatehouseClient implements AutoCloseable {
         return CallSender.map(answer, fate -> ResponseMapper.fate(transactionId, fate));
     }
 
-    /** Begins a transaction of reads and writes. Nothing is sent; close it. */
+    /**
+     * Begins an optimistic transaction. This does not contact the server.
+     *
+     * @return the transaction, which the caller must close
+     */
     public Transaction begin() {
         return new Transaction(this, newTransactionId());
     }
 
     /**
-     * Runs a body in a transaction and commits it; after a conflict runs it again, on what holds then, until {@link ClientOptions#callTimeout()}
-     * is over, and at least ten times however long that takes. {@link RetryPolicy#conflictTriesMax()} may set a lower limit. The body must have
-     * no other effects than through its transaction.
+     * Runs a function in a transaction and commits its writes atomically.
      *
-     * @return what the body returned, on the run that was committed
-     * @throws StatehouseException.Refused with CONFLICT if every run met one
-     * @throws StatehouseException.OutcomeUnknown if the commit was sent and no node reported its outcome; the body is
-     *     not run again
+     * <p>After a conflict, the function runs again on the current state. Retries continue until
+     * {@link ClientOptions#callTimeout()} has elapsed and the function has run at least ten times, unless
+     * {@link RetryPolicy#conflictTriesMax()} sets a lower limit. If the function throws, its uncommitted writes are
+     * discarded and the exception propagates.
+     *
+     * @param <T> the type of the result
+     * @param body the function, which must have no side effects outside its transaction
+     * @return the result of the run that committed
+     * @throws StatehouseException.Refused with {@code CONFLICT} if every run conflicted
+     * @throws StatehouseException.OutcomeUnknown if the commit was sent and no node reported its outcome; the function
+     *     is not run again
      */
     public <T> T transact(Function<Transaction, T> body) {
         return new ConflictLoop(caller).run(() -> Transaction.run(begin(), body));
     }
 
-    /** Ends all running calls and replays, and every view of this client; lets all connections and threads go. */
+    /**
+     * Ends all in-flight calls and streams, closes all views, and releases the connections and threads. Has no effect
+     * when called on a view.
+     */
     @Override
     public void close() {
         if (!isView) {

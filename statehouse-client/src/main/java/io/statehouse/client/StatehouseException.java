@@ -4,8 +4,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call did not succeed, in one of three ways that a caller must tell apart: {@link Refused}, {@link Unavailable},
- * {@link OutcomeUnknown}.
+ * The failure of a call. Callers must distinguish three cases: {@link Refused} and {@link Unavailable} mean that
+ * nothing was applied, while {@link OutcomeUnknown} means that a write may have been.
  */
 public abstract sealed class StatehouseException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,11 +14,16 @@ public abstract sealed class StatehouseException extends RuntimeException {
         super(message, cause);
     }
 
-    /** The server understood the call and said no. Nothing was applied; the same call again is refused again. */
+    /**
+     * Thrown when the server rejects a request. Nothing was applied, and retrying it unchanged will not help until the
+     * cause is addressed.
+     */
     public static final class Refused extends StatehouseException {
         private static final long serialVersionUID = 1L;
 
+        /** The reason for the refusal. */
         private final RefusalCode code;
+        /** The structured details from the server. */
         private final Map<String, String> details;
 
         Refused(RefusalCode code, String message, Map<String, String> details) {
@@ -27,37 +32,42 @@ public abstract sealed class StatehouseException extends RuntimeException {
             this.details = Map.copyOf(details);
         }
 
-        /** Why. */
+        /** {@return the reason for the refusal} */
         public RefusalCode code() {
             return code;
         }
 
-        /** What the server added to its refusal; which names there are depends on the {@link #code}. */
+        /** {@return the structured details from the server} The keys depend on the {@link #code()}. */
         public Map<String, String> details() {
             return details;
         }
 
-        /** The limit that was passed; null unless the server names one. */
+        /** {@return the name of the exceeded limit, or null if the server reported none} */
         public @Nullable String limit() {
             return details.get("limit");
         }
 
-        /** The field of the request that breaks a rule; null unless the server names one. */
+        /** {@return the name of the invalid request field, or null if the server reported none} */
         public @Nullable String field() {
             return details.get("field");
         }
 
-        /** The version the key of the failed condition has; null unless this is a conflict over one. */
+        /**
+         * {@return the current version of the key whose precondition failed, or null if this is not such a conflict}
+         */
         public @Nullable Long currentVersion() {
             return number("current_version");
         }
 
-        /** The commit that made that version; null unless this is a conflict over one. */
+        /** {@return the commit that created {@link #currentVersion()}, or null if this is not such a conflict} */
         public @Nullable Long currentCommitTs() {
             return number("current_commit_ts");
         }
 
-        /** The oldest commit as of which the namespace can be read; null unless what was asked for is COMPACTED. */
+        /**
+         * {@return the oldest commit as of which the namespace can be read, or null unless the code is
+         * {@code COMPACTED}}
+         */
         public @Nullable Long oldestCommitTs() {
             return number("oldest_commit_ts");
         }
@@ -76,12 +86,13 @@ public abstract sealed class StatehouseException extends RuntimeException {
     }
 
     /**
-     * No member of the cluster could do it within the call's time. A read found no answer; a write was certainly not
-     * applied: either it never left this process, or the server said so.
+     * Thrown when no node could serve a request before the call timeout. A write was definitely not applied: either it
+     * was never sent, or the server confirmed that it was not applied.
      */
     public static final class Unavailable extends StatehouseException {
         private static final long serialVersionUID = 1L;
 
+        /** Whether the cause is a TLS configuration mismatch. */
         private final boolean misconnected;
 
         Unavailable(String message, @Nullable Throwable cause) {
@@ -95,8 +106,8 @@ public abstract sealed class StatehouseException extends RuntimeException {
         }
 
         /**
-         * Whether a node is there and the two are set up for different connections: TLS on one side only, a certificate that the
-         * other does not accept. The message says what to change; trying again does not help.
+         * {@return whether a node was reachable but its connection settings do not match the client's} Examples are TLS
+         * on only one side and an untrusted certificate. Retrying does not help; the message says what to change.
          */
         public boolean isMisconnected() {
             return misconnected;
@@ -104,13 +115,14 @@ public abstract sealed class StatehouseException extends RuntimeException {
     }
 
     /**
-     * The write was sent, and no node reported its outcome in time: it may have been applied, may be
-     * applied later, or may never be. Committing the same contents again under the same id is safe, and
-     * {@link StatehouseClient#resolve} resolves it.
+     * Thrown when a write was sent and no node reported its outcome in time. It may have been applied, may be applied
+     * later, or may never be. It is safe to commit the same contents again with the same ID, or to call
+     * {@link StatehouseClient#resolve}.
      */
     public static final class OutcomeUnknown extends StatehouseException {
         private static final long serialVersionUID = 1L;
 
+        /** The ID of the in-doubt transaction. */
         private final String transactionId;
 
         OutcomeUnknown(String transactionId, String message, @Nullable Throwable cause) {
@@ -118,7 +130,7 @@ public abstract sealed class StatehouseException extends RuntimeException {
             this.transactionId = transactionId;
         }
 
-        /** The id to commit again under, or to resolve. */
+        /** {@return the ID with which to retry or resolve the transaction} */
         public String transactionId() {
             return transactionId;
         }

@@ -4,16 +4,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timeline of a namespace, beside main.
+ * A branch of a namespace, other than main.
  *
- * @param namespace whose branch it is
- * @param name its name in the namespace
- * @param parent the name of the timeline that it was made from
- * @param forkTs the last commit of its parent that it has
- * @param createdTs the commit that made it
- * @param createdAt when that was
- * @param endsAt when it is deleted by itself; null = never
- * @param isWithoutEffects whether no tool may do on it what has no known outcome
+ * @param namespace the namespace
+ * @param name the timeline's name, unique within the namespace
+ * @param parent the name of the timeline from which it was forked
+ * @param forkTs the last commit of the parent that it includes
+ * @param createdTs the commit that created it
+ * @param createdAt the creation time
+ * @param endsAt the time at which it is deleted automatically, or null if never
+ * @param isWithoutEffects whether tool calls without a recorded outcome are refused on it
  */
 public record Timeline(
         String namespace,
@@ -24,6 +24,6 @@ public record Timeline(
         Instant createdAt,
         @Nullable Instant endsAt,
         boolean isWithoutEffects) {
-    /** The name of the timeline that every namespace has. */
+    /** The name of the default timeline, which every namespace has. */
     public static final String MAIN = "main";
 }

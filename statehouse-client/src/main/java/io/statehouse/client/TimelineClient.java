@@ -13,10 +13,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The timelines of the client's namespace. Got from {@link StatehouseClient#timelines()}, shares its connections and ends with it.
+ * Manages the timelines of the client's namespace. Obtain an instance from {@link StatehouseClient#timelines()}. It
+ * shares that client's connections and is closed with it.
  *
- * <p>A timeline is a branch of the namespace: it has what its parent had at some moment, and what is written on it stays there. Making one
- * takes the same short time whatever the namespace holds. {@link StatehouseClient#onTimeline} works on it.
+ * <p>A timeline is a branch of the namespace. It starts with its parent's state at the fork point, and its writes are
+ * isolated until they are merged. Creating one takes constant time, regardless of the namespace's size. Use
+ * {@link StatehouseClient#onTimeline} to read and write it.
  */
 public final class TimelineClient {
     private final CallSender caller;
@@ -27,16 +29,26 @@ public final class TimelineClient {
         this.ids = ids;
     }
 
-    /** Makes a timeline of what there is now, on the timeline that the client works on. */
+    /**
+     * Forks a timeline from the current state of the client's timeline; see {@link #create(NewTimeline)}.
+     *
+     * @param name the timeline's name
+     * @return the new timeline
+     */
     public Timeline create(String name) {
         return create(NewTimeline.of(name));
     }
 
     /**
-     * Makes a timeline.
+     * Forks a timeline from the client's timeline.
      *
-     * @throws StatehouseException.Refused with INVALID_REQUEST if the name is taken, or some member runs a release that knows no
-     *     timelines; with COMPACTED or FUTURE_POINT if there is no such moment
+     * @param made the name, fork point and other options
+     * @return the new timeline
+     * @throws StatehouseException.Refused with {@code INVALID_REQUEST} if the name is taken or a member runs a release
+     *     without timelines; with {@code COMPACTED} or {@code FUTURE_POINT} if the fork point is outside the retained
+     *     history
+     * @throws StatehouseException.OutcomeUnknown if no node reported the outcome, or the timeline was created but could
+     *     not be read back
      */
     public Timeline create(NewTimeline made) {
         String id = ids.next();
@@ -63,9 +75,10 @@ public final class TimelineClient {
     }
 
     /**
-     * The timeline of a name.
+     * {@return the timeline with the given name}
      *
-     * @throws StatehouseException.Refused with KEY_NOT_FOUND if the namespace has none
+     * @param name the timeline's name
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the timeline does not exist
      */
     public Timeline get(String name) {
         return timeline(find(name));
@@ -79,12 +92,12 @@ public final class TimelineClient {
         return caller.await(main().ask(TimelineServiceGrpc.getGetTimelineMethod(), request, null));
     }
 
-    /** All timelines but main, by name. */
+    /** {@return the namespace's timelines except main, sorted by name} */
     public List<Timeline> list() {
         return list(namespace());
     }
 
-    /** The timelines of all namespaces, in the order in which they were made. Needs the role reader in all of them. */
+    /** {@return the timelines of all namespaces, in creation order} Requires the reader role in all namespaces. */
     public List<Timeline> listAll() {
         return list("*");
     }
@@ -98,7 +111,10 @@ public final class TimelineClient {
     /**
      * Deletes a timeline and its data.
      *
-     * @throws StatehouseException.Refused with INVALID_REQUEST while others were made from it
+     * @param name the timeline's name
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the timeline does not exist, or
+     *     {@code INVALID_REQUEST} if it has child timelines
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public void delete(String name) {
         String id = ids.next();
@@ -111,7 +127,12 @@ public final class TimelineClient {
         caller.await(main().write(TimelineServiceGrpc.getDeleteTimelineMethod(), request, id), id);
     }
 
-    /** What was changed on a timeline since it was made, or last merged, and is not the same on its parent. */
+    /**
+     * {@return the keys that were changed on a timeline since its fork or last merge and that differ from its parent}
+     *
+     * @param name the timeline's name
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the timeline does not exist
+     */
     public List<TimelineChange> compare(String name) {
         var request = CompareTimelineRequest.newBuilder()
                 .setNamespace(namespace())
@@ -132,17 +153,27 @@ public final class TimelineClient {
                 .toList();
     }
 
-    /** Merges a timeline with one choice for all keys that both have changed; see {@link #merge(TimelineMerge)}. */
+    /**
+     * Merges a timeline, resolving all conflicts the same way; see {@link #merge(TimelineMerge)}.
+     *
+     * @param name the timeline's name
+     * @param conflicts the resolution for keys that both sides changed
+     * @return the number of merged keys
+     */
     public int merge(String name, MergeChoice conflicts) {
         return merge(TimelineMerge.of(name).conflicts(conflicts));
     }
 
     /**
-     * Merges the changes of a timeline into its parent in one transaction, and returns the number of merged keys. A key that
-     * changes meanwhile has it tried again.
+     * Merges a timeline's changes into its parent in one atomic transaction. The merge is retried if a key changes
+     * concurrently.
      *
-     * @throws StatehouseException.Refused with RULE_BROKEN if both have changed a key and nothing says what to do; with INVALID_REQUEST if a
-     *     decision names a key that does not differ; with LIMIT_EXCEEDED if it is too much for one transaction
+     * @param merge the timeline and the conflict resolutions
+     * @return the number of merged keys
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if a conflict has no resolution; with
+     *     {@code INVALID_REQUEST} if a resolution names a key that does not differ; with {@code LIMIT_EXCEEDED} if the
+     *     merge is too large for one transaction
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
      */
     public int merge(TimelineMerge merge) {
         int number = find(merge.timeline()).getNumber();

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How a timeline is merged into its parent. Start from {@link #of}.
+ * The immutable options for merging a timeline into its parent. Start with {@link #of}.
  *
- * <p>Without a choice a key that both have changed has the whole merge refused. Any key that {@link TimelineClient#compare} names may be decided by
- * itself, also one that only the timeline has changed.
+ * <p>By default, a key that both sides changed causes the whole merge to be refused. Any key reported by
+ * {@link TimelineClient#compare} can be resolved individually, even one that only the timeline changed.
  */
 public final class TimelineMerge {
     private final String timeline;
@@ -22,36 +22,60 @@ public final class TimelineMerge {
         this.decisions = decisions;
     }
 
-    /** A merge of the timeline of a name, which is refused where both have changed a key. */
+    /**
+     * {@return options for a merge that is refused on any conflict}
+     *
+     * @param timeline the timeline's name
+     */
     public static TimelineMerge of(String timeline) {
         return new TimelineMerge(timeline, MergeChoice.REFUSE, Map.of());
     }
 
-    /** The same with a choice for all conflicts that are not decided by themselves. */
+    /**
+     * {@return a copy with a default resolution for conflicts}
+     *
+     * @param choice the resolution for conflicts that are not resolved individually
+     */
     public TimelineMerge conflicts(MergeChoice choice) {
         return new TimelineMerge(timeline, choice, decisions);
     }
 
     /**
-     * The same for what one agent has changed. The rest stays on the timeline, for later merges.
+     * {@return a copy that merges only one agent's changes} Other changes remain on the timeline for later merges.
      *
-     * @param agentId none of the agent layer's, which begin with @
+     * @param agentId the agent ID, which must not be that of a system agent (starting with {@code @})
      */
     public TimelineMerge onlyAgent(String agentId) {
         return with(agentId, "", MergeDecision.newBuilder());
     }
 
-    /** The same, leaving a key as the parent holds it. */
+    /**
+     * {@return a copy that keeps the parent's value for a key}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     */
     public TimelineMerge ours(String agentId, String key) {
         return with(agentId, key, MergeDecision.newBuilder().setChoice(wire(MergeChoice.OURS)));
     }
 
-    /** The same, taking a key as the timeline holds it. */
+    /**
+     * {@return a copy that takes the timeline's value for a key}
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     */
     public TimelineMerge theirs(String agentId, String key) {
         return with(agentId, key, MergeDecision.newBuilder().setChoice(wire(MergeChoice.THEIRS)));
     }
 
-    /** The same, giving a key another value. It must not be a list. */
+    /**
+     * {@return a copy that resolves a key to a new value}
+     *
+     * @param agentId the agent ID
+     * @param key the key, which must not be a list
+     * @param value the merged value
+     */
     public TimelineMerge value(String agentId, String key, Json value) {
         return with(agentId, key, MergeDecision.newBuilder().setJson(ByteString.copyFromUtf8(value.text())));
     }

@@ -4,24 +4,32 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of encrypted connections, all PEM.
+ * The PEM files for TLS connections.
  *
- * @param authorities who may vouch for nodes; null = those that Java brings
- * @param certificate what this client shows, where nodes ask for it; null = nothing
- * @param key the certificate's private key, unencrypted; null exactly when the certificate is
+ * @param authorities the CA certificates to trust, or null for the JDK's default trust store
+ * @param certificate the client certificate for mutual TLS, or null for none
+ * @param key the certificate's unencrypted private key, or null if there is no certificate
  */
 public record Tls(
         @Nullable Path authorities,
         @Nullable Path certificate,
         @Nullable Path key) {
-    /** Checks that a certificate has its key. */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if only one of {@code certificate} and {@code key} is given
+     */
     public Tls {
         if ((certificate == null) != (key == null)) {
             throw new IllegalArgumentException("a certificate and its key are given together or not at all");
         }
     }
 
-    /** Believes nodes that these authorities vouch for, and shows nothing. */
+    /**
+     * {@return a configuration that trusts the given CAs and presents no client certificate}
+     *
+     * @param authorities the PEM file of CA certificates
+     */
     public static Tls of(Path authorities) {
         return new Tls(authorities, null, null);
     }

@@ -4,19 +4,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A role in a namespace.
+ * A role granted in a namespace.
  *
- * @param role one of {@link #ROLES}; each may do what those before it may. A newer server may tell of others
- * @param namespace {@code *} = in all of them
+ * @param role one of {@link #ROLES}, although a newer server may report others
+ * @param namespace the namespace, or {@code *} for all namespaces
  */
 public record TokenGrant(String role, String namespace) {
-    /** The roles there are, the least first. */
+    /** The roles, from least to most privileged. Each includes the permissions of those before it. */
     public static final List<String> ROLES = List.of("reader", "writer", "operator", "admin");
 
     /**
-     * Reads {@code ROLE:NAMESPACE}.
+     * Parses a grant.
      *
-     * @throws IllegalArgumentException if it is none
+     * @param text the grant, as {@code ROLE:NAMESPACE}
+     * @return the grant
+     * @throws IllegalArgumentException if the text is malformed or the role is unknown
      */
     public static TokenGrant parse(String text) {
         int colon = text.indexOf(':');

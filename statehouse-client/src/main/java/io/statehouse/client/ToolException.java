@@ -6,19 +6,22 @@ import org.jspecify.annotations.Nullable;
 public final class ToolException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** The state of the tool call. */
     private final Reason reason;
+    /** The idempotency key of the tool call. */
     private final String key;
 
-    /** What is known of the effect. */
+    /** The reason why there is no result. */
     public enum Reason {
-        /** The tool failed; the message is its error. */
+        /** The tool failed. The exception's message is the tool's error. */
         FAILED,
         /**
-         * No result was recorded: the worker died, the tool threw {@link EffectUnknownException}, or recording failed. The effect
-         * is not repeated; settle it with {@link Tools#reconcile}.
+         * No result was recorded: the worker died, the tool threw {@link EffectUnknownException}, or recording failed.
+         * The side effect may have happened and is not repeated; settle it with {@link Tools#reconcile(String, Json)}
+         * or {@link Tools#reconcileAsFailed}.
          */
         AMBIGUOUS,
-        /** Another worker is still running it. */
+        /** Another worker is still running the tool. */
         UNDER_WAY
     }
 
@@ -28,12 +31,12 @@ public final class ToolException extends RuntimeException {
         this.key = key;
     }
 
-    /** What is known. */
+    /** {@return the reason why there is no result} */
     public Reason reason() {
         return reason;
     }
 
-    /** The key of the effect. */
+    /** {@return the idempotency key of the tool call} */
     public String key() {
         return key;
     }

@@ -4,14 +4,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an effect is claimed, and what happens when it fails or its claimer dies.
+ * The claim, retry and approval options of a tool call. Start with {@link #DEFAULT}.
  *
- * @param claim how long after its last sign of life a claimer is held to be dead; signs are sent while the effect is being done
- * @param attemptsMax how often the effect is tried in all, when it fails
- * @param retryAfter how long after its first failure it may be tried again; twice as long after each further one, at most an hour
- * @param isRepeatable whether the effect is safe to repeat: then it is granted once more when its claimer died, instead of
- *     being {@link ToolException.Reason#AMBIGUOUS}
- * @param approval the id of the approval that the claim uses up; null = none is needed
+ * @param claim how long after its last heartbeat a worker is presumed dead; heartbeats are sent automatically while the
+ *     tool runs
+ * @param attemptsMax the maximum number of attempts for a tool that fails, from 1 to 1,000
+ * @param retryAfter the backoff after the first failure, which doubles with each further failure up to one hour
+ * @param isRepeatable whether the side effect is safe to repeat, so that it runs again after a worker dies instead of
+ *     becoming {@link ToolException.Reason#AMBIGUOUS}
+ * @param approval the ID of the approval that the claim consumes, or null if none is required
  */
 public record ToolOptions(
         Duration claim,
@@ -22,14 +23,29 @@ public record ToolOptions(
     private static final int ATTEMPTS_MAX = 1_000;
     private static final Duration RETRY_AFTER_MAX = Duration.ofHours(1);
 
-    /** A claim of 30 seconds, one attempt, and nothing is repeated. */
+    /** The default options: a 30-second claim, one attempt, not repeatable, and no approval. */
     public static final ToolOptions DEFAULT = new ToolOptions(Duration.ofSeconds(30), 1, Duration.ZERO, false);
 
-    /** Options for an effect that needs no approval. */
+    /**
+     * Creates options for a tool call that requires no approval.
+     *
+     * @param claim how long after its last heartbeat a worker is presumed dead; heartbeats are sent automatically while
+     *     the tool runs
+     * @param attemptsMax the maximum number of attempts for a tool that fails, from 1 to 1,000
+     * @param retryAfter the backoff after the first failure, which doubles with each further failure up to one hour
+     * @param isRepeatable whether the side effect is safe to repeat, so that it runs again after a worker dies instead
+     *     of becoming {@link ToolException.Reason#AMBIGUOUS}
+     */
     public ToolOptions(Duration claim, int attemptsMax, Duration retryAfter, boolean isRepeatable) {
         this(claim, attemptsMax, retryAfter, isRepeatable, null);
     }
 
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if {@code claim} is less than 1 ms, {@code attemptsMax} is out of range, or
+     *     {@code retryAfter} is negative or more than one hour
+     */
     public ToolOptions {
         if (claim.toMillis() < 1) {
             throw new IllegalArgumentException("claim is " + claim + "; it must be a millisecond or more");
@@ -42,22 +58,35 @@ public record ToolOptions(
         }
     }
 
-    /** These with another claim. */
+    /**
+     * {@return a copy with the given claim duration}
+     *
+     * @param changed how long after its last heartbeat a worker is presumed dead; at least 1 ms
+     */
     public ToolOptions claim(Duration changed) {
         return new ToolOptions(changed, attemptsMax, retryAfter, isRepeatable, approval);
     }
 
-    /** These with more attempts. */
+    /**
+     * {@return a copy with the given retry settings}
+     *
+     * @param max the maximum number of attempts, from 1 to 1,000
+     * @param after the backoff after the first failure, at most one hour
+     */
     public ToolOptions attempts(int max, Duration after) {
         return new ToolOptions(claim, max, after, isRepeatable, approval);
     }
 
-    /** These for an effect that may happen twice. */
+    /** {@return a copy for a side effect that is safe to repeat} */
     public ToolOptions repeatable() {
         return new ToolOptions(claim, attemptsMax, retryAfter, true, approval);
     }
 
-    /** These for an effect that needs the approval: its action is the tool and its arguments are the input. */
+    /**
+     * {@return a copy that requires and consumes an approval}
+     *
+     * @param id the ID of an approval whose action is the tool's name and whose arguments are the tool's input
+     */
     public ToolOptions approvedBy(String id) {
         return new ToolOptions(claim, attemptsMax, retryAfter, isRepeatable, id);
     }

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the side effect of a tool at most once per key. One caller runs it, and all others get its recorded outcome.
+ * Obtain an instance from {@link AgentClient#tools}.
  *
- * <p>If the worker dies before it records the outcome, or the tool throws {@link EffectUnknownException}, nobody knows whether
- * the effect happened. Calls then fail with {@link ToolException.Reason#AMBIGUOUS} until the call is {@link #reconcile
- * reconciled}.
+ * <p>If the worker dies before it records the outcome, or the tool throws {@link EffectUnknownException}, it is unknown
+ * whether the side effect happened. Calls then fail with {@link ToolException.Reason#AMBIGUOUS} until the call is
+ * {@link #reconcile(String, Json) reconciled}.
  */
 public final class Tools {
     private static final int HEARTBEATS_PER_CLAIM = 3;
@@ -40,27 +41,45 @@ public final class Tools {
     }
 
     /**
-     * Runs an effect once for a tool and an input, or returns the recorded result.
+     * Runs a side effect at most once for a tool and an input, or returns the recorded result. If another worker is
+     * running it, waits up to the call timeout for its result.
      *
-     * @param effect performs the side effect and returns its result
-     * @throws ToolException if there is no result to return
+     * @param tool the tool's name
+     * @param input the tool's input
+     * @param effect performs the side effect on the calling thread and returns its result
+     * @return the new or recorded result
+     * @throws ToolException if the tool failed, its outcome is ambiguous, or another worker is still running it
      */
     public Json once(String tool, Json input, Callable<Json> effect) {
         return once("", tool, input, effect);
     }
 
     /**
-     * Runs an effect once under a key. The same key with another tool or input is refused with RULE_BROKEN.
+     * Runs a side effect at most once per idempotency key, or returns the recorded result.
      *
      * @param key the idempotency key; if empty, it is derived from the tool and the input
+     * @param tool the tool's name
+     * @param input the tool's input
+     * @param effect performs the side effect on the calling thread and returns its result
+     * @return the new or recorded result
+     * @throws ToolException if the tool failed, its outcome is ambiguous, or another worker is still running it
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if the key was used with another tool or input
      */
     public Json once(String key, String tool, Json input, Callable<Json> effect) {
         return once(key, tool, input, effect, ToolOptions.DEFAULT);
     }
 
     /**
-     * Like {@link #once(String, String, Json, Callable)}, with options. Each call makes at most one attempt: an effect that failed
-     * and has attempts left is retried by the next call after the backoff.
+     * Runs a side effect like {@link #once(String, String, Json, Callable)}, with options. Each call makes at most one
+     * attempt: a tool that failed and has attempts left is retried by the next call after the backoff.
+     *
+     * @param key the idempotency key; if empty, it is derived from the tool and the input
+     * @param tool the tool's name
+     * @param input the tool's input
+     * @param effect performs the side effect on the calling thread and returns its result
+     * @param chosen the claim, retry and approval options
+     * @return the new or recorded result
+     * @throws ToolException if the tool failed, its outcome is ambiguous, or another worker is still running it
      */
     public Json once(String key, String tool, Json input, Callable<Json> effect, ToolOptions chosen) {
         Duration wait = caller.options().callTimeout();
@@ -228,9 +247,11 @@ public final class Tools {
     }
 
     /**
-     * Returns the record of a call, as {@code tools.get} does, with its complete output.
+     * {@return the record of a call, as {@code tools.get} does, with its complete output}
      *
-     * @throws StatehouseException.Refused with KEY_NOT_FOUND if it was never claimed or its record has expired
+     * @param key the idempotency key
+     * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the key was never claimed or its record has
+     *     expired
      */
     public Json get(String key) {
         Map<String, @Nullable Object> known = new LinkedHashMap<>(
@@ -240,10 +261,11 @@ public final class Tools {
     }
 
     /**
-     * Returns the calls of the namespace that have a status, in no particular order and without their outputs. Reads every
-     * record of the namespace, page by page.
+     * {@return the namespace's calls that have a status, in no particular order and without their outputs} This reads
+     * every record of the namespace, page by page.
      *
-     * @param status {@code running}, {@code succeeded}, {@code failed}, {@code ambiguous} (or {@code unknown}), or {@code all}
+     * @param status {@code running}, {@code succeeded}, {@code failed}, {@code ambiguous} (or {@code unknown}), or
+     *     {@code all}
      */
     public List<Json> list(String status) {
         List<Json> calls = new ArrayList<>();
@@ -257,15 +279,22 @@ public final class Tools {
         return calls;
     }
 
-    /** Records that an ambiguous effect succeeded with this output. */
+    /**
+     * Records that an ambiguous side effect succeeded.
+     *
+     * @param key the idempotency key
+     * @param output the result that later calls return
+     */
     public void reconcile(String key, Json output) {
         var unused = reconcile("", key, output);
     }
 
     /**
-     * Like {@link #reconcile(String, Json)}, under a transaction id that makes a retry idempotent.
+     * Records that an ambiguous side effect succeeded, under a transaction ID that makes a retry idempotent.
      *
-     * @param transactionId if empty, a new id is generated
+     * @param transactionId the transaction ID, or empty to generate one
+     * @param key the idempotency key
+     * @param output the result that later calls return
      * @return the record of the call, with its complete output
      */
     public Json reconcile(String transactionId, String key, Json output) {
@@ -281,7 +310,12 @@ public final class Tools {
         return Json.of(known);
     }
 
-    /** Records that an ambiguous effect did not happen. */
+    /**
+     * Records that an ambiguous side effect did not happen.
+     *
+     * @param key the idempotency key
+     * @param error the error to record
+     */
     public void reconcileAsFailed(String key, String error) {
         agents.execute("tools.reconcile", Map.of("key", key, "outcome", "failed", "error", error));
     }

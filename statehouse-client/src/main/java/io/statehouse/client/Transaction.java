@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Reads and writes that become one commit, valid only if nothing that was read has changed meanwhile.
+ * An optimistic transaction, which commits atomically only if no key that it read has changed.
  *
- * <p>All reads see one moment: that of the first read. Writes are kept here and sent with {@link #commit()}, which
- * requires every key that was read to have still the version that was seen. Closing without a commit discards
- * everything; nothing was sent. Not for several threads at once.
+ * <p>All reads see the snapshot of the first read. Writes are buffered locally until {@link #commit()}. Closing without
+ * committing discards them. After a commit or close, reads and writes throw {@link IllegalStateException}. This class
+ * is not thread-safe.
  */
 public final class Transaction implements AutoCloseable {
     private enum State {
@@ -32,24 +32,28 @@ public final class Transaction implements AutoCloseable {
         this.commit = Commit.builder().id(id);
     }
 
-    /** The id it will be committed under. */
+    /** {@return the ID under which the transaction will be committed} */
     public String id() {
         return id;
     }
 
     /**
-     * Reads a key in the client's namespace; see {@link #get(StateKey)}.
+     * {@return the entry for a key in the client's namespace; see {@link #get(StateKey)}}
      *
-     * @throws StatehouseException as a read of the client
+     * @param agentId the agent ID
+     * @param key the key
+     * @throws StatehouseException if the read fails
      */
     public Entry get(String agentId, String key) {
         return get(StateKey.of(agentId, key));
     }
 
     /**
-     * Reads a key: what this transaction has staged for it, or else what it held at the moment of the first read.
+     * {@return this transaction's staged write to the key, or else the key's entry in the transaction's snapshot} A key
+     * that is read from the snapshot is validated at commit time.
      *
-     * @throws StatehouseException as a read of the client
+     * @param key the key
+     * @throws StatehouseException if the read fails
      */
     public Entry get(StateKey key) {
         requireOpen();
@@ -77,12 +81,25 @@ public final class Transaction implements AutoCloseable {
         return entry;
     }
 
-    /** Stages a put in the client's namespace. */
+    /**
+     * Stages a write to a key in the client's namespace.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @param value the new value
+     * @return this transaction
+     */
     public Transaction put(String agentId, String key, Json value) {
         return put(StateKey.of(agentId, key), value);
     }
 
-    /** Stages a put. */
+    /**
+     * Stages a write to a key.
+     *
+     * @param key the key
+     * @param value the new value
+     * @return this transaction
+     */
     public Transaction put(StateKey key, Json value) {
         requireOpen();
         StateKey full = key.in(client.options().namespace());
@@ -91,12 +108,23 @@ public final class Transaction implements AutoCloseable {
         return this;
     }
 
-    /** Stages a delete in the client's namespace. */
+    /**
+     * Stages the deletion of a key in the client's namespace.
+     *
+     * @param agentId the agent ID
+     * @param key the key
+     * @return this transaction
+     */
     public Transaction delete(String agentId, String key) {
         return delete(StateKey.of(agentId, key));
     }
 
-    /** Stages a delete. */
+    /**
+     * Stages the deletion of a key.
+     *
+     * @param key the key
+     * @return this transaction
+     */
     public Transaction delete(StateKey key) {
         requireOpen();
         StateKey full = key.in(client.options().namespace());
@@ -105,28 +133,49 @@ public final class Transaction implements AutoCloseable {
         return this;
     }
 
-    /** Requires something more of a key at the moment of commit. */
+    /**
+     * Adds a precondition that is checked at commit time.
+     *
+     * @param condition the precondition
+     * @return this transaction
+     */
     public Transaction require(Condition condition) {
         requireOpen();
         commit.require(condition);
         return this;
     }
 
-    /** Adds a label to the event, or replaces the one of that name. */
+    /**
+     * Sets a label on the commit's event, replacing any label with the same name.
+     *
+     * @param name the label's name
+     * @param value the label's value
+     * @return this transaction
+     */
     public Transaction label(String name, String value) {
         requireOpen();
         commit.label(name, value);
         return this;
     }
 
-    /** Says who acts; without it the client's own actor is recorded. */
+    /**
+     * Sets the actor recorded with the commit. The default is {@link ClientOptions#actor()}.
+     *
+     * @param name the actor's name
+     * @return this transaction
+     */
     public Transaction actor(String name) {
         requireOpen();
         commit.actor(name);
         return this;
     }
 
-    /** Says which trace the event belongs to. */
+    /**
+     * Sets the trace ID recorded with the commit.
+     *
+     * @param trace the trace ID
+     * @return this transaction
+     */
     public Transaction traceId(String trace) {
         requireOpen();
         commit.traceId(trace);
@@ -134,11 +183,17 @@ public final class Transaction implements AutoCloseable {
     }
 
     /**
-     * Commits the writes if every key that was read is unchanged. After {@link StatehouseException.Unavailable} or
-     * {@link StatehouseException.OutcomeUnknown} it may be called again: same id, so nothing is applied twice.
+     * Atomically applies the staged writes if every key that was read is unchanged. After
+     * {@link StatehouseException.Unavailable} or {@link StatehouseException.OutcomeUnknown}, it is safe to call this
+     * again: the ID is reused, so nothing is applied twice.
      *
-     * @throws StatehouseException.Refused with CONFLICT if a key that was read has changed
-     * @throws StatehouseException.OutcomeUnknown if it was sent and no node reported its outcome
+     * @return the result of the commit
+     * @throws StatehouseException.Refused with {@code CONFLICT} if a key that was read has changed or a precondition
+     *     failed; nothing was applied
+     * @throws StatehouseException.Unavailable if no node could serve the request before the call timeout; nothing was
+     *     applied
+     * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome
+     * @throws IllegalStateException if the transaction is already committed or closed
      */
     public CommitResult commit() {
         requireOpen();
@@ -156,7 +211,7 @@ public final class Transaction implements AutoCloseable {
         return commit.build();
     }
 
-    /** Discards what was not committed. */
+    /** Discards any uncommitted writes, without contacting the server. */
     @Override
     public void close() {
         if (state == State.OPEN) {

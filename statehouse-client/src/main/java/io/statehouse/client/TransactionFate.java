@@ -3,13 +3,14 @@ package io.statehouse.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a transaction id.
+ * The status of a transaction ID and, if it has one, its outcome.
  *
- * @param status what is known of it
- * @param result the commit's answer; set when {@link Status#COMMITTED}
- * @param refusal why nothing was applied; set when {@link Status#REFUSED}
- * @param changed what was administered under the id, such as {@code tokens}; then the result is that of no commit, and its commit_ts 0. Empty for a
- *     commit
+ * @param transactionId the transaction ID
+ * @param status the status
+ * @param result the result if the status is {@link Status#COMMITTED}; otherwise null
+ * @param refusal the reason if the status is {@link Status#REFUSED}; otherwise null
+ * @param changed what an administrative request with this ID changed, such as {@code tokens}, or empty for an ordinary
+ *     commit. An administrative request makes no commit, so its result has a {@code commit_ts} of 0
  */
 public record TransactionFate(
         String transactionId,
@@ -17,7 +18,14 @@ public record TransactionFate(
         @Nullable CommitResult result,
         StatehouseException.@Nullable Refused refusal,
         String changed) {
-    /** The outcome of an id under which nothing was administered. */
+    /**
+     * Creates the status of an ID that was not used for an administrative request.
+     *
+     * @param transactionId the transaction ID
+     * @param status the status
+     * @param result the result if the status is {@link Status#COMMITTED}; otherwise null
+     * @param refusal the reason if the status is {@link Status#REFUSED}; otherwise null
+     */
     public TransactionFate(
             String transactionId,
             Status status,
@@ -26,17 +34,20 @@ public record TransactionFate(
         this(transactionId, status, result, refusal, "");
     }
 
-    /** What is known of a transaction id. */
+    /** The status of a transaction ID. */
     public enum Status {
-        /** No outcome is known: never seen, still on its way, or forgotten (the server keeps ids for 24 hours). */
+        /**
+         * No outcome is known: the request never arrived, is still in flight, or its ID is no longer retained (24 hours
+         * by default).
+         */
         UNKNOWN,
-        /** Staged on a node by one of the published verbs; neither committed nor aborted. */
+        /** Staged on a node through the server-side transaction API, and neither committed nor aborted. */
         STAGED,
-        /** Applied, for good. */
+        /** Applied. This is final. */
         COMMITTED,
         /** Not applied, and never will be. */
         ABORTED,
-        /** Decided and not applied: a condition did not hold or a limit was passed. */
+        /** Rejected without being applied, because a precondition failed or a limit was exceeded. */
         REFUSED
     }
 }

@@ -1,22 +1,25 @@
 package io.statehouse.client;
 
-/** What carries a client's calls to a node. */
+/** The mechanism that carries a client's calls to a node. */
 public enum Transport {
-    /** Sockets, served by threads that gRPC shares among all channels of the process; they end a second after the last one. */
+    /**
+     * Sockets served by the threads that gRPC shares across the process. The threads stop one second after the last
+     * channel closes.
+     */
     SHARED_THREADS,
 
-    /**
-     * Sockets, served by threads of the client's own that end with it, which lets a process that exits then exit at once.
-     */
+    /** Sockets served by dedicated threads that stop with the client, so that the process can exit immediately. */
     OWN_THREADS,
 
     /**
-     * None: the node was embedded in this JVM, and messages are handed to it as they are. A node that was not is not reached.
+     * Direct calls to a node embedded in this JVM, without sockets or serialization. Other nodes are unreachable.
      *
-     * <p>Nothing is encrypted, {@link Access} gives no more than its token, and {@link ClientOptions#answerBytesMax} bounds
-     * nothing; the node's own bounds do. With an executor that runs callbacks at once they run on the node's threads, and what
-     * blocks there keeps the node from answering others. A watch whose subscriber asks for nothing for a minute ends, since
-     * there is no socket that would hold its first message; without a start it goes on from what comes next.
+     * <p>Nothing is encrypted, only the token of {@link Access} is used, and {@link ClientOptions#answerBytesMax()} is
+     * ignored; the node's own limits still apply. With a direct executor, callbacks run on the node's threads, where
+     * blocking delays other requests.
+     *
+     * <p>Because no socket buffers its first message, a watch ends if its subscriber requests nothing for one minute. A
+     * watch without a start position then resumes with the next commit.
      */
     IN_PROCESS
 }

@@ -1,14 +1,14 @@
 package io.statehouse.client;
 
 /**
- * What the proof of a node's store came to.
+ * The result of verifying a node's store.
  *
- * @param intact whether every event, the chain over them and all rows derived from them agree
- * @param verifiedTs the last commit found right
- * @param firstBadTs the first commit that does not agree; 0 = all do
- * @param reason what does not agree; "" = all does
- * @param chainHash hash of the chain at {@code verifiedTs}, in hexadecimal digits; equal on equal nodes
- * @param digest hash of the state, in hexadecimal digits; equal on equal nodes at the same commit
+ * @param intact whether all events, their hash chain and all derived rows are consistent
+ * @param verifiedTs the last commit that passed verification
+ * @param firstBadTs the first inconsistent commit, or 0 if there is none
+ * @param reason a description of the inconsistency, or empty if there is none
+ * @param chainHash the hexadecimal hash of the event chain at {@code verifiedTs}, equal on consistent replicas
+ * @param digest the hexadecimal hash of the state, equal on consistent replicas at the same commit
  */
 public record VerifyResult(
         boolean intact, long verifiedTs, long firstBadTs, String reason, String chainHash, String digest) {}

@@ -6,11 +6,11 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits of an agent or a namespace as they happen: each once, in order, across the loss of nodes. Close it, from
- * any thread; all else is not for several threads at once.
+ * An endless iterator over the commits of an agent or a namespace as they happen. Each event is delivered once and in
+ * order, even across node failures.
  *
- * <p>It never ends by itself. A reader that is slow is slow only for itself: at most 256 events are held in memory, and
- * what it has not taken waits in the server's history.
+ * <p>A slow consumer does not delay others: at most 256 events are buffered, and the rest are read later from the
+ * server's history. Close the watch after use. Only {@link #close()} is thread-safe.
  */
 public final class Watch implements Iterator<Event>, AutoCloseable {
     private final EventQueue arrived;
@@ -38,12 +38,13 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
     }
 
     /**
-     * Waits for the next event; answers true.
+     * Blocks until the next event arrives.
      *
-     * @throws StatehouseException.Refused if the server refuses the watch, such as with COMPACTED
-     * @throws StatehouseException.Unavailable if no node goes on with it within the call's time; a new watch from
-     *     {@link #resumeTs} goes on where this one ended
-     * @throws IllegalStateException if it was closed
+     * @return always true
+     * @throws StatehouseException.Refused if the server rejects the watch, for example with {@code COMPACTED}
+     * @throws StatehouseException.Unavailable if no node resumes the watch before the call timeout; start a new watch
+     *     from {@link #resumeTs()} to continue
+     * @throws IllegalStateException if the watch is closed
      */
     @Override
     public boolean hasNext() {
@@ -53,7 +54,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         return true;
     }
 
-    /** The next event; see {@link #hasNext()}. */
+    /** {@return the next event, blocking and failing as {@link #hasNext()} does} */
     @Override
     public Event next() {
         while (next == null) {
@@ -62,7 +63,12 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         return taken(next);
     }
 
-    /** The next event if one comes within a time; else null. Fails as {@link #hasNext()} does. */
+    /**
+     * Waits a limited time for the next event. Fails as {@link #hasNext()} does.
+     *
+     * @param time the maximum time to wait
+     * @return the event, or null if the wait timed out
+     */
     public @Nullable Event poll(Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
         while (next == null) {
@@ -74,14 +80,14 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         return taken(next);
     }
 
-    /**
-     * The commit_ts to give as {@link WatchQuery#from} to a watch that goes on after what this one has delivered.
-     */
+    /** {@return the position to pass to {@link WatchQuery#from(long)} to resume after the events delivered so far} */
     public long resumeTs() {
         return resumeTs;
     }
 
-    /** Stops the watch on the node too. A thread that waits for an event meets an {@link IllegalStateException}. */
+    /**
+     * Cancels the watch, including on the server. A thread waiting for an event gets an {@link IllegalStateException}.
+     */
     @Override
     public void close() {
         arrived.close();

@@ -7,15 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to watch. Start from {@link #of} or {@link #allAgents} and narrow it.
+ * Selects the events of a watch. Start with {@link #of} or {@link #allAgents} and add filters.
  *
- * @param agentId the agent; "" = every agent of the client's namespace
- * @param from the first commit_ts, included, which may lie in the past; null = what commits from now on
- * @param keyPrefix only events with an operation on a key that starts so; "" = any
- * @param kind only events with such an operation
- * @param actor only events of this actor; "" = any
- * @param labels only events that carry all of these
- * @param progress how often the server says how far it has come while nothing matches, 100 ms at least; null = 5 s
+ * @param agentId the agent ID, or empty for all agents of the client's namespace
+ * @param from the first {@code commit_ts}, inclusive and possibly in the past, or null for new commits only
+ * @param keyPrefix the prefix of a key that an event must modify, or empty for any
+ * @param kind the type of operation that an event must contain
+ * @param actor the actor that an event must have, or empty for any
+ * @param labels the labels that an event must all have
+ * @param progress how often the server reports its position while nothing matches: at least 100 ms, or null for 5
+ *     seconds
  */
 public record WatchQuery(
         String agentId,
@@ -25,11 +26,17 @@ public record WatchQuery(
         String actor,
         Map<String, String> labels,
         @Nullable Duration progress) {
+    /** Creates an instance with immutable copies of the given collections. */
     public WatchQuery {
         labels = Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }
 
-    /** Everything one agent does from now on. */
+    /**
+     * {@return a query for the new commits of an agent}
+     *
+     * @param agentId the agent ID
+     * @throws IllegalArgumentException if the ID is empty
+     */
     public static WatchQuery of(String agentId) {
         if (agentId.isEmpty()) {
             throw new IllegalArgumentException("agentId is empty; see allAgents()");
@@ -37,39 +44,64 @@ public record WatchQuery(
         return new WatchQuery(agentId, null, "", ReplayQuery.Kind.ANY, "", Map.of(), null);
     }
 
-    /** Everything all agents of the client's namespace do from now on. */
+    /** {@return a query for all new commits in the client's namespace} */
     public static WatchQuery allAgents() {
         return new WatchQuery("", null, "", ReplayQuery.Kind.ANY, "", Map.of(), null);
     }
 
-    /** From this commit on, which may lie in the past. */
+    /**
+     * {@return a copy that starts at the given commit}
+     *
+     * @param first the first {@code commit_ts}, inclusive, which may be in the past
+     */
     public WatchQuery from(long first) {
         return new WatchQuery(agentId, first, keyPrefix, kind, actor, labels, progress);
     }
 
-    /** Only events with an operation on a key that starts so. */
+    /**
+     * {@return a copy restricted to events that modify a key with the given prefix}
+     *
+     * @param start the key prefix
+     */
     public WatchQuery keyPrefix(String start) {
         return new WatchQuery(agentId, from, start, kind, actor, labels, progress);
     }
 
-    /** Only events with such an operation. */
+    /**
+     * {@return a copy restricted to events that contain the given type of operation}
+     *
+     * @param operation the type of operation
+     */
     public WatchQuery kind(ReplayQuery.Kind operation) {
         return new WatchQuery(agentId, from, keyPrefix, operation, actor, labels, progress);
     }
 
-    /** Only events of this actor. */
+    /**
+     * {@return a copy restricted to events of the given actor}
+     *
+     * @param name the actor's name
+     */
     public WatchQuery actor(String name) {
         return new WatchQuery(agentId, from, keyPrefix, kind, name, labels, progress);
     }
 
-    /** Only events that carry this label, beside those asked for before. */
+    /**
+     * {@return a copy that also requires the given label}
+     *
+     * @param name the label's name
+     * @param value the required value
+     */
     public WatchQuery label(String name, String value) {
         var more = new LinkedHashMap<>(labels);
         more.put(name, value);
         return new WatchQuery(agentId, from, keyPrefix, kind, actor, more, progress);
     }
 
-    /** With marks this often while nothing matches. */
+    /**
+     * {@return a copy with the given interval for progress notifications}
+     *
+     * @param interval how often the server reports its position while nothing matches; at least 100 ms
+     */
     public WatchQuery progress(Duration interval) {
         return new WatchQuery(agentId, from, keyPrefix, kind, actor, labels, interval);
     }

@@ -1,4 +1,7 @@
-/** The Java client: finds the leader, retries without doubling, and says honestly what it does not know. */
+/**
+ * The Java client for Statehouse. It finds the leader, retries writes without applying them twice, and reports unknown
+ * outcomes explicitly. Start with {@link io.statehouse.client.StatehouseClient}.
+ */
 @NullMarked
 package io.statehouse.client;
 

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three real nodes in the caller's JVM that replicate to each other by ports of the loopback, for tests that take a node away.
+ * A three-node cluster that runs in the caller's JVM and replicates over loopback ports, for failover tests.
  *
- * <p>All are ready when it is returned. Their data lies in a temporary directory and is deleted when it is closed. Nodes are
- * counted from 1. Not for use by several threads at once.
+ * <p>Nodes are numbered from 1. Their data is stored in a temporary directory that {@link #close()} deletes. This class
+ * is not thread-safe.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-    /** How many nodes it has. */
+    /** The number of nodes. */
     public static final int SIZE = 3;
 
     /** A port that was free may be taken by another process before it is listened on; then others are tried. */
@@ -42,7 +42,12 @@ public final class EmbeddedCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /** Starts a new cluster; returns when every node serves. */
+    /**
+     * Starts a new cluster and waits until every node is ready.
+     *
+     * @return the cluster, which the caller must close
+     * @throws IllegalStateException if the cluster fails to start
+     */
     public static EmbeddedCluster start() {
         for (int tried = 1; ; tried++) {
             EmbeddedCluster cluster = new EmbeddedCluster(temporary(), EmbeddedStatehouse.freePorts(2 * SIZE));
@@ -78,7 +83,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    /** Starts a node that was stopped, on the data that it had; returns when it serves. */
+    /**
+     * Restarts a stopped node with its existing data and waits until it is ready.
+     *
+     * @param node the node's number, from 1 to 3
+     * @throws IllegalArgumentException if the number is out of range
+     * @throws IllegalStateException if the node is already running or fails to start
+     */
     public void start(int node) {
         if (nodes[index(node)] != null) {
             throw new IllegalStateException("node " + node + " runs already");
@@ -92,7 +103,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         nodes[index(node)] = EmbeddedStatehouse.start(settings);
     }
 
-    /** Stops a node; the others elect a leader if it was that. */
+    /**
+     * Stops a node and keeps its data. If it was the leader, the others elect a new one.
+     *
+     * @param node the node's number, from 1 to 3
+     * @throws IllegalArgumentException if the number is out of range
+     * @throws IllegalStateException if the node is not running
+     */
     public void stop(int node) {
         EmbeddedStatehouse running = nodes[index(node)];
         if (running == null) {
@@ -102,7 +119,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         running.close();
     }
 
-    /** The node that leads; waits for an election to end. */
+    /**
+     * {@return the leader's number, waiting for an election if necessary}
+     *
+     * @throws IllegalStateException if no leader is elected within 60 seconds
+     */
     public int leader() {
         int[] found = {0};
         EmbeddedStatehouse.await("no node of the embedded cluster leads", () -> {
@@ -123,7 +144,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Where clients connect: all nodes, separated by commas. */
+    /** {@return the comma-separated API addresses of all nodes, including stopped ones} */
     public String addresses() {
         return IntStream.rangeClosed(1, SIZE).mapToObj(this::address).collect(Collectors.joining(","));
     }
@@ -143,7 +164,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         return node - 1;
     }
 
-    /** The leader last: each new leader would have to hand over too, and the last one would wait for a successor. */
+    /**
+     * Stops all nodes and deletes their data. The leader stops last, which avoids repeated leadership transfers and a
+     * final wait for a successor.
+     *
+     * @throws UncheckedIOException if the data cannot be deleted
+     */
     @Override
     public void close() {
         int leader = leaderNow();

@@ -17,11 +17,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * A real node in the caller's JVM, without anything to install: the same code as the daemon, on ports of the loopback that are
- * free.
+ * A Statehouse node that runs in the caller's JVM and needs no installation. It runs the same code as the daemon and
+ * listens only on free loopback ports, so other machines cannot reach it.
  *
- * <p>It is ready when it is returned. A client connects to {@link #address()}; one in the same JVM does so without a socket if
- * its transport is {@code IN_PROCESS}. Nothing is reachable from other machines.
+ * <p>Connect a client to {@link #address()}. A client in the same JVM can bypass sockets with the {@code IN_PROCESS}
+ * transport.
  */
 public final class EmbeddedStatehouse implements AutoCloseable {
     private static final String ANY_PORT = "127.0.0.1:0";
@@ -34,14 +34,23 @@ public final class EmbeddedStatehouse implements AutoCloseable {
         this.node = node;
     }
 
-    /** A node that keeps everything in memory; nothing survives its end. */
+    /**
+     * Starts an in-memory node and waits until it is ready. Its data is lost when it stops.
+     *
+     * @return the node, which the caller must close
+     * @throws IllegalStateException if the node is not ready within 60 seconds
+     */
     public static EmbeddedStatehouse inMemory() {
         return start(Map.of(Setting.USE_MEMORY, "true"));
     }
 
     /**
-     * A node alone with its data in a directory of its own, which is made if it is not there. What was committed is there again
-     * when it is started over the same directory, after a kill too.
+     * Starts a durable single node and waits until it is ready. Committed data survives a restart on the same
+     * directory, even after the process is killed.
+     *
+     * @param dataDirectory a directory for this node's exclusive use, which is created if necessary
+     * @return the node, which the caller must close
+     * @throws IllegalStateException if the node is not ready within 60 seconds
      */
     public static EmbeddedStatehouse at(Path dataDirectory) {
         return start(Map.of(
@@ -106,16 +115,17 @@ public final class EmbeddedStatehouse implements AutoCloseable {
         return node.cluster().role() == ClusterView.Role.LEADER;
     }
 
-    /** Where a client connects: {@code 127.0.0.1:PORT}. */
+    /** {@return the API address for clients, as {@code 127.0.0.1:PORT}} */
     public String address() {
         return "127.0.0.1:" + node.apiPort();
     }
 
-    /** The port of HTTP: health, metrics and JSON-RPC. */
+    /** {@return the HTTP port, which serves health checks, metrics and JSON-RPC} */
     public int httpPort() {
         return node.httpPort();
     }
 
+    /** Stops the node and releases its ports. */
     @Override
     public void close() {
         node.close();

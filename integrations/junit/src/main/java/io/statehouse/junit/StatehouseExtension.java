@@ -18,8 +18,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Starts nodes for tests and gives them clients: by {@link StatehouseTest}, or registered in a field. In a static field the nodes
- * live as long as the class, in another as long as each test.
+ * A JUnit extension that starts embedded nodes and injects clients into tests. Enable it with {@link StatehouseTest},
+ * or register it in a field. With a static field, the nodes run for the whole class; with an instance field, each test
+ * gets new nodes.
  */
 public final class StatehouseExtension
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
@@ -34,7 +35,10 @@ public final class StatehouseExtension
     private @Nullable Nodes nodes;
     private @Nullable StatehouseClient connection;
 
-    /** As many nodes as the class's {@link StatehouseTest} says. */
+    /**
+     * Creates an extension with the node count of the class's {@link StatehouseTest} annotation, or one node if there
+     * is none.
+     */
     public StatehouseExtension() {
         this(0);
     }
@@ -43,7 +47,12 @@ public final class StatehouseExtension
         this.fixedCount = fixedCount;
     }
 
-    /** An extension of 1 or 3 nodes, to be registered in a field. */
+    /**
+     * {@return an extension to register in a field}
+     *
+     * @param nodes the number of nodes: 1 or 3
+     * @throws IllegalArgumentException if the number is neither 1 nor 3
+     */
     public static StatehouseExtension of(int nodes) {
         return new StatehouseExtension(Nodes.requireCount(nodes));
     }
@@ -113,20 +122,29 @@ public final class StatehouseExtension
         return part;
     }
 
-    /** A client of all nodes, in the namespace {@code default}. Its calls may take a minute. It is closed after the tests. */
+    /**
+     * {@return a client for all nodes, in the namespace {@code default} and with a call timeout of one minute} The
+     * extension closes it after the tests.
+     *
+     * @throws IllegalStateException if the nodes are not running
+     */
     public synchronized StatehouseClient client() {
         return running(connection);
     }
 
-    /** Where clients connect: all nodes, separated by commas. */
+    /**
+     * {@return the comma-separated API addresses of all nodes}
+     *
+     * @throws IllegalStateException if the nodes are not running
+     */
     public synchronized String addresses() {
         return running(nodes).addresses();
     }
 
     /**
-     * The three nodes, of which some may be stopped and started.
+     * {@return the three-node cluster, whose nodes a test can stop and restart}
      *
-     * @throws IllegalStateException where there is one node
+     * @throws IllegalStateException if the extension has only one node or the nodes are not running
      */
     public synchronized EmbeddedCluster cluster() {
         return running(nodes).cluster();

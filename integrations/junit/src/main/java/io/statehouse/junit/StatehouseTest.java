@@ -9,9 +9,11 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts real nodes in the JVM of a test class before its first test and stops them after its last. Parameters of type {@link
- * io.statehouse.client.StatehouseClient} are given a client, each test one in a namespace of its own; parameters of type {@link
- * StatehouseExtension} are given what can stop and start nodes.
+ * Starts embedded nodes before the first test of a class and stops them after the last.
+ *
+ * <p>A parameter of type {@link io.statehouse.client.StatehouseClient} receives a client, with a separate namespace for
+ * each test. A parameter of type {@link StatehouseExtension} receives the extension, through which a test can stop and
+ * restart nodes.
  */
 @Documented
 @Inherited
@@ -19,6 +21,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(StatehouseExtension.class)
 public @interface StatehouseTest {
-    /** How many nodes: 1, which keeps everything in memory, or 3, which replicate to each other. */
+    /** {@return the number of nodes: 1 for an in-memory node, or 3 for a replicated cluster} */
     int nodes() default 1;
 }

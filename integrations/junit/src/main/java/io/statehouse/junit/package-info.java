@@ -1,4 +1,4 @@
-/** Real nodes in the JVM of a test, and a client of them. */
+/** A JUnit extension that runs Statehouse nodes in the test JVM and injects clients. */
 @NullMarked
 package io.statehouse.junit;
 

@@ -18,15 +18,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps the messages of chat memories, each message once.
+ * A LangChain4j {@link ChatMemoryStore} backed by Statehouse. Each message is written only once.
  *
- * <p>Two requests that go on with one memory at once do not mix: the one that is late ends with {@link
- * io.statehouse.memory.ConversationTakenOverException}.
+ * <p>Concurrent requests on the same memory are never interleaved: the one that loses the race fails with
+ * {@link io.statehouse.memory.ConversationTakenOverException}.
  */
 public final class StatehouseChatMemoryStore implements ChatMemoryStore {
     private final Conversations conversations;
 
-    /** Keeps them in the namespace of a client, which stays the caller's to close. A memory is the agent that its id names. */
+    /**
+     * Creates a store in the client's namespace. Each memory is stored in the agent named by its ID.
+     *
+     * @param client the client, which the caller remains responsible for closing
+     */
     public StatehouseChatMemoryStore(StatehouseClient client) {
         this.conversations = new Conversations(client);
     }

@@ -1,4 +1,4 @@
-/** The memory of LangChain4j's chats. */
+/** A LangChain4j chat memory store backed by Statehouse. */
 @NullMarked
 package io.statehouse.langchain4j;
 

@@ -28,9 +28,10 @@ import org.bsc.langgraph4j.serializer.StateSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the checkpoints of graphs, of each only what is new in it.
+ * A LangGraph4j checkpoint saver backed by Statehouse. Each checkpoint stores only the values that are new.
  *
- * <p>Of two runs that go on with one thread at once, the one that is late ends with {@link ThreadTakenOverException}.
+ * <p>If two runs write to the same graph thread concurrently, the one that loses the race fails with
+ * {@link ThreadTakenOverException}.
  */
 public final class StatehouseSaver implements BaseCheckpointSaver {
     private final StatehouseClient client;
@@ -38,9 +39,10 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
     private final Runs<Known> runs = new Runs<>(known -> known.isRead() || known.isLeft());
 
     /**
-     * Keeps them in the namespace of a client, which stays the caller's to close. A thread is the agent that its id names.
+     * Creates a saver in the client's namespace. Each graph thread is stored in the agent named by its ID.
      *
-     * @param serializer that of the graph: {@code StateGraph.getStateSerializer()}
+     * @param client the client, which the caller remains responsible for closing
+     * @param serializer the graph's serializer, from {@code StateGraph.getStateSerializer()}
      */
     public StatehouseSaver(StatehouseClient client, StateSerializer<?> serializer) {
         this.client = client;
@@ -85,10 +87,15 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
     }
 
     /**
-     * Stores a checkpoint, in the place of another if the configuration names one.
+     * Stores a checkpoint, replacing an existing one if the configuration names it. The checkpoint becomes visible
+     * atomically.
      *
-     * @throws ThreadTakenOverException if another run has written to the thread since this one read it, or if it is unclear which run
-     *     this is
+     * @param config the configuration that identifies the graph thread
+     * @param checkpoint the checkpoint to store
+     * @return a configuration that identifies the stored checkpoint
+     * @throws ThreadTakenOverException if another run has written to the thread since this run read it, or if the
+     *     calling run cannot be identified
+     * @throws NoSuchElementException if the configuration names a checkpoint that does not exist
      */
     @Override
     public RunnableConfig put(RunnableConfig config, Checkpoint checkpoint) {
@@ -219,7 +226,12 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         return new Known(stored, newest, items.last(), items.named(), checkpoint.getNextNodeId(), false);
     }
 
-    /** Deletes all checkpoints of a thread, which stay in its history, and returns them. */
+    /**
+     * Deletes all checkpoints of a graph thread. They remain in the agent's history.
+     *
+     * @param config the configuration that identifies the graph thread
+     * @return the thread ID and the deleted checkpoints
+     */
     @Override
     public Tag release(RunnableConfig config) {
         List<Checkpoint> checkpoints = thread(config).all();

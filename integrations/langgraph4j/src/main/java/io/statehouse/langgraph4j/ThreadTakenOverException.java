@@ -1,12 +1,14 @@
 package io.statehouse.langgraph4j;
 
 /**
- * A run was refused because another one has gone on with its thread meanwhile, or has released it, or because it cannot be told from
- * another one. The checkpoints of the other run are as they were: invoke the graph again, and it goes on from the newest.
+ * Thrown when another run has concurrently written to or released a graph thread, or when concurrent runs cannot be
+ * told apart. The other run's checkpoints are unaffected. Invoke the graph again to continue from the latest
+ * checkpoint.
  */
 public final class ThreadTakenOverException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** The ID of the affected graph thread. */
     private final String threadId;
 
     private ThreadTakenOverException(String threadId, String message) {
@@ -33,7 +35,7 @@ public final class ThreadTakenOverException extends RuntimeException {
                         + " thread id");
     }
 
-    /** The thread. */
+    /** {@return the ID of the affected graph thread} */
     public String threadId() {
         return threadId;
     }

@@ -1,4 +1,4 @@
-/** The checkpoints of LangGraph4j. */
+/** A LangGraph4j checkpoint saver backed by Statehouse. */
 @NullMarked
 package io.statehouse.langgraph4j;
 

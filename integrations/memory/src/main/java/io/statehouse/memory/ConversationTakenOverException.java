@@ -1,12 +1,13 @@
 package io.statehouse.memory;
 
 /**
- * A request was refused because another one has gone on with its conversation meanwhile, or has deleted it, or because it cannot be told
- * from another one. Nothing of the refused request is kept: send it again, and it goes on from where the conversation is now.
+ * Thrown when another request has concurrently changed or deleted a conversation, or when concurrent requests cannot be
+ * told apart. Nothing from the rejected request is kept. Retry it to continue from the conversation's current state.
  */
 public final class ConversationTakenOverException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** The ID of the affected conversation. */
     private final String conversationId;
 
     private ConversationTakenOverException(String conversationId, String message) {
@@ -34,7 +35,7 @@ public final class ConversationTakenOverException extends RuntimeException {
                         + " the other, or give each a String of its own as the id of the conversation");
     }
 
-    /** The conversation. */
+    /** {@return the ID of the affected conversation} */
     public String conversationId() {
         return conversationId;
     }

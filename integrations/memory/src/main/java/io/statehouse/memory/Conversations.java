@@ -20,24 +20,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps conversations as lists of messages, each message once, and lets one request at a time go on with each.
+ * Stores conversations as message lists with optimistic concurrency control. Each message is written only once.
  *
- * <p>A conversation is a part of an agent, whose other keys it leaves alone. A request reads it, adds its question, asks a model and
- * adds the answer, and each time it hands over the whole list. If another request has written meanwhile, in this process or in
- * another, it ends with {@link ConversationTakenOverException}.
+ * <p>A conversation occupies some of an agent's keys and leaves the others untouched. A typical request reads the
+ * conversation, adds a question, calls a model and adds the response, saving the whole list each time. If another
+ * request in any process writes in between, the save throws {@link ConversationTakenOverException}.
  */
 public final class Conversations {
     private static final int KEYS_MAX = 1_000;
 
-    /** What a request does when it saves a conversation, as its last message tells. */
+    /** The phase of a request when it saves a conversation, derived from the last message. */
     public enum Step {
-        /** It tells the model how to answer, and has asked nothing yet. */
+        /** The request sets the model's instructions and has not asked a question yet. */
         INSTRUCTS,
-        /** It asks; what has been asked before and has no answer will get none. */
+        /** The request adds a question. Any earlier unanswered question is abandoned. */
         ASKS,
-        /** It goes on with what it has asked, such as by the call of a tool. */
+        /** The request continues its question, for example with a tool call. */
         GOES_ON,
-        /** It answers what it has asked. */
+        /** The request adds the final response to its question. */
         ANSWERS
     }
 
@@ -75,12 +75,16 @@ public final class Conversations {
 
     private final Runs<Question> questions = new Runs<>();
 
-    /** Keeps them in the namespace of a client, which stays the caller's to close. */
+    /**
+     * Creates a store in the client's namespace.
+     *
+     * @param client the client, which the caller remains responsible for closing
+     */
     public Conversations(StatehouseClient client) {
         this.client = client;
     }
 
-    /** The conversations that were saved and not deleted. */
+    /** {@return the IDs of the conversations that have been saved and not deleted} */
     public List<String> ids() {
         List<String> ids = new ArrayList<>();
         List<String> agents = client.agents(Range.agents().withoutKept()).toList();
@@ -97,7 +101,12 @@ public final class Conversations {
         return ids;
     }
 
-    /** The messages of a conversation, the first one first; none if there is no such conversation. */
+    /**
+     * {@return the messages of a conversation in order, or an empty list if it does not exist} The calling thread's
+     * next {@link #save} is validated against this read.
+     *
+     * @param id the conversation ID
+     */
     public List<Json> read(String id) {
         Conversation conversation = look(id);
         lastRead.set(new Reading(id, conversation.outline()));
@@ -117,11 +126,16 @@ public final class Conversations {
     }
 
     /**
-     * Replaces the messages of a conversation.
+     * Replaces the messages of a conversation, writing only those that are new. Readers see either the old list or the
+     * new one.
      *
-     * @param request what names the request: an object that no other has, or the id itself, where the framework does not tell
-     * @throws ConversationTakenOverException if it has changed since this thread read it, or since it was asked what is answered here,
-     *     or if it is unclear what is answered here
+     * @param id the conversation ID
+     * @param request an object that uniquely identifies the request, or the conversation ID if the framework provides
+     *     none
+     * @param messages the complete list of messages
+     * @param step the phase of the request
+     * @throws ConversationTakenOverException if the conversation has changed since this thread read it or since the
+     *     request asked its question, or if the request cannot be identified
      */
     public void save(String id, Object request, List<Json> messages, Step step) {
         Outline before = takeRead(id);
@@ -260,9 +274,11 @@ public final class Conversations {
     }
 
     /**
-     * Deletes a conversation. A request that is under way with it is refused.
+     * Deletes a conversation. Other in-flight requests on it are rejected when they next save.
      *
-     * @param request as in {@link #save}; what has a name of its own may go on with a new conversation
+     * @param id the conversation ID
+     * @param request the request, as in {@link #save}; a uniquely identified request may continue with a new
+     *     conversation
      */
     public void delete(String id, Object request) {
         lastRead.remove();

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Commits to an agent on the condition that one of its keys has not changed since it was read.
+ * Writes to an agent on the condition that a guard key has not changed since it was read.
  *
- * @param client speaks to the cluster, in the namespace of the agent
- * @param guard the key, which each commit changes
+ * @param client a client in the agent's namespace
+ * @param guard the key that every commit checks and updates
  */
 public record GuardedCommits(StatehouseClient client, StateKey guard) {
     static final int OPERATIONS_MAX = 900;
@@ -27,14 +27,16 @@ public record GuardedCommits(StatehouseClient client, StateKey guard) {
     private static final int CHARACTERS_MAX = 1_000_000;
 
     /**
-     * Puts values, and in the last commit what names them. As many as do not fit into that are put ahead.
+     * Writes values, then publishes them in a final commit. Values that do not fit in the final commit are written in
+     * earlier ones, where nothing references them yet.
      *
-     * @param values all that are to be put; those put ahead are taken out
-     * @param reserved what the guard holds meanwhile: it names what it did, and no number that is used here is free
-     * @param moment the commit since which the guard must not have changed
-     * @param naming changes the guard and all else that goes with the last values
-     * @return the last commit
-     * @throws StatehouseException.Refused with CONFLICT if the guard has changed
+     * @param values the values to write; those written in earlier commits are removed from this map
+     * @param reserved the guard's value during the earlier commits, which must keep its existing references and reserve
+     *     the new item numbers
+     * @param moment the commit after which the guard must not have changed
+     * @param naming adds the guard's update and any related changes to the final commit
+     * @return the {@code commit_ts} of the final commit
+     * @throws StatehouseException.Refused with {@code CONFLICT} if the guard has changed
      */
     public long put(Map<StateKey, Json> values, Json reserved, long moment, Consumer<Commit.Builder> naming) {
         long since = moment;
@@ -94,7 +96,14 @@ public record GuardedCommits(StatehouseClient client, StateKey guard) {
         }
     }
 
-    /** Deletes all keys of an agent that begin so. Of more than a commit can delete the last go last, so that a repetition deletes them. */
+    /**
+     * Deletes all of an agent's keys that start with a prefix. This is atomic if they fit in one commit. Otherwise they
+     * are deleted in key order over several commits, and repeating an interrupted call deletes the rest.
+     *
+     * @param client a client in the agent's namespace
+     * @param agent the agent ID
+     * @param prefix the key prefix
+     */
     public static void delete(StatehouseClient client, String agent, String prefix) {
         while (!isDeletedAtOnce(client, agent, prefix)) {
             Commit.Builder first = Commit.builder();

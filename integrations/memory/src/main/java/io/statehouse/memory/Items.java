@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
- * Gives the values of a list their numbers: one that is stored already keeps its own, and only the others have to be written.
+ * Assigns item numbers to the values of a list. A value that is already stored keeps its number, so only new values
+ * need to be written. This class is not thread-safe.
  *
- * <p>A record names those that follow each other as a range: {@code [[1,4],[7,7]]}.
+ * <p>Stored records encode consecutive numbers as inclusive ranges, such as {@code [[1,4],[7,7]]}.
  */
 public final class Items {
     private static final int MARK_CHARACTERS_MAX = 63;
@@ -30,10 +31,10 @@ public final class Items {
     private long last;
 
     /**
-     * Begins with what is stored.
+     * Creates an instance from the stored items.
      *
-     * @param last the highest number that was ever given away
-     * @param stored the {@link #mark marks} of the values that may be named again, by their numbers, in the order of the values
+     * @param last the highest number assigned so far
+     * @param stored the {@link #mark fingerprints} of the reusable values by item number, in list order
      */
     public Items(long last, Map<Long, String> stored) {
         this.last = last;
@@ -43,7 +44,11 @@ public final class Items {
         });
     }
 
-    /** What tells a value from all others: its text, or the SHA-256 of a longer one. */
+    /**
+     * {@return a value's fingerprint: its text if that is short, or else the SHA-256 hash of the text}
+     *
+     * @param value the value
+     */
     public static String mark(Json value) {
         String text = value.text();
         if (text.length() <= MARK_CHARACTERS_MAX) {
@@ -58,8 +63,11 @@ public final class Items {
     }
 
     /**
-     * The numbers of some values, in their order. No number is given twice, also where two values are equal. One that stood before
-     * those that it follows now is new: what is said again is another message than before.
+     * Assigns a distinct number to each value, even if values are equal. A stored item is reused only if it keeps its
+     * relative order, so a message that is repeated later counts as new.
+     *
+     * @param values the values, in list order
+     * @return their numbers, in the same order
      */
     public List<Long> name(List<Json> values) {
         List<Long> numbers = new ArrayList<>();
@@ -90,27 +98,34 @@ public final class Items {
         return number;
     }
 
-    /** The marks of all values that were named, by their numbers: what the next list may begin with. */
+    /**
+     * {@return the fingerprints of all values passed to {@link #name}, by number} They can seed the instance for the
+     * next version of the list.
+     */
     public Map<Long, String> named() {
         return Collections.unmodifiableMap(named);
     }
 
-    /** The values that have to be written. */
+    /** {@return the new values that must be written, by number} */
     public Map<Long, Json> added() {
         return Collections.unmodifiableMap(added);
     }
 
-    /** The numbers of the stored values that were not named. */
+    /** {@return the numbers of the stored values that {@link #name} did not reuse} */
     public List<Long> unnamed() {
         return stored.values().stream().flatMap(Deque::stream).toList();
     }
 
-    /** The highest number that is given away now. */
+    /** {@return the highest number assigned so far} */
     public long last() {
         return last;
     }
 
-    /** Numbers as a record names them. */
+    /**
+     * {@return the numbers encoded as inclusive ranges}
+     *
+     * @param numbers the item numbers, in list order
+     */
     public static List<List<Long>> ranges(List<Long> numbers) {
         List<List<Long>> ranges = new ArrayList<>();
         long before = -1;
@@ -126,7 +141,11 @@ public final class Items {
         return ranges;
     }
 
-    /** What {@link #ranges} was given. */
+    /**
+     * {@return the numbers that the ranges encode, reversing {@link #ranges}}
+     *
+     * @param ranges the inclusive ranges, each a list of two {@code Long} values
+     */
     public static List<Long> numbers(Iterable<?> ranges) {
         List<Long> numbers = new ArrayList<>();
         for (Object range : ranges) {

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * What this process knows of the requests that it has under way, by what they go on with: a conversation, or a thread of a graph.
+ * Tracks this process's in-flight requests by conversation or graph thread. This class is thread-safe.
  *
- * <p>The frameworks do not say which request a call belongs to. An object that only one request has tells; a String may be shared. Then
- * the Java thread tells, which is taken to be at work for the request that it began last. Where neither does, the call may belong to
- * several, and the caller refuses it.
+ * <p>Frameworks do not always say which request a call belongs to. A request is identified by a unique object if it has
+ * one. A {@code String} may be shared, so the calling Java thread is then assumed to work for the request that it began
+ * last. If several candidates remain, the caller must reject the call.
  *
- * @param <T> what is known of a request
+ * @param <T> the type of the state kept per request
  */
 public final class Runs<T> {
     private static final int IDS_MAX = 10_000;
@@ -29,23 +29,29 @@ public final class Runs<T> {
     private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
     /**
-     * A request that is under way, or that has ended without a word.
+     * A request that is in flight, or that ended without notice.
      *
-     * @param number counts the requests in their order
-     * @param name an object that no other request has, or a String that several may share
-     * @param thread the one on which it began
-     * @param heardNanos when it called last
-     * @param isRefused whether it is to be refused when it calls next
+     * @param <T> the type of the state kept per request
+     * @param number the request's sequence number
+     * @param name an object unique to the request, or a {@code String} that several requests may share
+     * @param thread the ID of the Java thread on which it began
+     * @param heardNanos the time of its last call, from {@link System#nanoTime()}
+     * @param known the request's state
+     * @param isRefused whether its next call must be rejected
      */
     public record Run<T>(long number, Object name, long thread, long heardNanos, T known, boolean isRefused) {
-        /** Whether it has this very name. */
+        /**
+         * {@return whether this run has the given name} Strings are compared by identity and other objects by equality.
+         *
+         * @param other the name to compare
+         */
         // Requests may well have equal Strings of their own.
         @SuppressWarnings("ReferenceEquality")
         public boolean isNamed(Object other) {
             return name == other || (!isShared() && name.equals(other));
         }
 
-        /** Whether other requests may have the same name. */
+        /** {@return whether other requests may have the same name} */
         public boolean isShared() {
             return name instanceof String;
         }
@@ -58,7 +64,7 @@ public final class Runs<T> {
             return new Run<>(number, name, thread, heardNanos, other, isRefused);
         }
 
-        /** Whether it began on the thread that asks. */
+        /** {@return whether this run began on the calling thread} */
         public boolean isOnThisThread() {
             return thread == Thread.currentThread().getId();
         }
@@ -69,15 +75,16 @@ public final class Runs<T> {
     private final LongSupplier clock;
     private long last;
 
-    /** Knows of none yet. */
+    /** Creates an empty tracker. */
     public Runs() {
         this(any -> false);
     }
 
     /**
-     * Knows of none yet.
+     * Creates an empty tracker with an eviction preference.
      *
-     * @param isIdle whether a request has written nothing, as far as is known of it: of too many, such are forgotten first
+     * @param isIdle tests whether a request has written nothing; such requests are evicted first when there are too
+     *     many
      */
     public Runs(Predicate<T> isIdle) {
         this(isIdle, System::nanoTime);
@@ -88,7 +95,14 @@ public final class Runs<T> {
         this.clock = clock;
     }
 
-    /** Begins a run on this thread. Others go on: a thread of a pool may have left them to wait for their answers. */
+    /**
+     * Registers a run on the calling thread. The thread's earlier runs remain, because a pooled thread may have left
+     * them waiting for a response.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param name an object unique to the request, or a {@code String} that several requests may share
+     * @param known the request's state
+     */
     public synchronized void begin(String id, Object name, T known) {
         // A page that shows a conversation may read it every second, and what is known of it may be large.
         T shared = byId.getOrDefault(id, List.of()).stream()
@@ -123,7 +137,13 @@ public final class Runs<T> {
                 .orElse(runs.get(0));
     }
 
-    /** The run that calls now, of those that it may be; several if that is unclear, and none if there is no such run. */
+    /**
+     * Finds the run that is making the current call.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param mayBe selects the candidates
+     * @return the run, several runs if the caller is ambiguous, or an empty list if none matches
+     */
     public synchronized List<Run<T>> find(String id, Predicate<Run<T>> mayBe) {
         List<Run<T>> possible =
                 byId.getOrDefault(id, List.of()).stream().filter(mayBe).toList();
@@ -141,21 +161,35 @@ public final class Runs<T> {
         return heard.size() == 1 ? heard : possible;
     }
 
-    /** Goes on with a run of which more is known now. */
+    /**
+     * Updates a run's state and records that it is still active.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param run the run
+     * @param known the new state
+     */
     public synchronized void goOn(String id, Run<T> run, T known) {
         end(id, run);
         add(id, new Run<>(run.number(), run.name(), run.thread(), clock.getAsLong(), known, false));
     }
 
-    /** Ends a run. */
+    /**
+     * Removes a run that has finished.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param run the run
+     */
     public synchronized void end(String id, Run<T> run) {
         forget(id, other -> other.number() == run.number());
     }
 
     /**
-     * Ends one of these runs, of which it is unclear which has called, and refuses each other when it calls next.
+     * Handles a call that could belong to any of several runs. The most recently active one is ended, and the others
+     * are marked for rejection at their next call. Their activity times do not change, so a run that has already failed
+     * eventually times out.
      *
-     * <p>The one that was heard last ends: one that has failed before stays as it is, and is silent for long enough some time.
+     * @param id the ID of the conversation or graph thread
+     * @param runs the candidates
      */
     public synchronized void refuse(String id, List<Run<T>> runs) {
         List<Run<T>> left = byId.getOrDefault(id, List.of()).stream()
@@ -168,13 +202,24 @@ public final class Runs<T> {
         }
     }
 
-    /** Changes what is known of some runs, which have not called for that. */
+    /**
+     * Updates the state of the matching runs without recording activity.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param isMeant selects the runs
+     * @param known computes the new state from the old one
+     */
     public synchronized void change(String id, Predicate<Run<T>> isMeant, UnaryOperator<T> known) {
         byId.getOrDefault(id, new ArrayList<>())
                 .replaceAll(run -> isMeant.test(run) ? run.knownAs(known.apply(run.known())) : run);
     }
 
-    /** Forgets runs that are known to be over. */
+    /**
+     * Removes the matching runs.
+     *
+     * @param id the ID of the conversation or graph thread
+     * @param isOver selects the runs that have finished
+     */
     public synchronized void forget(String id, Predicate<Run<T>> isOver) {
         List<Run<T>> runs = byId.get(id);
         if (runs != null && runs.removeIf(isOver) && runs.isEmpty()) {

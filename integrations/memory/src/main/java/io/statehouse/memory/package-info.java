@@ -1,4 +1,6 @@
-/** What the adapters for Java's agent frameworks share: lists of which only what changed is written, and by one request at a time. */
+/**
+ * Shared support for the Java framework adapters: incremental storage of lists and detection of concurrent requests.
+ */
 @NullMarked
 package io.statehouse.memory;
 

@@ -3,28 +3,37 @@ package io.statehouse.node.reducer;
 import io.statehouse.statemachine.json.JsonNode;
 
 /**
- * What the events of a session come to: a pure function of what those before came to and the next one.
+ * A server-side plugin that folds a session's events into a state.
  *
- * <p>Pure means: the same two give the same result on every node and on every day. A node keeps what it has folded under the name
- * and the version, so a change of the function needs a new version.
+ * <p>Implementations must be pure: the same state and event must give the same result on every node at any time. Nodes
+ * cache results by name and version, so any change in behavior requires a new version. They must also be thread-safe.
  *
- * <p>Found by {@link java.util.ServiceLoader} in the jars of the directory that {@code agent.reducers.dir} names. It is called by
- * several threads at once. It sees the JDK, this package, {@code io.statehouse.statemachine.json} and its own jar.
+ * <p>Reducers are loaded by {@link java.util.ServiceLoader} from the JARs in the directory set by
+ * {@code agent.reducers.dir}. A reducer can access the JDK, this package, {@code io.statehouse.statemachine.json} and
+ * its own JAR.
  */
 public interface SessionReducer {
-    /** By which it is asked for: up to 64 letters, digits and {@code . _ -}, the first no sign. Asked once. */
+    /**
+     * {@return the name by which clients select this reducer} It has up to 64 letters, digits and {@code . _ -}, and
+     * starts with a letter or digit. The node calls this method once.
+     */
     String name();
 
-    /** Another whenever the function is another; written as the name is. Asked once. */
+    /**
+     * {@return the version, which must change whenever the reducer's behavior does} It has the same format as the name.
+     * The node calls this method once.
+     */
     String version();
 
-    /** What a session without events comes to. */
+    /** {@return the state of a session without events} */
     JsonNode initial();
 
     /**
-     * What the events come to with one more.
+     * {@return the state after one more event}
      *
-     * @param event an object with session_id, sequence_number, type, payload, timestamp and metadata
+     * @param state the state before the event
+     * @param event an object with the fields {@code session_id}, {@code sequence_number}, {@code type},
+     *     {@code payload}, {@code timestamp} and {@code metadata}
      */
     JsonNode apply(JsonNode state, JsonNode event);
 }
