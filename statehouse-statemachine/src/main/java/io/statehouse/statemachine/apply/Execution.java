@@ -39,6 +39,7 @@ import io.statehouse.statemachine.ledger.Fingerprints;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.PartUploads;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.project.DeferredDeletions;
 import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
 import io.statehouse.statemachine.quota.Quotas;
@@ -93,6 +94,7 @@ final class Execution {
     private final Stamp stamp;
     private final Consumer<CommittedTransaction> commits;
     private final JournalRewrites rewrites;
+    private final DeferredDeletions deferredDeletions = new DeferredDeletions();
     private Applied applied;
     private EntryBudget budget;
 
@@ -148,6 +150,10 @@ final class Execution {
     /** How far the store has come with what was executed here. */
     Applied applied() {
         return applied;
+    }
+
+    DeferredDeletions deferredDeletions() {
+        return deferredDeletions;
     }
 
     private Reply execute(Command command) {
@@ -398,7 +404,7 @@ final class Execution {
         if (applied.quotas() > 0) {
             Quotas.follow(committed.events(), unit);
         }
-        KeyIndexer.follow(committed, heads, unit);
+        KeyIndexer.follow(committed, heads, deferredDeletions, unit);
         StateDigest digest = Projector.project(committed, unit, applied.digest(), ValueHome.at(applied.featureLevel()));
         if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
             Projector.recordValueSizes(committed, unit);

@@ -25,6 +25,7 @@ import io.statehouse.statemachine.journal.Provenance;
 import io.statehouse.statemachine.ledger.Fingerprints;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.project.DeferredDeletions;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.rebuild.Backfill;
@@ -145,11 +146,8 @@ public final class StateMachine implements AutoCloseable {
             Execution execution = new Execution(memory, batch.stamp(), unit, rewrites, before, commits);
             replies = execution.execute(batch.commands());
             Applied after = execution.applied().at(position);
-            if (rewrites.hasDeferred()) {
-                synchronized (wholeEntry) {
-                    publish(after, unit);
-                    JournalRewrites.complete(counted, store);
-                }
+            if (rewrites.hasDeferred() || !execution.deferredDeletions().isEmpty()) {
+                publishInUnits(after, unit, execution.deferredDeletions());
             } else {
                 publish(after, unit);
             }
@@ -188,6 +186,21 @@ public final class StateMachine implements AutoCloseable {
         unit.put(Table.META, AppliedCodec.key(), AppliedCodec.encode(after));
         store.write(unit);
         applied = after;
+    }
+
+    /** Writes an entry and then the rows that it deferred. After a crash in between, {@link Backfill} finishes the work. */
+    private void publishInUnits(Applied after, WriteUnit unit, DeferredDeletions deletions) {
+        byte[] row = deletions.isEmpty() ? AppliedCodec.encode(after) : AppliedCodec.encodeWithoutKeyIndex(after);
+        unit.put(Table.META, AppliedCodec.key(), row);
+        synchronized (wholeEntry) {
+            store.write(unit);
+            applied = after;
+            JournalRewrites.complete(counted, store);
+            deletions.complete(counted, store);
+            try (WriteUnit last = new WriteUnit(store)) {
+                publish(after, last);
+            }
+        }
     }
 
     /** What a command was answered when it was executed. */

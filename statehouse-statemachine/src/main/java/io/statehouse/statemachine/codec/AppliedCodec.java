@@ -97,6 +97,14 @@ public final class AppliedCodec {
                 .toByteArray();
     }
 
+    /** Encodes the row of a store whose key index is incomplete, so that opening the store rebuilds the index. */
+    public static byte[] encodeWithoutKeyIndex(Applied applied) {
+        return parse(encode(applied)).toBuilder()
+                .clearKeyIndexComplete()
+                .build()
+                .toByteArray();
+    }
+
     /** Whether the store has every row of every index, in the form of this release. */
     public static boolean hasIndexes(byte[] bytes) {
         AppliedRow row = parse(bytes);

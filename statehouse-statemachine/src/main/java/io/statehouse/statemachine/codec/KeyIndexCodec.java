@@ -57,22 +57,28 @@ public final class KeyIndexCodec {
 
     /** Returns the rows of a key; none if no commit ever showed a value of it. */
     public static List<Row> rowsOf(byte[] key, CommitTs first, KeyHead head) {
-        byte[] agent = KeyCodec.agentOfKey(key);
-        byte[] name = Arrays.copyOfRange(key, agent.length, key.length);
         byte[] since = KeyCodec.ofNumber(first.value());
         if (head.hasValue()) {
-            return List.of(new Row(KeyCodec.concat(live(agent), name), since));
+            return List.of(new Row(liveKey(key), since));
         }
         CommitTs deletion = head.commitTs();
         if (!deletion.isAfter(first)) {
             return List.of();
         }
+        byte[] agent = KeyCodec.agentOfKey(key);
+        byte[] name = Arrays.copyOfRange(key, agent.length, key.length);
         Bucket bucket = Bucket.of(Long.SIZE - Long.numberOfLeadingZeros(first.value() ^ (deletion.value() - 1)), first);
         return List.of(
                 new Row(KeyCodec.concat(deleted(agent, bucket), name), KeyCodec.ofListed(since, deletion)),
                 new Row(
                         KeyCodec.concat(deletionsIn(agent, bucket), KeyCodec.ofNumber(~deletion.value()), name),
                         EMPTY));
+    }
+
+    /** Returns the key of the row that a key has while it holds a value. */
+    public static byte[] liveKey(byte[] key) {
+        byte[] agent = KeyCodec.agentOfKey(key);
+        return KeyCodec.concat(live(agent), Arrays.copyOfRange(key, agent.length, key.length));
     }
 
     /** Returns what precedes the names of an agent's live keys. */

@@ -25,11 +25,11 @@ public final class KeyIndexer {
     private KeyIndexer() {}
 
     /** Updates the index for a commit whose rows are not in the unit yet. Overwriting a value writes nothing. */
-    public static void follow(CommittedTransaction commit, KeyHeads heads, WriteUnit unit) {
+    public static void follow(CommittedTransaction commit, KeyHeads heads, DeferredDeletions later, WriteUnit unit) {
         for (KeyEvent event : lastOfEachKey(commit.events())) {
             KeyHead before = ownHead(event.key(), heads, unit);
             KeyHead after = KeyHead.of(event, commit.commitTs());
-            if (before.hasValue() && after.hasValue()) {
+            if (before.hasValue() && (after.hasValue() || later.defer(event.key(), heads.featureLevel()))) {
                 continue;
             }
             byte[] key = KeyCodec.ofKey(event.key());

@@ -13,9 +13,11 @@ import io.statehouse.statemachine.Quota;
 import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
+import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.RetainDue;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.command.SetRetention;
@@ -25,6 +27,8 @@ import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.MeteredStore;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.TreeStore;
+import io.statehouse.statemachine.view.PageRequest;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +41,10 @@ class BoundedStepsTest {
     private static final long MIB = 1 << 20;
     private static final int BATCHES = 16;
     private static final int PER_BATCH = 10;
+
+    private static final Agent WORDY = new Agent("n".repeat(900), "a".repeat(900));
+    private static final int LONG_BATCHES = 3;
+    private static final String LAST_PREFIX = (LONG_BATCHES - 1) + "/";
 
     /** Ten make a commit of 4 MB. */
     private static final JsonBytes DOCUMENT = CoreCommands.json("x".repeat(400_000));
@@ -129,6 +137,30 @@ class BoundedStepsTest {
     }
 
     @Test
+    void oldEntryUpdatesTheKeyIndexInSmallUnits() {
+        List<Command> entry = loadAndDeleteLongKeys();
+        CommitTs loaded = state.view().at();
+        store.reset();
+
+        assertThat(commands.executeTogether(entry)).allMatch(Reply.Committed.class::isInstance);
+
+        assertThat(store.largestUnitBytes()).isLessThan(31 * MIB);
+        assertThat(Backfill.isNeeded(rows)).isFalse();
+        assertLongKeysAreIndexed(state, loaded);
+    }
+
+    @Test
+    void keyIndexIsRebuiltAfterACrashBetweenTheUnitsOfAnOldEntry() {
+        List<Command> entry = loadAndDeleteLongKeys();
+        CommitTs loaded = state.view().at();
+        store.failAfter(2);
+
+        assertThatThrownBy(() -> commands.executeTogether(entry)).isInstanceOf(StoreFailedException.class);
+
+        assertLongKeysAreIndexed(StateMachine.open(rows, Limits.DEFAULT), loaded);
+    }
+
+    @Test
     void quotaCountsLargeValuesInStepsAndDeletesThemWithoutReadingThem() {
         commands.execute(new RaiseFeatureLevel(FeatureLevel.BOUNDED_STEPS));
         load();
@@ -188,6 +220,27 @@ class BoundedStepsTest {
         load();
         commands.execute(transaction("withdraw", BATCHES, i -> new KeyOperation.Put(DOCS.key(i + "/0"), SMALL)));
         commands.execute(new SetRetention(new TxnId("policy"), "ns", new RetentionLimits(0, 0, 1)));
+    }
+
+    /** Returns an entry that deletes the keys by prefix, then writes two of the last again and deletes one of those. */
+    private List<Command> loadAndDeleteLongKeys() {
+        commands.execute(new RaiseFeatureLevel(FeatureLevel.TIMELINES));
+        List<Command> entry = new ArrayList<>();
+        for (int batch = 0; batch < LONG_BATCHES; batch++) {
+            String prefix = batch + "/";
+            commands.execute(transaction(prefix, 1_000, i -> new KeyOperation.Put(WORDY.key(prefix + i), SMALL)));
+            entry.add(transaction("drop" + prefix, 1, i -> new KeyOperation.DeletePrefix(WORDY, prefix)));
+        }
+        entry.add(transaction("again", 2, i -> new KeyOperation.Put(WORDY.key(LAST_PREFIX + i), SMALL)));
+        entry.add(transaction("twice", 1, i -> new KeyOperation.Delete(WORDY.key(LAST_PREFIX + i))));
+        return entry;
+    }
+
+    private static void assertLongKeysAreIndexed(StateMachine state, CommitTs loaded) {
+        PageRequest all = new PageRequest("", null, PageRequest.ALL, Long.MAX_VALUE);
+        assertThat(state.view().keys(WORDY, all).items()).containsExactly(LAST_PREFIX + 1);
+        assertThat(state.viewAt(loaded).keys(WORDY, all).items()).hasSize(LONG_BATCHES * 1_000);
+        RetentionPropertiesTest.assertIntact(state);
     }
 
     private static void assertSupersededAreErased(StateMachine state) {
