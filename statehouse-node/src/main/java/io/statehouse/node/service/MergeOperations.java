@@ -18,6 +18,7 @@ import io.statehouse.statemachine.view.StateView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ final class MergeOperations {
     private final List<CommitCondition> conditions = new ArrayList<>();
     private final List<RecordedRead> reads = new ArrayList<>();
     private final SortedMap<CommitTs, TxnId> sources = new TreeMap<>(Comparator.reverseOrder());
+    private final Set<Key> takenKeys = new HashSet<>();
     private long bytes;
 
     private MergeOperations(TimelineComparison.Sides sides, PastViews past, Limits limits) {
@@ -81,6 +83,8 @@ final class MergeOperations {
         }
         var operations = new MergeOperations(found.sides(), past, limits);
         sessions.forEach(operations::requireNoWriter);
+        taken.keySet()
+                .forEach(change -> operations.takenKeys.add(change.target().key()));
         taken.forEach(operations::take);
         operations.mark(
                 MergeService.markOf(found.sides().timeline(), found.sides().agent()), found.mark());
@@ -165,7 +169,11 @@ final class MergeOperations {
     /** The number of a list's item is a version of the list, so an item is appended again and not put. */
     private void append(Key parents, @Nullable StoredEntry item) {
         JsonBytes value = valueOf(item);
-        if (item == null || value == null || isListedAlready(parents, value)) {
+        String session = value == null ? null : listedSession(parents, value);
+        boolean isRelisted = session != null && unlistIfReplaced(parents.agent(), session);
+        boolean isListed =
+                session != null && !isRelisted && valueOf(then.find(documentOf(parents.agent(), session))) != null;
+        if (item == null || value == null || isListed) {
             add(new KeyOperation.Append(parents, NOTHING, OVER));
             return;
         }
@@ -173,16 +181,35 @@ final class MergeOperations {
         add(new KeyOperation.Append(parents, isEvent ? LayerValues.timed(item, value) : value, lifetime(item)));
     }
 
-    /** Returns whether an item of the list of event sessions names one that the parent has created too. */
-    private boolean isListedAlready(Key parents, JsonBytes item) {
-        Agent list = parents.agent();
-        if (!list.id().equals(LayerKeys.SESSION_CATALOGUE)
-                || item.isInParts()
-                || !(JsonGuard.stored(item) instanceof JsonString id)) {
+    /** Returns the id that an item of the list of event sessions holds; null for an item of another list. */
+    private static @Nullable String listedSession(Key list, JsonBytes item) {
+        return list.agent().id().equals(LayerKeys.SESSION_CATALOGUE)
+                        && !item.isInParts()
+                        && JsonGuard.stored(item) instanceof JsonString id
+                ? id.value()
+                : null;
+    }
+
+    /**
+     * Removes the parent's session from the index if the timeline's session of that id replaces it, because the index has the old
+     * labels and creation time. Returns whether the session must be listed again.
+     */
+    private boolean unlistIfReplaced(Agent catalogue, String id) {
+        Key document = documentOf(catalogue, id);
+        if (!takenKeys.contains(document) || then.find(document) == null) {
             return false;
         }
-        Agent session = new Agent(list.timeline(), list.namespace(), LayerKeys.SESSION + id.value());
-        return valueOf(then.find(session.key(LayerKeys.SESSION_DOCUMENT))) != null;
+        Key backReference = SessionIndexKeys.backReference(catalogue, id);
+        StoredEntry indexed = then.find(backReference);
+        conditions.add(new CommitCondition.VersionEquals(backReference, indexed == null ? 0 : indexed.version()));
+        List<KeyOperation> deletes = SessionIndexKeys.remove(then, catalogue, id);
+        deletes.forEach(this::add);
+        return !deletes.isEmpty();
+    }
+
+    private static Key documentOf(Agent catalogue, String id) {
+        return new Agent(catalogue.timeline(), catalogue.namespace(), LayerKeys.SESSION + id)
+                .key(LayerKeys.SESSION_DOCUMENT);
     }
 
     private static @Nullable JsonBytes valueOf(@Nullable StoredEntry entry) {

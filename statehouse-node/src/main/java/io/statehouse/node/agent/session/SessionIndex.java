@@ -3,11 +3,11 @@ package io.statehouse.node.agent.session;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.service.SessionIndexKeys;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
@@ -44,7 +44,6 @@ record SessionIndex(StateView view, Key catalogue) {
     private static final String MANY_LABELS = "label/many/";
     private static final String TIME = "time/";
     private static final int PAGE_KEYS = 128;
-    private static final int HASH_DIGITS = 32;
 
     /** A session id with its number in the catalogue. */
     record Listed(long number, String id) {}
@@ -127,15 +126,7 @@ record SessionIndex(StateView view, Key catalogue) {
 
     /** Returns the deletes that remove a session from the index and the catalogue; none if it is not indexed. */
     List<KeyOperation> remove(String id) {
-        StoredEntry entry = view.find(backReference(id));
-        List<KeyOperation> deletes = new ArrayList<>();
-        if (entry != null && entry.value() != null && DocumentBuilder.node(entry.value()) instanceof JsonArray names) {
-            for (JsonNode name : names.items()) {
-                deletes.add(new KeyOperation.Delete(key(((JsonString) name).value())));
-            }
-            deletes.add(new KeyOperation.Delete(backReference(id)));
-        }
-        return deletes;
+        return SessionIndexKeys.remove(view, catalogue.agent(), id);
     }
 
     Key item(long number) {
@@ -170,7 +161,9 @@ record SessionIndex(StateView view, Key catalogue) {
     }
 
     private static String labelPrefix(String name, JsonNode value) {
-        return "label/" + hash(DocumentBuilder.empty().with(name, value).toNode()) + "/";
+        return "label/"
+                + SessionIndexKeys.hash(
+                        DocumentBuilder.empty().with(name, value).toNode()) + "/";
     }
 
     /** Flipping the sign bit makes times before 1970 sort first. */
@@ -179,12 +172,7 @@ record SessionIndex(StateView view, Key catalogue) {
     }
 
     private Key backReference(String id) {
-        return key("session/" + hash(DocumentBuilder.string(id)));
-    }
-
-    /** Labels and ids may be longer than a key. */
-    private static String hash(JsonNode value) {
-        return HexFormat.of().formatHex(JsonWriter.sortedSha256(value)).substring(0, HASH_DIGITS);
+        return SessionIndexKeys.backReference(catalogue.agent(), id);
     }
 
     private Key key(String name) {
