@@ -195,9 +195,10 @@ final class EventImport {
         }
         if (leftOut > 0) {
             session.output()
-                    .remark("Left out " + Plural.of(leftOut, "change")
-                            + ": leases, approvals, budgets and effects of tools, which all timelines"
-                            + " share, and checkpoints, which name commits by their old numbers");
+                    .remark(
+                            "Left out " + Plural.of(leftOut, "change")
+                                    + ": leases, approvals, budgets and effects of tools, which all timelines"
+                                    + " share; checkpoints, which name commits by their old numbers; and the session index, which is rebuilt");
         }
     }
 }

@@ -21,7 +21,19 @@ final class ForeignKeys {
     private ForeignKeys() {}
 
     static boolean isLeftOut(StateKey key, boolean isOntoTimeline) {
-        return isNumberOfCommit(key) || (isOntoTimeline && SHARED_AGENTS.contains(key.agentId()));
+        return isNumberOfCommit(key)
+                || isOfSessionIndex(key)
+                || (isOntoTimeline && SHARED_AGENTS.contains(key.agentId()));
+    }
+
+    /**
+     * The target builds its own index from the list of sessions. The exported one covers that list up to a number, and would hide new
+     * sessions where the imported list is shorter, as after retention.
+     */
+    private static boolean isOfSessionIndex(StateKey key) {
+        return key.agentId().equals("@event-sessions")
+                && !key.key().equals("all")
+                && !key.key().startsWith("all/");
     }
 
     /** Commits are numbered anew: a checkpoint of a guild, or up to where a timeline was merged, would name another one. */

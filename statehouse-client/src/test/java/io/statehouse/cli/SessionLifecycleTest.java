@@ -2,12 +2,14 @@ package io.statehouse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.AgentClient;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Entry;
 import io.statehouse.client.Json;
 import io.statehouse.client.MergeChoice;
+import io.statehouse.client.RetentionPolicy;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
 import java.time.Duration;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The index, purges and prunes of event sessions, against a real node. */
 class SessionLifecycleTest {
@@ -164,6 +168,58 @@ class SessionLifecycleTest {
                 .append(StateKey.of(CATALOGUE, "all"), Json.of("both"))
                 .build());
         assertThat(list(Map.of())).as("as an earlier release merged it").containsExactly("both");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionThatAMergeReplacesIsFoundByItsNewLabels(boolean isDeleted) {
+        storeUnindexed(70);
+        db.timelines().create("try");
+        create("both", Map.of("side", "main"));
+        if (isDeleted) {
+            agents.execute("events.delete_session", Map.of("id", "both"));
+        }
+        db.onTimeline("try")
+                .agentLayer()
+                .execute("events.create_session", Map.of("id", "both", "labels", Map.of("side", "try")));
+
+        db.timelines().merge("try", MergeChoice.THEIRS);
+
+        assertThat(list(Map.of("labels", Map.of("side", "try")))).containsExactly("both");
+        assertThat(db.scan(CATALOGUE, "all/")).hasSize(71);
+        IntStream.range(0, 64).forEach(number -> create("later" + number, Map.of()));
+        assertThat(list(Map.of("labels", Map.of("side", "try"))))
+                .as("once indexed")
+                .containsExactly("both");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sessionsAreFoundAfterAnExportAndImport(boolean hasRetention) {
+        IntStream.range(0, 130).forEach(number -> create("s" + number, Map.of("n", "s" + number)));
+        agents.purgeSession("s1");
+        if (hasRetention) {
+            db.history().setRetention("default", RetentionPolicy.NONE.maxCommits(10));
+            await().until(() -> db.history().retention("default").floorTs() > 100);
+        }
+        String export = CommandShell.on(node.address()).run("export").out();
+        try (var target = SteppedClockNode.start();
+                var imported = StatehouseClient.connect(target.address())) {
+            var run = CommandShell.on(target.address()).runWith(export, "import", "-");
+            assertThat(run.out()).as(run.err()).contains("Imported");
+            AgentClient there = imported.agentLayer();
+            there.execute("events.create_session", Map.of("id", "new", "labels", Map.of("n", "new")));
+            // Enough to move the index, while the imported list is still shorter than it was.
+            IntStream.range(0, 64)
+                    .forEach(number -> there.execute(
+                            "events.create_session",
+                            Map.of("id", "later" + number, "labels", Map.of("n", "later" + number))));
+            for (String id : List.of("s127", "s129", "new", "later63")) {
+                assertThat(there.query("events.list_sessions", Map.of("labels", Map.of("n", id)))
+                                .text())
+                        .contains("\"id\":\"" + id + "\"");
+            }
+        }
     }
 
     @Test

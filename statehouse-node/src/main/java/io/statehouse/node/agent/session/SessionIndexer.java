@@ -68,9 +68,13 @@ final class SessionIndexer {
         List<CommitCondition> conditions = new ArrayList<>();
         conditions.add(Keys.unchanged(index.mark(), view.find(index.mark())));
         Set<String> seen = new HashSet<>();
-        List<SessionIndex.Listed> batch =
-                index.from(index.indexed() + 1).limit(SESSIONS_MAX).toList();
-        long reached = index.newest();
+        long newest = index.newest();
+        // An import of a partial history leaves items with higher numbers, which new sessions will get.
+        List<SessionIndex.Listed> batch = index.from(index.indexed() + 1)
+                .takeWhile(listed -> listed.number() <= newest)
+                .limit(SESSIONS_MAX)
+                .toList();
+        long reached = newest;
         for (SessionIndex.Listed listed : batch) {
             EventKeys keys = EventKeys.of(ask, listed.id());
             StoredEntry session = view.find(keys.session());
