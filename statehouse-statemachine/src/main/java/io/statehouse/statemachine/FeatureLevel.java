@@ -64,6 +64,9 @@ public final class FeatureLevel {
     /** List items in parts, and values in parts that are no larger than one part. */
     public static final int ANY_VALUE_IN_PARTS = 10;
 
+    /** Session events whose payload is stored in parts under its own key. */
+    public static final int LARGE_PAYLOADS = 10;
+
     /** Both copies of a value that one commit writes twice stay in the journal. */
     public static final int PAIRS_IN_JOURNAL = 10;
 

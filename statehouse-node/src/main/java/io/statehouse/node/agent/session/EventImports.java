@@ -40,7 +40,7 @@ final class EventImports {
                 .with(IMPORTED, true);
         EventKeys keys = EventKeys.of(ask, id);
         List<KeyOperation> events = new ArrayList<>();
-        long before = events(params, keys, events);
+        long before = events(params, keys, ask.featureLevel(), events);
         return ask.commit(
                 view -> {
                     StoredEntry kept = view.find(keys.session());
@@ -75,7 +75,7 @@ final class EventImports {
     }
 
     /** Adds what the events do, and answers how many must be there before them. */
-    private static long events(Params params, EventKeys keys, List<KeyOperation> operations) {
+    private static long events(Params params, EventKeys keys, int featureLevel, List<KeyOperation> operations) {
         JsonArray given = params.optionalArray("events");
         if (given == null || given.items().isEmpty()) {
             return 0;
@@ -89,6 +89,7 @@ final class EventImports {
             }
             // A repetition is told by what was asked, so it does not matter what another release would make of it.
             NewEvent taken = NewEvent.of(event, EventMetadata.KEPT_WHOLE);
+            LargePayloads.requireSupported(taken, featureLevel);
             JsonBytes kept = taken.toDoc()
                     .with(NewEvent.TIMESTAMP, NewEvent.time(event, NewEvent.TIMESTAMP))
                     .toJson();

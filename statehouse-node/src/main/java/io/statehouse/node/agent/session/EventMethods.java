@@ -190,6 +190,7 @@ public final class EventMethods {
         String id = params.name("session_id");
         EventKeys keys = EventKeys.of(ask, id);
         NewEvent event = NewEvent.of(params, ask.featureLevel());
+        LargePayloads.requireSupported(event, ask.featureLevel());
         DocumentBuilder kept = event.toDoc();
         List<KeyOperation> operations = new ArrayList<>();
         operations.add(new KeyOperation.Append(keys.events(), kept.toJson()));

@@ -5,6 +5,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.service.LayerKeys;
 import io.statehouse.node.service.Refusals;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.LargeValue;
 import io.statehouse.statemachine.PartId;
@@ -44,6 +45,16 @@ final class LargePayloads {
         return JsonBytes.of(new LargeValue(
                 parts.number("bytes"),
                 parts.texts("sha256").stream().map(LargePayloads::part).toList()));
+    }
+
+    /** Refuses a payload in parts while a member of an earlier release could return the event, which it would do without the payload. */
+    static void requireSupported(NewEvent event, int featureLevel) {
+        if (event.large() != null && featureLevel < FeatureLevel.LARGE_PAYLOADS) {
+            throw Refusals.invalid(
+                    "feature_level",
+                    "a payload above 1 MiB needs feature level " + FeatureLevel.LARGE_PAYLOADS
+                            + ", and the cluster uses " + featureLevel + "; upgrade all members");
+        }
     }
 
     /** Returns the name of the key that holds a payload. It depends on the content alone, so a merge needs no renaming. */
