@@ -1,6 +1,6 @@
-"""The client of Statehouse, the replicated, transactional, versioned and replayable state store for AI agents.
+"""Python client for Statehouse, a replicated, transactional, versioned state store for AI agents.
 
-`Client` and `AsyncClient` offer everything. `Statehouse` is the class of the package that was published before.
+`Client` and `AsyncClient` provide the full API. `Statehouse` is compatible with the earlier `statehouse` package.
 """
 
 from importlib import metadata as _metadata

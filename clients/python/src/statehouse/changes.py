@@ -1,6 +1,6 @@
-"""What a transaction does and requires.
+"""Operations and conditions that make up a transaction.
 
-Where a namespace is left out, it is the client's.
+`namespace` defaults to the client's namespace.
 """
 
 from collections.abc import Sequence
@@ -9,16 +9,16 @@ from typing import Any
 
 
 class Operation:
-    """Something that a transaction does to a key."""
+    """Base class of the writes in a transaction."""
 
 
 class Condition:
-    """Something that must hold at the moment of commit, or nothing of the transaction is applied."""
+    """Base class of preconditions. If one is false at commit time, the whole transaction is rejected."""
 
 
 @dataclass(frozen=True)
 class Put(Operation):
-    """Puts a value; with `ttl`, a number of seconds, the key loses it again."""
+    """Writes a value. If `ttl` is set, the value expires after that many seconds."""
 
     agent: str
     key: str
@@ -29,7 +29,10 @@ class Put(Operation):
 
 @dataclass(frozen=True)
 class PutIfAbsent(Operation):
-    """Puts a value if the key holds none; else its version in the answer is 0, and the other operations are applied."""
+    """Writes a value if the key has none.
+
+    Otherwise this operation is skipped and reports version 0; the rest of the transaction still applies.
+    """
 
     agent: str
     key: str
@@ -40,7 +43,7 @@ class PutIfAbsent(Operation):
 
 @dataclass(frozen=True)
 class Touch(Operation):
-    """Has the key lose the value that it holds after `ttl` seconds from now, or with None never."""
+    """Sets the current value to expire in `ttl` seconds. None removes its expiry."""
 
     agent: str
     key: str
@@ -50,7 +53,7 @@ class Touch(Operation):
 
 @dataclass(frozen=True)
 class Delete(Operation):
-    """Deletes a key; deleting one that holds nothing makes a version too."""
+    """Deletes a key. This creates a version even if the key has no value."""
 
     agent: str
     key: str
@@ -59,7 +62,7 @@ class Delete(Operation):
 
 @dataclass(frozen=True)
 class DeletePrefix(Operation):
-    """Deletes every key of the agent that begins so, at most 10,000; the commit answers which ones under `deleted`."""
+    """Deletes the agent's keys that start with `prefix`, up to 10,000. `Commit.deleted` lists them."""
 
     agent: str
     prefix: str = ""
@@ -68,9 +71,9 @@ class DeletePrefix(Operation):
 
 @dataclass(frozen=True)
 class Append(Operation):
-    """Gives the key's list its next item, which is the key `item_key(key, number)`.
+    """Appends an item to the key's list. The item is stored under `item_key(key, number)`.
 
-    The number is counted from 1 without a gap; it is the version that the commit answers for this.
+    Items are numbered consecutively from 1. `Commit.versions` reports the number as this operation's version.
     """
 
     agent: str
@@ -82,7 +85,7 @@ class Append(Operation):
 
 @dataclass(frozen=True)
 class Add(Operation):
-    """Adds exactly, without reading first: a number, or each number of an object to the one at its place."""
+    """Atomically increments a number, using exact arithmetic. If `amount` is an object, increments each field."""
 
     agent: str
     key: str
@@ -92,7 +95,7 @@ class Add(Operation):
 
 @dataclass(frozen=True)
 class MergePatch(Operation):
-    """Changes the value by a JSON Merge Patch (RFC 7396); where there is none, an empty object."""
+    """Applies a JSON Merge Patch (RFC 7396). A missing value is treated as an empty object."""
 
     agent: str
     key: str
@@ -102,7 +105,7 @@ class MergePatch(Operation):
 
 @dataclass(frozen=True)
 class JsonPatch(Operation):
-    """Changes the value by a JSON Patch (RFC 6902). A step that does not fit, a failed test too, refuses the transaction."""
+    """Applies a JSON Patch (RFC 6902). If any step fails, including a `test`, the transaction is rejected."""
 
     agent: str
     key: str
@@ -112,7 +115,7 @@ class JsonPatch(Operation):
 
 @dataclass(frozen=True)
 class VersionIs(Condition):
-    """The key's latest version, deletes counted, is this one; 0 = it was never written."""
+    """Requires the key's latest version, counting deletes, to equal `version`. 0 means never written."""
 
     agent: str
     key: str
@@ -122,7 +125,7 @@ class VersionIs(Condition):
 
 @dataclass(frozen=True)
 class Exists(Condition):
-    """The key holds a value, or with `exists=False` none."""
+    """Requires the key to have a value or, with `exists=False`, to have none."""
 
     agent: str
     key: str
@@ -132,7 +135,10 @@ class Exists(Condition):
 
 @dataclass(frozen=True)
 class Unchanged(Condition):
-    """Nothing was written to the key after this commit; without a key, to no key of the agent, new ones included."""
+    """Requires that the key was not written after commit `since`.
+
+    An empty `key` covers all keys of the agent, including new ones.
+    """
 
     agent: str
     key: str
@@ -141,5 +147,5 @@ class Unchanged(Condition):
 
 
 def item_key(key: str, number: int) -> str:
-    """The key under which an item of a list is read."""
+    """Returns the key under which a list item is stored."""
     return f"{key}/{number:019d}"

@@ -1,4 +1,4 @@
-"""Where the published package had its classes."""
+"""Import path kept for compatibility with the earlier `statehouse` package."""
 
 from .sync.classic import Statehouse, Transaction
 

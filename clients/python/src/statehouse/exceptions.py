@@ -1,6 +1,6 @@
-"""Everything that can go wrong.
+"""Exceptions raised by the client.
 
-Three failures of a call are to be told apart: `Refused`, `Unavailable` and `OutcomeUnknown`.
+Callers should distinguish three kinds of failure: `Refused`, `Unavailable` and `OutcomeUnknown`.
 """
 
 from collections.abc import Mapping
@@ -8,13 +8,13 @@ from typing import Any
 
 
 class StatehouseError(Exception):
-    """The base of all errors of this package."""
+    """Base class of this package's exceptions."""
 
 
 class Refused(StatehouseError):
-    """The server refused the call. Nothing was applied; the same call again is refused again.
+    """The server rejected the request. Nothing was applied, and an identical retry is rejected too.
 
-    `code` says why, and most codes have a class of their own; `details` is what the server added.
+    `code` identifies the reason; most codes have their own subclass. `details` holds additional fields from the server.
     """
 
     def __init__(self, message: str = "", code: str = "OTHER", details: Mapping[str, str] | None = None) -> None:
@@ -24,80 +24,81 @@ class Refused(StatehouseError):
 
 
 class Conflict(Refused):
-    """A condition did not hold at the moment of commit, such as that a key which was read has not changed."""
+    """A precondition failed at commit time, for example because a key changed after it was read."""
 
     @property
     def current_version(self) -> int | None:
-        """The version that the key of the condition has now; None when it was no condition on one."""
+        """The current version of the conflicting key, or None if the condition was not on a single key."""
         version = self.details.get("current_version")
         return None if version is None else int(version)
 
 
 class Fenced(Refused):
-    """The lease is no longer the caller's, or the approval cannot be used; then the detail `reason` says why."""
+    """The caller has lost the lease, or the approval cannot be used. For approvals, see `details["reason"]`."""
 
 
 class InvalidRequest(Refused):
-    """The call has a part that the server cannot take; the message names it."""
+    """The request has an invalid argument, which the message identifies."""
 
 
 class LimitExceeded(Refused):
-    """Something is larger than it may be. The details are `limit`, `max` and `actual`."""
+    """The request exceeds a size limit. `details` contains `limit`, `max` and `actual`."""
 
 
 class QuotaExceeded(Refused):
-    """The namespace or a budget has too little left."""
+    """The request would exceed a namespace quota or a budget."""
 
 
 class StorageFull(Refused):
-    """The disks of the cluster are full. Deletes are still taken."""
+    """The cluster is out of disk space. Deletes are still accepted."""
 
 
 class NotApplicable(Refused):
-    """A patch or a sum does not fit the value that it found."""
+    """A patch or an increment cannot be applied to the current value."""
 
 
 class RuleBroken(Refused):
-    """A rule of sessions, tools, approvals or budgets is broken, such as that an id is used once."""
+    """The request violates a rule of sessions, tools, approvals or budgets, for example by reusing an id."""
 
 
 class NotFound(Refused):
-    """What was asked for is not there."""
+    """The requested resource does not exist."""
 
 
 class Compacted(Refused):
-    """Retention has erased that history. The detail `oldest_commit_ts` names the oldest one that is left."""
+    """Retention has erased the requested history. `details["oldest_commit_ts"]` is the oldest readable commit."""
 
 
 class FuturePoint(Refused):
-    """That moment has not come yet."""
+    """The requested commit or time is in the future."""
 
 
 class TransactionIdRefused(Refused):
-    """The transaction id was used before for something else, was aborted, or is too old."""
+    """The transaction id was already used for a different request, was aborted, or has expired."""
 
 
 class Unauthenticated(Refused):
-    """The caller shows no token, or one that the cluster does not know."""
+    """The access token is missing or invalid."""
 
 
 class PermissionDenied(Refused):
-    """The caller's token does not grant this. The details are `role` and `namespace`."""
+    """The token does not permit this request. `details` contains `role` and `namespace`."""
 
 
 class Unsupported(Refused):
-    """The node is older than this client and does not know the call, or the call works on the timeline main alone."""
+    """The node is too old to support the request, or the request is supported only on the main timeline."""
 
 
 class Unavailable(StatehouseError):
-    """No node could do it within the call's time. A write was certainly not applied."""
+    """No node could serve the request before the timeout. If it was a write, it was not applied."""
 
 
 class OutcomeUnknown(StatehouseError):
-    """A write was sent, and no node reported its outcome within the call's time.
+    """A write was sent, but no node reported its outcome before the timeout. It may have been applied.
 
-    It may have been applied. The same call with this `id` is safe: it is applied once. Of a commit or a revert `resolve(id)`
-    tells too. It cannot of tools, leases, sessions, documents, approvals and budgets, which commit under ids of their own.
+    Retrying the call with this `id` is safe and never applies it twice. For a commit or a revert, `resolve(id)` also
+    determines the outcome. `resolve` does not work for tools, leases, sessions, documents, approvals and budgets, which
+    commit under internal ids.
     """
 
     def __init__(self, message: str = "", id: str = "") -> None:
@@ -106,16 +107,16 @@ class OutcomeUnknown(StatehouseError):
 
 
 class UnserializableValue(StatehouseError, TypeError):
-    """A value has a part that JSON cannot hold; the message names its place. Nothing of it was sent."""
+    """A value cannot be encoded as JSON and was not sent. The message gives the path of the offending part."""
 
     def __init__(self, message: str = "", output: Any = None) -> None:
         super().__init__(message)
         self.output: Any = output
-        """The result of an effect, where it is this that JSON cannot hold."""
+        """The tool's result, if that is the value that could not be encoded."""
 
 
 class ToolError(StatehouseError):
-    """An effect that should happen once has no result to give. `key` names the effect."""
+    """Base class of errors raised when a tool call has no result to return. `key` identifies the call."""
 
     def __init__(self, message: str = "", key: str = "") -> None:
         super().__init__(message)
@@ -123,7 +124,7 @@ class ToolError(StatehouseError):
 
 
 class EffectFailed(ToolError):
-    """It was tried and failed; the message is what it failed with."""
+    """The tool ran and failed. The message is the recorded error."""
 
 
 class AmbiguousEffect(ToolError):
@@ -150,12 +151,12 @@ class EffectUnknown(StatehouseError):
 
 
 class TransactionError(StatehouseError):
-    """A transaction of the class Statehouse could not begin, write, commit or abort."""
+    """A transaction of the `Statehouse` class failed to begin, write, commit or abort."""
 
 
 class NotFoundError(StatehouseError):
-    """Something that was asked for is not there."""
+    """The requested resource does not exist."""
 
 
 class ConnectionError(StatehouseError):
-    """The health of the server could not be asked."""
+    """The health check could not reach the server."""

@@ -1,4 +1,4 @@
-"""Events and values as short text. The form of the lines is stable: programs read them."""
+"""Text formatting of events and values. The line format is stable, so programs can parse it."""
 
 import json
 from datetime import datetime, timezone
@@ -13,12 +13,12 @@ _PREVIEWS = 2
 
 
 def format_ts(ts: int) -> str:
-    """Seconds since 1970 as the time of day, in UTC: 12:31:04Z."""
+    """Formats a Unix timestamp in seconds as a UTC time of day, such as 12:31:04Z."""
     return f"{datetime.fromtimestamp(ts, timezone.utc):%H:%M:%S}Z"
 
 
 def format_key(key: str, max_len: int = 48) -> str:
-    """A key in at most so many characters: a path keeps its first and last part, anything else its beginning."""
+    """Shortens a key to `max_len` characters. A path keeps its first and last segments; other keys are truncated."""
     if len(key) <= max_len:
         return key
     first, *middle, last = key.split("/") if "/" in key else (key, "")
@@ -31,7 +31,7 @@ def _cut(text: str, max_len: int) -> str:
 
 
 def format_value_summary(value: Any, max_len: int = 120) -> str:
-    """A value in about so many characters; a large list or object says how much there is of it."""
+    """Summarizes a value in about `max_len` characters. Large lists and objects show a preview and their size."""
     if isinstance(value, str):
         text = value.replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t")
         return f'"{text}"' if len(text) <= max_len else f'"{text[: max_len - 6]}..."'
@@ -74,7 +74,7 @@ def format_event_pretty(
     value: Any = None,
     namespace: str = "default",
 ) -> str:
-    """An operation as one line: 12:31:04Z  agent=ada  WRITE  key=plan                  v=3  {"step":2}."""
+    """Formats an operation as one line: 12:31:04Z  agent=ada  WRITE  key=plan  v=3  {"step":2}."""
     folder, slash, _ = key.partition("/")
     kind = (slash and _KINDS_BY_FOLDER.get(folder)) or _KINDS.get(operation, operation.upper())
     line = _line(timestamp, agent_id, kind, f"{format_key(key):<20}", version, namespace)
@@ -92,7 +92,7 @@ def format_event_verbose(
     value: Any = None,
     namespace: str = "default",
 ) -> str:
-    """An operation with its transaction, and below it the whole value."""
+    """Formats an operation with its transaction id, followed by the full value."""
     line = _line(timestamp, agent_id, operation.upper(), format_key(key), version, namespace)
     line = f"{line}  txn={txn_id[:12]}  event={event_id}"
     if value is None:
@@ -104,7 +104,7 @@ def format_event_verbose(
 
 
 def format_event_json(event_data: dict[str, Any]) -> str:
-    """An event as one line of JSON; one that cannot be written as such says so instead."""
+    """Formats an event as one line of JSON. Returns a JSON error object if the event cannot be serialized."""
     try:
         return _compact(event_data)
     except (TypeError, ValueError) as error:

@@ -1,4 +1,4 @@
-"""What the calls of an operator answer."""
+"""Result types of the admin API."""
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -7,20 +7,20 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class Token:
-    """What is known of an access token; its secret is known only to the caller that created it."""
+    """Metadata of an access token. The secret is available only to the caller that created it."""
 
     name: str
     grants: tuple[str, ...]
     """As ROLE:NAMESPACE, such as "writer:shop" or "admin:*"."""
     created_by: str
-    """The token by which it was made."""
+    """The name of the token that created this one."""
     created: datetime
     expires: datetime | None
 
 
 @dataclass(frozen=True)
 class Quota:
-    """The quota of a namespace and its usage; a limit of 0 is none."""
+    """The quota and usage of a namespace. A limit of 0 means unlimited."""
 
     bytes_max: int
     agents_max: int
@@ -28,27 +28,28 @@ class Quota:
     bytes: int
     agents: int
     is_counted: bool
-    """Only then do the last two hold everything, and the quota binds."""
+    """Whether usage has been fully counted. Until then `bytes` and `agents` are partial and the quota is not enforced.
+    """
 
 
 @dataclass(frozen=True)
 class Retention:
-    """How much of its past a namespace keeps; a rule of 0 is none."""
+    """The history retention policy of a namespace. A rule set to 0 is disabled."""
 
     max_age: timedelta
     max_commits: int
     keep_versions: int
     floor: int
-    """The oldest commit as of which it can be read; 0 = all of them."""
+    """The oldest commit at which the namespace can be read; 0 if all history is available."""
 
 
 @dataclass(frozen=True)
 class Snapshot:
-    """A node has forced its state to its disk."""
+    """The result of flushing a node's state to disk."""
 
     node: str
     commit_ts: int
-    """Up to here a crash needs no Raft log."""
+    """The last flushed commit. Crash recovery does not need the Raft log up to this point."""
 
 
 @dataclass(frozen=True)
@@ -57,25 +58,25 @@ class Verification:
 
     is_intact: bool
     verified: int
-    """The last commit that was found right."""
+    """The last commit that passed verification."""
     first_bad: int
-    """The first commit that does not agree; 0 = all do."""
+    """The first commit that failed verification; 0 if none did."""
     reason: str
     chain_hash: str
-    """Over all events up to there; equal on equal nodes."""
+    """Hash of all events up to `verified`. Replicas at the same commit have the same hash."""
     digest: str
-    """Over the state; likewise."""
+    """Hash of the state. Replicas at the same commit have the same digest."""
 
 
 @dataclass(frozen=True)
 class Backup:
-    """A backup that was written: complete, compared with what was sent, and forced to the disk."""
+    """A completed backup, checked against the node's manifest and fsynced."""
 
     directory: Path
     cluster: str
     node: str
     commit_ts: int
-    """The last commit that it holds."""
+    """The last commit in the backup."""
     time: datetime
-    """When that was."""
+    """The time of that commit."""
     bytes: int

@@ -1,4 +1,4 @@
-"""How a client finds the cluster, how it authenticates, and how long it waits."""
+"""Client configuration: addresses, authentication, timeouts and retries."""
 
 import os
 from collections.abc import Mapping
@@ -11,7 +11,7 @@ ADDRESS_DEFAULT = f"localhost:{_addresses.PORT_DEFAULT}"
 _ADDRESS_VARIABLES = ("STATEHOUSE_ADDRESS", "STATEHOUSE_ADDR", "STATEHOUSE_URL")
 
 WAIT_MAX = 86_400.0
-"""A day, which is as long as a node lets anybody wait. Neither nodes nor gRPC know a time without an end."""
+"""The longest wait that a node allows: one day. Neither nodes nor gRPC support infinite timeouts."""
 
 _YES = ("1", "t", "true", "y", "yes", "on")
 _NO = ("", "0", "f", "false", "n", "no", "off")
@@ -37,15 +37,15 @@ class Tls:
 
 @dataclass(frozen=True)
 class Retry:
-    """How a call is tried again; all times in seconds."""
+    """Retry policy. All durations are in seconds."""
 
     try_timeout: float = 2.0
-    """What one silent node may take of a call's time; 2 seconds more for each megabyte that is sent."""
+    """Timeout of one attempt on one node, extended by 2 seconds per megabyte sent."""
     first_wait: float = 0.01
-    """The longest wait after every node was asked once; doubled each time."""
+    """Maximum backoff after the first round of attempts on all nodes. Doubles each round, up to `longest_wait`."""
     longest_wait: float = 0.25
     connect_timeout: float = 3.0
-    """How long a client that has never reached a node looks for one."""
+    """Timeout for the client's first successful connection to any node."""
 
     def __post_init__(self) -> None:
         if not all(time > 0 for time in (self.try_timeout, self.first_wait, self.longest_wait, self.connect_timeout)):
@@ -54,7 +54,7 @@ class Retry:
 
 @dataclass(frozen=True)
 class Options:
-    """What a client was opened with."""
+    """The resolved configuration of a client."""
 
     addresses: tuple[str, ...]
     namespace: str
@@ -98,7 +98,7 @@ def read(
     environment: Mapping[str, str] = os.environ,
     timeline: str | None = None,
 ) -> Options:
-    """What was given, else what the environment says, else the defaults."""
+    """Resolves each option from its argument, then the environment, then the default."""
     if addresses is None:
         addresses = next(
             filter(None, (_text.variable(environment, name) for name in _ADDRESS_VARIABLES)), ADDRESS_DEFAULT
@@ -139,7 +139,7 @@ def _tls(given: bool | File | Tls | None, environment: Mapping[str, str]) -> Tls
 
 
 def _seconds(text: str, default: float) -> float:
-    """A time as the clients of all languages read it: `10`, `2.5s`, `500ms`."""
+    """Parses a duration in the syntax shared by all clients: `10`, `2.5s`, `500ms`."""
     if not text:
         return default
     try:

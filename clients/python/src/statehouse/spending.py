@@ -1,4 +1,4 @@
-"""What approvals and budgets are made of."""
+"""Value types for approvals and budgets."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -12,7 +12,7 @@ Amounts = Mapping[str, Decimal]
 
 @dataclass(frozen=True)
 class Decision:
-    """Who decided, when and why. `token` is the name of the decider's token, empty where the cluster asks for none."""
+    """The decision on an approval. `token` is the name of the decider's token; empty if authentication is off."""
 
     by: str
     token: str
@@ -22,7 +22,7 @@ class Decision:
 
 @dataclass(frozen=True)
 class Approval:
-    """An approval as it was when the cluster was asked. Only an approved one can be used, once, before it expires."""
+    """The state of an approval when it was read. Once approved, it can be used one time before it expires."""
 
     id: str
     status: Literal["pending", "approved", "refused", "used", "expired"]
@@ -38,13 +38,13 @@ class Approval:
 
     @property
     def grant(self) -> tuple[str, str]:
-        """Agent and key that hold a value while it can be used."""
+        """The agent and key that have a value for as long as the approval is usable."""
         return "@decisions", f"grant/{self.id}/{self.digest}"
 
 
 @dataclass(frozen=True)
 class Reservation:
-    """Amounts that are held for a call until it is settled or released, or `expires_at` has passed."""
+    """Budget held for a call until it is settled, is released, or expires at `expires_at`."""
 
     id: str
     reserved: Amounts
@@ -53,10 +53,10 @@ class Reservation:
 
 @dataclass(frozen=True)
 class Settlement:
-    """What was charged.
+    """The amounts charged for a reservation.
 
-    `over` is by how much that is more than was reserved. `is_late` says that the reservation had expired, so that others
-    may have reserved the same amounts.
+    `over` is the excess over the reserved amounts. `is_late` is true if the reservation had expired, in which case
+    other callers may have reserved the same budget.
     """
 
     spent: Amounts
@@ -65,7 +65,7 @@ class Settlement:
 
 
 def approval(told: Mapping[str, Any]) -> Approval:
-    """Reads an approval as the node tells of it."""
+    """Parses an approval from a response."""
     decided = told["decision"]
     return Approval(
         told["id"],
@@ -81,12 +81,12 @@ def approval(told: Mapping[str, Any]) -> Approval:
 
 
 def amounts(told: Mapping[str, Any] | None) -> Amounts:
-    """Reads amounts as the node tells of them."""
+    """Parses amounts from a response."""
     return {unit: Decimal(amount) for unit, amount in (told or {}).items()}
 
 
 def reservation(told: Mapping[str, Any]) -> Reservation:
-    """Reads a reservation as the node tells of it."""
+    """Parses a reservation from a response."""
     return Reservation(told["id"], amounts(told["reserved"]), _time(told["expires_at"]))
 
 

@@ -1,4 +1,4 @@
-"""What the class Statehouse answers. Unlike the values of `Client` these can be changed."""
+"""Result types of the `Statehouse` class. Unlike those of `Client`, they are mutable."""
 
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -9,7 +9,7 @@ from . import formatting
 
 @dataclass
 class StateResult:
-    """What a key holds, or held; `value` is None when it holds nothing."""
+    """A current or historical value of a key. `value` is None if the key has no value."""
 
     value: dict[str, Any] | None
     version: int
@@ -29,7 +29,7 @@ class Operation:
 
 @dataclass(repr=False)
 class ReplayEvent:
-    """A committed transaction with its operations on one agent. As text it is one line per operation."""
+    """A committed transaction with its operations on one agent. Prints as one line per operation."""
 
     txn_id: str
     commit_ts: int
@@ -37,10 +37,10 @@ class ReplayEvent:
     namespace: str = "default"
     agent_id: str = ""
     time: datetime | None = field(default=None, compare=False)
-    """When it was committed; the time that its text shows."""
+    """The commit time, which the printed form shows."""
 
     def lines(self, verbose: bool = False) -> list[str]:
-        """One text per operation; a verbose one holds the transaction and the whole value."""
+        """Returns one string per operation. `verbose` adds the transaction id and the full value."""
         texts = []
         seconds = self.commit_ts if self.time is None else int(self.time.timestamp())
         for index, one in enumerate(self.operations):
@@ -56,7 +56,7 @@ class ReplayEvent:
         return "\n".join(self.lines()) or f"<ReplayEvent txn_id={self.txn_id}>"
 
     def to_dict(self) -> dict[str, Any]:
-        """The event as plain data, ready for JSON."""
+        """Returns the event as a JSON-serializable dict."""
         return {
             "txn_id": self.txn_id,
             "commit_ts": self.commit_ts,

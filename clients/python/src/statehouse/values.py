@@ -1,4 +1,4 @@
-"""What calls answer: plain values that do not change."""
+"""Immutable result types of the client."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -13,25 +13,25 @@ EPOCH = datetime.fromtimestamp(0, timezone.utc)
 
 @dataclass(frozen=True)
 class Entry:
-    """What a key holds, or held."""
+    """A current or historical value of a key, with its version."""
 
     key: str
     value: Any
-    """The value; None also when there is none, see `exists`."""
+    """The value. None is either JSON null or no value; check `exists`."""
     version: int
-    """Counted from 1 over writes and deletes of the key; 0 = never written, or staged and not yet committed."""
+    """Starts at 1 and increases with each write or delete. 0 if never written, or staged but not yet committed."""
     commit_ts: int
-    """The commit that made this version."""
+    """The sequence number of the commit that created this version."""
     time: datetime
-    """When that was, to the millisecond."""
+    """The commit time, with millisecond precision."""
     exists: bool
     read_ts: int = 0
-    """The commit as of which this was read: nothing later was seen, everything earlier was."""
+    """The snapshot that was read: it includes every commit up to this one and none after it."""
 
 
 @dataclass(frozen=True)
 class Deleted:
-    """A key that a delete by prefix has deleted, and the version that this made."""
+    """A key removed by `DeletePrefix`, with the version that the delete created."""
 
     namespace: str
     agent: str
@@ -41,23 +41,23 @@ class Deleted:
 
 @dataclass(frozen=True)
 class Commit:
-    """The answer to a transaction that was applied."""
+    """The result of a committed transaction."""
 
     id: str
     commit_ts: int
-    """Its place in the order of all commits: the first one of a cluster is 1, the next one 2."""
+    """The commit's sequence number in the cluster, starting at 1. It is not a time."""
     time: datetime
     versions: tuple[int, ...] = ()
-    """The version that each operation made, in their order; 0 = it made none of its own."""
+    """The version created by each operation, in order; 0 if the operation created none."""
     replayed: bool = False
-    """Whether this id had been committed before; if so, this is the original answer."""
+    """True if this id was already committed. The other fields then describe the original commit."""
     deleted: tuple[Deleted, ...] = ()
-    """What the deletes by prefix have deleted."""
+    """The keys removed by `DeletePrefix` operations."""
 
 
 @dataclass(frozen=True)
 class Read:
-    """A version that a transaction had read when it decided; version 0 = the key had never been written."""
+    """A key version in a transaction's read set. Version 0 means that the key had never been written."""
 
     namespace: str
     agent: str
@@ -78,14 +78,14 @@ class Change:
     expired: bool = False
     """A delete caused by the expiry of the value's time to live."""
     erased: bool = False
-    """It was superseded, and retention has erased its value."""
+    """True if the version was superseded and retention has erased its value."""
     expires: datetime | None = None
-    """When the key loses the value unless it is written again."""
+    """When the value expires, unless the key is written again."""
 
 
 @dataclass(frozen=True)
 class Event:
-    """A committed transaction as a replay or a watch shows it: the operations that were asked for."""
+    """A committed transaction from a replay or a watch. Contains only the operations that match the request."""
 
     id: str
     commit_ts: int
@@ -101,16 +101,16 @@ class Event:
 
 @dataclass(frozen=True)
 class ReplayStep:
-    """An event of an agent, and the state that it led to."""
+    """An event together with the agent's resulting state."""
 
     event: Event
     state: dict[str, Any]
-    """What each key holds right after it."""
+    """The value of each key immediately after the event."""
 
 
 @dataclass(frozen=True)
 class KeyVersion:
-    """A version of a key, and the transaction that made it."""
+    """A version of a key, with metadata of the transaction that created it."""
 
     version: int
     value: Any
@@ -125,18 +125,18 @@ class KeyVersion:
 
 @dataclass(frozen=True)
 class KeyDiff:
-    """A key that differs between two moments."""
+    """A key that differs between the two sides of a diff."""
 
     key: str
     version_before: int
     version_after: int
     patch: list[dict[str, Any]] | None
-    """JSON Patch (RFC 6902) that makes the later value of the earlier one; None = the key was deleted."""
+    """JSON Patch (RFC 6902) from the earlier value to the later one; None if the key was deleted."""
 
 
 @dataclass(frozen=True)
 class Revert:
-    """The answer to a revert: a new commit, and the keys that it put or deleted."""
+    """The result of a revert: the new commit and the keys that it wrote or deleted."""
 
     id: str
     commit_ts: int
@@ -147,7 +147,7 @@ class Revert:
 
 @dataclass(frozen=True)
 class ExplainedRead:
-    """Something that a transaction had read, as it was then."""
+    """A key that a transaction read, with the value that it saw."""
 
     agent: str
     key: str
@@ -156,14 +156,14 @@ class ExplainedRead:
     exists: bool
     namespace: str = ""
     id: str = ""
-    """The transaction that had written it."""
+    """The id of the transaction that wrote this version."""
     commit_ts: int = 0
     erased: bool = False
 
 
 @dataclass(frozen=True)
 class LaterRead:
-    """A later transaction that had read what the explained one wrote."""
+    """A later transaction that read a version written by the explained transaction."""
 
     id: str
     commit_ts: int
@@ -175,7 +175,7 @@ class LaterRead:
 
 @dataclass(frozen=True)
 class Explanation:
-    """Why a transaction was what it was: what it wrote, what it had read, and who read it later."""
+    """The provenance of a transaction: its writes, its reads, and the later readers of its writes."""
 
     event: Event
     reads: tuple[ExplainedRead, ...]
@@ -184,13 +184,13 @@ class Explanation:
 
 @dataclass(frozen=True)
 class ActivitySpan:
-    """The commits in one of some spans of time."""
+    """The commit count of one time bucket."""
 
     index: int
-    """Which of the spans, counted from 0."""
+    """The zero-based index of the bucket."""
     commits: int
     is_estimate: bool
-    """There are too many to be counted, and about so many."""
+    """True if there were too many commits to count exactly, so that `commits` is an estimate."""
     first_commit_ts: int
     first_time: datetime
     last_commit_ts: int
@@ -199,17 +199,17 @@ class ActivitySpan:
 
 @dataclass(frozen=True)
 class Activity:
-    """When an agent, or a namespace, committed how much."""
+    """A histogram of the commits of an agent or a namespace over time."""
 
     spans: tuple[ActivitySpan, ...]
-    """Those with commits, the oldest first."""
+    """The non-empty buckets, oldest first."""
     start: datetime
-    """Where the time begins that was divided into spans."""
+    """The start of the time range."""
     end: datetime
     floor: int
-    """The oldest commit as of which the namespace can be read; 0 = all of them."""
+    """The oldest commit at which the namespace can be read; 0 if all history is available."""
     read_ts: int
-    """The latest commit that was looked at."""
+    """The latest commit that the query covered."""
 
 
 @dataclass(frozen=True)
@@ -218,34 +218,34 @@ class Timeline:
 
     name: str
     parent: str
-    """The name of the timeline that it was made from."""
+    """The name of the timeline from which it was forked."""
     fork_ts: int
-    """The last commit of its parent that it has."""
+    """The last commit that it inherits from its parent."""
     created_ts: int
-    """The commit that made it."""
+    """The commit that created it."""
     created: datetime
     ends: datetime | None = None
-    """When it is deleted by itself; None = never."""
+    """When it is deleted automatically; None if it does not expire."""
     effects: bool = True
-    """Whether tools may have new effects there."""
+    """Whether tools may run new side effects on it."""
 
 
 @dataclass(frozen=True)
 class TimelineChange:
-    """A key that a timeline has changed and that its parent does not hold alike."""
+    """A key that was changed on a timeline and differs from the parent."""
 
     agent: str
     key: str
     version: int
-    """On the timeline."""
+    """The key's version on the timeline."""
     parent_version: int
-    """On its parent; 0 = it was never written there."""
+    """The key's version on the parent; 0 if it was never written there."""
     deleted: bool
-    """Whether it holds nothing on the timeline."""
+    """Whether the key has no value on the timeline."""
     appended: int
-    """How many items its list got on the timeline; 0 = it is no list, or was written by other means."""
+    """The number of list items appended on the timeline; 0 if the key is not a list or was written in another way."""
     conflict: bool
-    """Whether the parent has changed it too, since the timeline was made or last merged."""
+    """Whether the parent also changed the key since the fork or the last merge."""
 
 
 @dataclass(frozen=True)
@@ -255,9 +255,9 @@ class Fate:
     id: str
     status: Literal["unknown", "staged", "committed", "aborted", "refused"]
     commit: Commit | None = None
-    """The answer, when it was committed."""
+    """The result, if the transaction was committed."""
     refusal: Refused | None = None
-    """Why nothing was applied, when it was refused."""
+    """The error, if the transaction was refused."""
 
 
 @dataclass(frozen=True)
@@ -267,9 +267,9 @@ class Member:
     id: str
     role: str
     address: str
-    """Where clients reach it."""
+    """The address of its client API."""
     lag: int | None = None
-    """Log entries that it has not acknowledged; None unless the leader was asked."""
+    """The number of log entries that it has not acknowledged; None unless the leader served the request."""
 
 
 @dataclass(frozen=True)
@@ -278,10 +278,10 @@ class ClusterStatus:
 
     id: str
     node: str
-    """The node that answered."""
+    """The id of the node that responded."""
     role: str
     leader: str
-    """Empty = none is known."""
+    """The id of the leader; empty if unknown."""
     term: int
     applied: int
     """The last commit that the node has applied."""
@@ -291,7 +291,7 @@ class ClusterStatus:
 
 @dataclass(frozen=True)
 class Lease:
-    """Resources that a holder has for a time, each with a fencing token that is larger than all before it."""
+    """A time-limited lock on resources. `tokens` has a monotonically increasing fencing token for each resource."""
 
     holder: str
     tokens: Mapping[str, int]
@@ -316,7 +316,7 @@ class SessionEvent:
 
     session_id: str
     sequence: int
-    """Counted from 1 without a gap."""
+    """The position in the session, numbered consecutively from 1."""
     type: str
     payload: Any
     time: datetime
@@ -332,11 +332,11 @@ class SessionEvent:
 
 @dataclass(frozen=True)
 class SessionState:
-    """What the events of a session have come to; tokens and cost are those of requests to models and their answers."""
+    """The aggregate state of a session. Tokens and cost are summed over `llm_request` and `llm_response` events."""
 
     session_id: str
     version: int
-    """The number of the newest event."""
+    """The sequence number of the latest event."""
     data: Mapping[str, Any]
     """The latest payload of each type."""
     last_event: datetime | None
@@ -349,10 +349,10 @@ class SessionState:
 
 @dataclass(frozen=True)
 class Document:
-    """The state document of an agent, a guild or all, or what it holds at a path."""
+    """An agent, guild or global state document, or the part of it at a path."""
 
     value: dict[str, Any]
     version: int
-    """Counted up by each change; 0 = there is none."""
+    """Increases with each change; 0 if the document does not exist."""
     time: datetime
     is_latest: bool = True

@@ -1,4 +1,4 @@
-"""Budgets that bound what agents spend: reserve before a call, settle after it with what it really took."""
+"""Spending limits for agents: reserve budget before a call, then settle with the actual usage."""
 
 from collections.abc import Iterable
 from decimal import Decimal
@@ -10,11 +10,11 @@ from ..spending import Reservation, Settlement
 from ._calls import AsyncCalls
 
 Money = Decimal | int | str
-"""An exact amount; a float is none."""
+"""An exact amount. Floats are not accepted."""
 
 
 class AsyncBudgets:
-    """The budgets of a namespace: `namespace`, `agent:NAME`, `session:ID` and `label:TEXT`."""
+    """Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`."""
 
     def __init__(self, calls: AsyncCalls) -> None:
         self._calls = calls
@@ -29,16 +29,19 @@ class AsyncBudgets:
         calls: int | None = None,
         id: str | None = None,
     ) -> None:
-        """Sets all limits of a budget; a unit without one is counted and not bounded. For operators of the namespace."""
+        """Replaces the limits of a budget. Omitted units are tracked but unlimited. Requires the operator role."""
         limits: Fields = {"tokens": tokens, "money": money, "calls": calls}
         await self._calls.execute("budget.set", {"budget": budget, "period": period} | limits, id)
 
     async def get(self, budget: str) -> list[dict[str, Any]]:
-        """What is spent, reserved and left of a budget, over each period that it is set for."""
+        """Returns the spent, reserved and remaining amounts of a budget for each configured period."""
         return list(_json.decode_exact(await self._calls.query("budget.get", {"budget": budget})))
 
     async def usage(self, *by: str, since: str | None = None, until: str | None = None) -> list[dict[str, Any]]:
-        """What was charged over all sessions, told apart by any of day, agent, model and tool; days like 2026-10-07."""
+        """Returns the charges of all sessions, grouped by any of "day", "agent", "model" and "tool".
+
+        `since` and `until` are dates such as "2026-10-07".
+        """
         asked: Fields = {"by": list(by), "from": since, "to": until}
         return list(_json.decode_exact(await self._calls.query("budget.usage", asked)))
 
@@ -56,10 +59,10 @@ class AsyncBudgets:
         ttl: float = 600.0,
         id: str | None = None,
     ) -> Reservation:
-        """Reserves the most that a call can take from all budgets that bound it, or from none.
+        """Atomically reserves the maximum cost of a call from all budgets that apply to it.
 
-        Raises `Refused` with the code QUOTA_EXCEEDED when one has too little left. What is neither settled nor released is
-        free again after `ttl` seconds.
+        Raises `Refused` with the code QUOTA_EXCEEDED if any budget is insufficient. A reservation that is neither
+        settled nor released expires after `ttl` seconds.
         """
         who: Fields = {"agent": agent, "session": session, "labels": list(labels), "model": model, "tool": tool}
         most: Fields = {"tokens": tokens, "money": money, "calls": calls, "ttl_ms": int(ttl * 1000)}
@@ -74,11 +77,11 @@ class AsyncBudgets:
         calls: int | None = None,
         id: str | None = None,
     ) -> Settlement:
-        """Charges what a call really took, also when that is more than was reserved. What is left out took that."""
+        """Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved."""
         spent: Fields = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
         told = await self._calls.execute("budget.settle", spent, id, exact=True)
         return Settlement(spending.amounts(told["spent"]), spending.amounts(told["over"]), told["late"])
 
     async def release(self, reservation: Reservation, *, id: str | None = None) -> None:
-        """Gives back what was reserved for a call that took nothing."""
+        """Releases a reservation without charging anything."""
         await self._calls.execute("budget.release", {"id": reservation.id}, id)

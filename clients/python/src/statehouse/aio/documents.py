@@ -1,4 +1,4 @@
-"""State documents of agents, guilds and all: one JSON object each, with a version that every change counts up."""
+"""State documents: one versioned JSON object per agent, per guild (a group of agents), and per namespace."""
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
@@ -12,49 +12,49 @@ from .leases import fences
 
 
 class AsyncDocuments:
-    """Names the documents, and pauses and restores guilds."""
+    """Gives access to state documents, and pauses, checkpoints and restores guilds (groups of agents)."""
 
     def __init__(self, calls: AsyncCalls) -> None:
         self._calls = calls
 
     def agent(self, guild: str, agent: str) -> "AsyncDocumentAccess":
-        """The document of an agent of a guild."""
+        """Returns a handle to the document of an agent in a guild."""
         return AsyncDocumentAccess(self._calls, {"state_owner": "agent", "guild_id": guild, "agent_id": agent})
 
     def guild(self, guild: str) -> "AsyncDocumentAccess":
-        """The document of a guild."""
+        """Returns a handle to the shared document of a guild."""
         return AsyncDocumentAccess(self._calls, {"state_owner": "guild", "guild_id": guild})
 
     def everyone(self) -> "AsyncDocumentAccess":
-        """The document of all."""
+        """Returns a handle to the global document."""
         return AsyncDocumentAccess(self._calls, {"state_owner": "global"})
 
     async def pause(self, guild: str) -> None:
-        """Refuses all changes of a guild's documents until `resume`."""
+        """Rejects all changes to a guild's documents until `resume` is called."""
         await self._calls.execute("guild.pause", {"guild_id": guild})
 
     async def resume(self, guild: str) -> None:
-        """Takes changes again."""
+        """Allows changes to a paused guild's documents again."""
         await self._calls.execute("guild.resume", {"guild_id": guild})
 
     async def checkpoint(self, guild: str, name: str) -> None:
-        """Names this moment of a guild's documents."""
+        """Creates a named checkpoint of a guild's documents."""
         await self._calls.execute("guild.checkpoint", {"guild_id": guild, "name": name})
 
     async def restore(self, guild: str, name: str) -> None:
-        """Puts all documents of a guild back to a named moment; what was in between stays in the history."""
+        """Restores all of a guild's documents to a checkpoint. The intervening versions remain in the history."""
         await self._calls.execute("guild.restore", {"guild_id": guild, "name": name})
 
 
 class AsyncDocumentAccess:
-    """Reads and changes one document. A `path` such as `$.plan.steps` names a place in it."""
+    """Reads and updates one document. A `path` such as `$.plan.steps` selects a part of it."""
 
     def __init__(self, calls: AsyncCalls, owner: Fields) -> None:
         self._calls = calls
         self._owner = owner
 
     async def get(self, path: str = "", *, version: int | None = None, at: datetime | None = None) -> Document:
-        """The document, or what it holds at a path; now, as of a version, or as of a time."""
+        """Returns the document, or its part at `path`. `version` or `at` selects a historical state."""
         asked = {
             "state_path": path or None,
             "version": version,
@@ -72,7 +72,7 @@ class AsyncDocumentAccess:
         fence: Lease | None = None,
         id: str | None = None,
     ) -> Document:
-        """Changes it by a JSON Merge Patch: members are replaced, and taken away by None."""
+        """Applies a JSON Merge Patch (RFC 7396): given fields are replaced, and None removes a field."""
         asked = {"update_format": "json-merge-patch", "state_update": dict(patch)}
         return await self._update(asked, path, if_version, fence, id)
 
@@ -85,7 +85,7 @@ class AsyncDocumentAccess:
         fence: Lease | None = None,
         id: str | None = None,
     ) -> Document:
-        """Changes it by a JSON Patch (RFC 6902); if a step does not fit, nothing is changed."""
+        """Applies a JSON Patch (RFC 6902) atomically. If any step fails, the document is unchanged."""
         asked = {"update_format": "json-patch", "state_update": {"operations": list(steps)}}
         return await self._update(asked, path, if_version, fence, id)
 
@@ -101,7 +101,7 @@ class AsyncDocumentAccess:
         return _document(await self._calls.execute("state.load", self._owner | asked, id))
 
     async def remove(self, *, id: str | None = None) -> None:
-        """Takes the document away; its versions stay in the history."""
+        """Deletes the document. Its versions remain in the history."""
         await self._calls.execute("state.remove", self._owner, id)
 
 

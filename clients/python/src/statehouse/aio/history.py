@@ -1,4 +1,4 @@
-"""The past and the present as it happens: replay, watch, versions, differences, reverts and reasons."""
+"""History and change streams: replay, watch, versions, diff, revert and explain."""
 
 import time
 from collections.abc import AsyncIterator, Mapping
@@ -22,7 +22,7 @@ _PROGRESS_MILLIS_MAX = 5000
 
 
 class AsyncHistory:
-    """The calls of a client about the past."""
+    """The history methods of the client."""
 
     _calls: AsyncCalls
 
@@ -43,10 +43,10 @@ class AsyncHistory:
         fresh: Fresh = "linearizable",
         all_namespaces: bool = False,
     ) -> AsyncIterator[Event]:
-        """The events of an agent, of all agents of the namespace, or of all namespaces, in the order of their commits.
+        """Yields the events of an agent, the namespace or all namespaces in commit order. Nothing is re-executed.
 
-        Both ends, as commits (`start`, `end`) and as times (`since`, `until`), are included. Events are fetched as they are
-        read; when the node that sends them dies, another one goes on without a gap or a duplicate.
+        The bounds are inclusive, both as commits (`start`, `end`) and as times (`since`, `until`). Events are streamed
+        on demand. If the node fails, the stream resumes on another node without gaps or duplicates.
         """
         if limit == 0:
             # For the server that would mean all.
@@ -68,7 +68,7 @@ class AsyncHistory:
     async def states(
         self, agent: str, *, start: int | None = None, end: int | None = None
     ) -> AsyncIterator[ReplayStep]:
-        """The events of an agent, each with the state that it led to. Both ends are included."""
+        """Yields each event of an agent together with the resulting state. Both bounds are inclusive."""
         state: dict[str, Any] | None = None
         async for event in self.replay(agent, start=start, end=end):
             if state is None:
@@ -93,9 +93,10 @@ class AsyncHistory:
         actor: str = "",
         labels: Mapping[str, str] = {},
     ) -> "AsyncWatch":
-        """Every commit from now on, or after the commit `after`, as it happens: each once and in order.
+        """Subscribes to new commits, or to those after the commit `after`. Each is delivered once, in order.
 
-        What commits after this call has returned is delivered. To go on later, pass `resume_token` as `after`.
+        Every matching commit made after this call returns is delivered. To resume later, pass the watch's
+        `resume_token` as `after`.
         """
         progress = min(_PROGRESS_MILLIS_MAX, int(self._calls.options.timeout * 1000 / 3))
         request: Fields = {
@@ -117,7 +118,7 @@ class AsyncHistory:
         return watch
 
     async def versions(self, agent: str, key: str, *, values: bool = True) -> AsyncIterator[KeyVersion]:
-        """The versions of a key, newest first."""
+        """Yields the versions of a key, newest first."""
         home = self._calls.options.namespace
         request = {"namespace": home, "agent_id": agent, "key": key, "values": values}
         async for page in pages(self._calls, _wire.LIST_VERSIONS, request):
@@ -134,10 +135,10 @@ class AsyncHistory:
         versions: tuple[int, int] | None = None,
         other: str | None = None,
     ) -> list[KeyDiff]:
-        """The keys of an agent that differ between two moments, each with a JSON Patch.
+        """Returns the agent's keys that differ between `before` and `after`, each with a JSON Patch.
 
-        With `versions` it is one key between two of its versions, and with `other` the agent beside another one, whose side is
-        that of `after`.
+        `versions` compares two versions of one key instead. `other` compares with another agent, which is read as of
+        `after`.
         """
         if before is None and versions is None and other is None:
             raise ValueError("say since which moment (before=), between which versions=, or with which other= agent")
@@ -162,10 +163,10 @@ class AsyncHistory:
     async def revert(
         self, agent: str, key: str = "", *, to: Moment = None, version: int | None = None, id: str | None = None
     ) -> Revert:
-        """Puts a key or a whole agent back to what it was, as a new commit; what is in history stays there.
+        """Restores a key or a whole agent to an earlier state in a new commit. History is not rewritten.
 
-        `to` is the moment, or `version` a version of the key. Another writer meanwhile is a conflict; then it is tried again,
-        but with an `id` of the caller's.
+        Pass either `to` (a commit or a time) or the `version` of a key. A concurrent write causes a conflict, which is
+        retried automatically unless the caller supplies `id`.
         """
         if (to is None) == (version is None):
             raise ValueError("say to which moment (to=) or to which version of a key (version=)")
@@ -189,9 +190,10 @@ class AsyncHistory:
     async def explain(
         self, id: str | None = None, *, agent: str = "", key: str = "", version: int = 0, later: bool = False
     ) -> Explanation:
-        """What a transaction wrote and what it had read, as it was then.
+        """Returns a transaction's writes, and its reads with the values that it saw.
 
-        It is named by its id, or by a version of a key that it made. With `later` also who had read what it wrote.
+        Identify the transaction by `id`, or by the `agent`, `key` and `version` that it wrote. `later` also lists the
+        transactions that read its writes.
         """
         if (id is None) == (not version):
             raise ValueError("name the transaction by its id, or by agent=, key= and version=")
@@ -221,9 +223,9 @@ class AsyncHistory:
         spans: int = 1,
         fresh: Fresh = "linearizable",
     ) -> Activity:
-        """When an agent, or all of the namespace, committed how much, in up to 400 spans of equal length. Reads no values.
+        """Counts the commits of an agent or the namespace in up to 400 equal time buckets, without reading values.
 
-        Both ends are included; without them the time is from the oldest such commit that can be read to the newest.
+        Both bounds are inclusive. They default to the oldest readable matching commit and the newest one.
         """
         request: Fields = {
             "namespace": self._calls.options.namespace,
@@ -236,7 +238,7 @@ class AsyncHistory:
 
 
 class AsyncWatch:
-    """The commits of an agent or a namespace as they happen. It ends when it is closed."""
+    """A stream of the commits of an agent or a namespace. Iteration continues until it is closed."""
 
     def __init__(self, calls: AsyncCalls, request: Fields) -> None:
         self._calls = calls
@@ -246,7 +248,7 @@ class AsyncWatch:
         self._ready: list[Any] = []
         self._taking = Lock()
         self.resume_token: int = (self._position.next or 1) - 1
-        """The last commit that was delivered or passed over; `watch(after=…)` goes on behind it."""
+        """The last commit that was delivered or filtered out. Pass it to `watch(after=…)` to resume."""
 
     async def _read(self) -> bool:
         """Takes the next message; False when the watch was closed."""
@@ -263,7 +265,7 @@ class AsyncWatch:
         return True
 
     async def poll(self, timeout: float) -> Event | None:
-        """The next event if one comes within so many seconds, else None."""
+        """Returns the next event, or None if none arrives within `timeout` seconds."""
         end = time.monotonic() + min(timeout, WAIT_MAX)
         try:
             while (event := await self._taken()) is None:
@@ -280,7 +282,7 @@ class AsyncWatch:
         return event
 
     async def _taken(self) -> Event | None:
-        """The first event that is ready, which one caller gets; None when there is none."""
+        """Removes and returns the first buffered event, or None. Each event goes to one caller."""
         async with self._taking:
             if not self._ready:
                 return None
@@ -293,7 +295,7 @@ class AsyncWatch:
         return self
 
     async def close(self) -> None:
-        """Stops the watch on the node too."""
+        """Closes the watch and cancels its stream on the node."""
         self._feed.close()
 
     async def __aenter__(self) -> "AsyncWatch":

@@ -1,4 +1,4 @@
-"""Timelines: branches of a namespace, to try something on real state and to merge it or throw it away."""
+"""Timelines: branches of a namespace for experimenting on real state, then merging or discarding the result."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal
@@ -14,16 +14,16 @@ from ._conflicts import until_no_conflict
 from ._io import Interrupted
 
 Key = tuple[str, str]
-"""An agent and a key of it."""
+"""An (agent, key) pair."""
 
 _CHECK_SECONDS = 10.0
-"""How much longer a merge may take than other calls: large values are looked at first."""
+"""Extra timeout for a merge, which first checks large values."""
 
 
 class AsyncTimelines:
-    """Makes, lists, compares, merges and deletes the timelines of the namespace.
+    """Creates, lists, compares, merges and deletes the timelines of the namespace.
 
-    `client.with_options(timeline="try")` is the client that works on one.
+    To read and write on a timeline, use `client.with_options(timeline="try")`.
     """
 
     def __init__(self, calls: AsyncCalls) -> None:
@@ -33,9 +33,10 @@ class AsyncTimelines:
     async def create(
         self, name: str, *, at: Moment = None, ttl: float | None = None, effects: bool = True, id: str | None = None
     ) -> Timeline:
-        """Makes a timeline of what the client's own one holds now, or held at a moment. Nothing is copied.
+        """Forks the client's timeline at its current state, or as of `at`. No data is copied.
 
-        After `ttl` seconds it is deleted by itself. With `effects=False` a tool that has no known result is refused there.
+        The new timeline is deleted after `ttl` seconds, if set. With `effects=False`, tool calls that have no recorded
+        result are refused on it.
         """
         chosen = id or new_id()
         request: Fields = self._changing(chosen) | {
@@ -61,19 +62,19 @@ class AsyncTimelines:
             raise
 
     async def get(self, name: str) -> Timeline:
-        """The timeline of a name; raises NotFound when there is none."""
+        """Returns the named timeline. Raises `NotFound` if it does not exist."""
         return _answers.timeline(await self._find(name))
 
     async def _find(self, name: str) -> Any:
         return await self._calls.ask(_wire.GET_TIMELINE, self._home | {"name": name})
 
     async def list(self) -> tuple[Timeline, ...]:
-        """All of them but main, by name."""
+        """Lists all timelines except main, sorted by name."""
         answer = await self._calls.ask(_wire.LIST_TIMELINES, self._home)
         return tuple(_answers.timeline(one) for one in answer.timelines)
 
     async def compare(self, name: str) -> tuple[TimelineChange, ...]:
-        """What was changed on a timeline since it was made, or last merged, and is not the same on its parent."""
+        """Returns the keys that a timeline changed since its fork or last merge and that differ from its parent."""
         request = self._home | {"number": (await self._find(name)).number}
         answer = await self._calls.ask(_wire.COMPARE_TIMELINE, request)
         return tuple(_answers.timeline_change(one) for one in answer.keys)
@@ -89,12 +90,12 @@ class AsyncTimelines:
         values: Mapping[Key, Any] = {},
         id: str | None = None,
     ) -> int:
-        """Takes over into its parent what was changed on a timeline, in one transaction; answers how many keys that were.
+        """Merges a timeline's changes into its parent in one transaction, and returns the number of keys merged.
 
-        As in git, "ours" is what the parent holds and "theirs" what the timeline holds. `conflicts` says what becomes of a key
-        that both have changed: with "refuse" nothing is merged, and RuleBroken names the key. `ours`, `theirs` and `values`
-        decide single keys, changed by both or not. With an `agent` only what that one has changed is merged, and the rest stays
-        for later merges.
+        As in Git, "ours" is the parent and "theirs" is the timeline. `conflicts` resolves keys that both changed; with
+        "refuse", nothing is merged and `RuleBroken` names the key. `ours`, `theirs` and `values` decide individual
+        keys, whether or not they conflict. `agent` merges only that agent's changes and leaves the rest for later
+        merges.
         """
         request = self._home | {
             "number": (await self._find(name)).number,
@@ -119,7 +120,7 @@ class AsyncTimelines:
         return await until_no_conflict(self._calls.options, lambda: ask(new_id()))
 
     async def delete(self, name: str, *, id: str | None = None) -> None:
-        """Deletes a timeline and all that was written on it. Refused while others were made from it."""
+        """Deletes a timeline and its data. Refused while it has child timelines."""
         chosen = id or new_id()
         try:
             request = self._changing(chosen) | {"number": (await self._find(name)).number}
@@ -138,7 +139,7 @@ class AsyncTimelines:
         return {"namespace": self._calls.options.namespace}
 
     def _changing(self, id: str) -> Fields:
-        """What all calls have that change something."""
+        """Returns the fields common to all mutating requests."""
         return self._home | {"txn_id": id, "origin": _requests.origin(self._calls.options.actor, "", {})}
 
 

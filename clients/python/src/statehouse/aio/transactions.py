@@ -1,4 +1,4 @@
-"""Reads and writes that become one commit, valid only if nothing that was read has changed meanwhile."""
+"""Optimistic transactions, which commit only if nothing that they read has changed."""
 
 from collections.abc import Awaitable, Callable
 from types import TracebackType
@@ -20,9 +20,9 @@ T = TypeVar("T")
 
 
 class AsyncClientTransaction:
-    """All reads see one moment, that of the first; writes are kept here until the commit.
+    """An optimistic transaction. The first read fixes the snapshot, and writes are buffered until the commit.
 
-    Leaving the `async with` block commits, an exception discards everything: nothing was sent.
+    The `async with` block commits on normal exit. An exception discards the writes without sending them.
     """
 
     def __init__(self, calls: AsyncCalls) -> None:
@@ -39,14 +39,14 @@ class AsyncClientTransaction:
         self._first_read = Lock()
         self._is_over = False
         self.id: str = new_id()
-        """The id it is committed under."""
+        """The transaction id."""
         self.trace_id: str = ""
-        """The trace that the commit belongs to."""
+        """The trace id to record with the commit."""
         self.commit_result: Commit | None = None
-        """The answer, once it is committed."""
+        """The result of the commit; None until then."""
 
     async def get(self, agent: str, key: str, *, namespace: str | None = None) -> Entry:
-        """What the transaction has staged for a key, or else what it held at the moment of the first read."""
+        """Returns the value staged for a key in this transaction, or else its entry in the snapshot."""
         self._require_open()
         full = self._full(agent, key, namespace)
         if full in self._staged:
@@ -58,7 +58,7 @@ class AsyncClientTransaction:
         return self._reads[full]
 
     async def _at_one_moment(self, read: Callable[[], Awaitable[T]]) -> T:
-        """Reads. The first read is waited for by those that begin beside it, for it fixes the moment of all."""
+        """Runs a read. Concurrent reads wait for the first one, which fixes the snapshot."""
         if self._read_ts is None:
             async with self._first_read:
                 if self._read_ts is None:
@@ -74,9 +74,9 @@ class AsyncClientTransaction:
         return entry
 
     async def scan(self, agent: str, prefix: str = "", *, namespace: str | None = None) -> list[Entry]:
-        """The keys of an agent that begin so, with what is staged; at most 50,000.
+        """Returns up to 50,000 entries whose keys start with `prefix`, including staged writes.
 
-        No key of the agent, new ones included, may be written to until the commit.
+        After a scan, a concurrent write to any key of the agent, even a new one, makes the commit conflict.
         """
         self._require_open()
         home = namespace or self._calls.options.namespace
@@ -123,11 +123,11 @@ class AsyncClientTransaction:
             self._operations.append(fields)
 
     def _is_wiped(self, full: tuple[str, str, str]) -> bool:
-        """Whether a delete by prefix was staged that takes a key."""
+        """Returns whether a staged `DeletePrefix` covers the key."""
         return any(_is_within(full, place) for place in self._wiped)
 
     def require(self, *conditions: Condition, fence: Lease | None = None) -> None:
-        """Requires something more at the moment of commit, such as that a lease is still held."""
+        """Adds conditions, or a lease that must still be held, to be checked at commit time."""
         self._require_open()
         self._conditions.extend(conditions)
         self._fence = fence or self._fence
@@ -138,9 +138,10 @@ class AsyncClientTransaction:
         self._labels[name] = value
 
     async def commit(self) -> Commit:
-        """Commits the writes if every key that was read is unchanged, else raises Conflict.
+        """Commits the writes atomically. Raises `Conflict` if a key that was read has changed.
 
-        After Unavailable or OutcomeUnknown it may be called again: the id is the same, so nothing is applied twice.
+        It is safe to call again after `Unavailable` or `OutcomeUnknown`: the id is the same, so nothing is applied
+        twice.
         """
         self._require_open()
         reads = [Read(home, agent, key, entry.version) for (home, agent, key), entry in self._reads.items()]
@@ -160,7 +161,7 @@ class AsyncClientTransaction:
         return self.commit_result
 
     def discard(self) -> None:
-        """Forgets everything that was staged."""
+        """Discards the staged operations and ends the transaction."""
         self._is_over = True
 
     def _full(self, agent: str, key: str, namespace: str | None) -> tuple[str, str, str]:
@@ -194,7 +195,7 @@ def _staged(operation: Fields) -> Entry:
 
 
 async def transact(calls: AsyncCalls, work: Callable[[AsyncClientTransaction], Awaitable[T]]) -> T:
-    """Runs something in a transaction until it meets no conflict, as long as a call may take."""
+    """Runs `work` in a transaction, retrying on conflict until the timeout."""
 
     async def run() -> T:
         async with AsyncClientTransaction(calls) as transaction:

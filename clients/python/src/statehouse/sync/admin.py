@@ -1,5 +1,5 @@
 # Made from aio/admin.py by tools/make_sync.py; change that one.
-"""The calls of an operator."""
+"""Cluster administration API."""
 
 import hashlib
 import os
@@ -27,37 +27,38 @@ _SILENCE_SECONDS_MAX = 600.0
 
 
 class Admin:
-    """Members, access tokens, quotas, retention, verification and backups.
+    """Manages members, access tokens, quotas, retention, verification and backups.
 
-    What is asked of one `node` is named by the address of its API, as HOST:PORT, and asked of no other.
+    A `node` argument is the API address (HOST:PORT) of one node. Such calls do not fail over to other nodes.
     """
 
     def __init__(self, calls: Calls) -> None:
         self._calls = calls
 
     def transfer_leadership(self, to: str) -> str:
-        """Makes a member the leader and waits until it leads; answers who leads."""
+        """Transfers leadership to the member `to`, waits for the transfer, and returns the leader's id."""
         return str((self._change(_wire.TRANSFER_LEADERSHIP, {"node_id": to})).leader_id)
 
     def add_member(self, id: str, raft_address: str, address: str) -> None:
-        """Lets in a node that was started with `--join`.
+        """Adds a node that was started with `--join`.
 
-        Answers when it holds everything and votes. When that takes longer than a call, ask again: the change goes on meanwhile.
+        Returns once the node has caught up and become a voter. If the call times out, repeat it; the change continues
+        in the background.
         """
         newcomer = {"node_id": id, "raft_address": raft_address, "api_address": address}
         self._change(_wire.CHANGE_MEMBERS, {"add": newcomer})
 
     def replace_member(self, id: str, successor: str = "", raft_address: str = "", address: str = "") -> None:
-        """Lets a waiting node take the place of a member that is gone; what is not given is as the old one has it."""
+        """Replaces a lost member with a node that is waiting to join. Omitted fields keep the old member's values."""
         newcomer = {"node_id": successor, "raft_address": raft_address, "api_address": address}
         self._change(_wire.CHANGE_MEMBERS, {"replace": {"node_id": id, "successor": newcomer}})
 
     def remove_member(self, id: str) -> None:
-        """Takes a member out of the cluster; its process stops."""
+        """Removes a member from the cluster. Its process exits."""
         self._change(_wire.CHANGE_MEMBERS, {"remove": {"node_id": id}})
 
     def reset_log_time(self) -> timedelta:
-        """Sets log time, by which keys expire, back to the clocks of the members; answers how far it was ahead."""
+        """Resets log time, which drives key expiry, to the members' clocks. Returns how far ahead it was."""
         return timedelta(milliseconds=(self._change(_wire.RESET_LOG_TIME, {})).ahead_ms)
 
     def _change(self, method: Method, request: Fields) -> Any:
@@ -65,9 +66,10 @@ class Admin:
         return self._calls.ask(method, request, patience=self._calls.options.timeout)
 
     def create_token(self, name: str, *grants: str, life: float | None = None) -> str:
-        """Makes an access token with grants such as "writer:shop" or "admin:*"; it ends after `life` seconds.
+        """Creates and returns an access token with grants such as "writer:shop" or "admin:*".
 
-        The secret is made here, and only its hash is sent: this is the one time that it is seen.
+        If `life` is set, the token expires after that many seconds. The secret is generated locally and only its hash
+        is sent, so it cannot be retrieved later.
         """
         secret = secrets.token_urlsafe(32)
         id = new_id()
@@ -89,17 +91,17 @@ class Admin:
         self._calls.ask(_wire.REVOKE_TOKEN, {"name": name, "txn_id": id}, id)
 
     def tokens(self) -> list[Token]:
-        """The tokens that the caller could revoke, by name."""
+        """Lists the tokens that the caller may revoke, sorted by name."""
         return [_answers.token(one) for one in (self._calls.ask(_wire.LIST_TOKENS, {})).tokens]
 
     def quota(self, namespace: str) -> Quota:
-        """The quota of a namespace, and how much of it is used."""
+        """Returns the quota and usage of a namespace."""
         return _answers.quota(self._calls.ask(_wire.GET_QUOTA, {"namespace": namespace}))
 
     def set_quota(
         self, namespace: str, *, bytes_max: int = 0, agents_max: int = 0, operations_per_second_max: int = 0
     ) -> None:
-        """Sets the quota of a namespace; what is not given has no limit. Data beyond it is kept."""
+        """Sets the quota of a namespace. Omitted limits are unlimited. Existing data over the quota is kept."""
         id = new_id()
         quota = {
             "bytes_max": bytes_max,
@@ -109,14 +111,14 @@ class Admin:
         self._calls.ask(_wire.SET_QUOTA, {"namespace": namespace, "quota": quota, "txn_id": id}, id)
 
     def retention(self, namespace: str) -> Retention:
-        """How much of its past a namespace keeps."""
+        """Returns the retention policy of a namespace."""
         request = {"namespace": namespace, "options": _requests.read()}
         return _answers.retention(self._calls.ask(_wire.GET_RETENTION, request))
 
     def set_retention(
         self, namespace: str, *, max_age: timedelta = timedelta(0), max_commits: int = 0, keep_versions: int = 0
     ) -> None:
-        """Has a namespace keep so much of its past from now on; without a rule all. Erased history does not come back."""
+        """Sets the retention policy. With no rules, all history is kept. Erased history cannot be restored."""
         id = new_id()
         policy = {
             "max_age_ms": max_age // timedelta(milliseconds=1),
@@ -126,27 +128,27 @@ class Admin:
         self._calls.ask(_wire.SET_RETENTION, {"namespace": namespace, "policy": policy, "txn_id": id}, id)
 
     def status(self, node: str) -> ClusterStatus:
-        """The cluster as this node sees it, and how far the node is."""
+        """Returns one node's view of the cluster and its replication progress."""
         calls = self._calls.only(_addresses.parse(node)[0])
         return _answers.cluster(calls.ask(_wire.CLUSTER_STATUS, {}))
 
     def take_snapshot(self, node: str) -> Snapshot:
-        """Has a node force its state to its disk now."""
+        """Flushes a node's state to disk."""
         calls = self._calls.only(_addresses.parse(node)[0])
         taken = calls.ask(_wire.TAKE_SNAPSHOT, {}, patience=calls.options.timeout)
         return Snapshot(taken.node_id, taken.commit_ts)
 
     def verify(self, node: str, start: int = 0) -> Verification:
-        """Verifies the store of a node against its journal, from the commit `start` on, while it goes on serving."""
+        """Verifies a node's store against its journal, starting at commit `start`. The node keeps serving."""
         for message in self._stream(node, _wire.VERIFY, {"start_ts": start}):
             if message.HasField("verdict"):
                 return _answers.verification(message)
         raise Unavailable(f"Verify: {node} stopped before it came to a verdict")
 
     def backup(self, node: str, directory: str | os.PathLike[str]) -> Backup:
-        """Writes a copy of a node's state into a new directory, with every commit that was acknowledged before.
+        """Backs up a node's state to a new directory. The backup includes every commit acknowledged before the call.
 
-        `statehoused restore` makes a cluster of it again.
+        Restore it with `statehoused restore`.
         """
         with Arriving(Path(directory)) as arriving:
             for message in self._stream(node, _wire.BACKUP, {}):

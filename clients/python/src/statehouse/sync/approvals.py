@@ -16,9 +16,10 @@ _LOOK = 1.0
 
 
 class Approvals:
-    """Requests approvals in the name of an agent, and decides them in the name of a person or a policy.
+    """Requests approvals on behalf of an agent, and records the decisions of a person or a policy.
 
-    An approval that cannot be used raises `Fenced`; its detail `reason` is pending, changed, refused, used or expired.
+    Using an approval that is not usable raises `Fenced`, with `details["reason"]` set to pending, changed, refused,
+    used or expired.
     """
 
     def __init__(self, calls: Calls, requester: str, commit: Callable[..., Commit]) -> None:
@@ -37,10 +38,11 @@ class Approvals:
         session: str = "",
         id: str | None = None,
     ) -> Approval:
-        """Requests an approval of this name, or returns the status of the request that was made for it.
+        """Requests an approval with the given name, or returns the existing request of that name.
 
-        So an agent that was restarted asks again and goes on. After `ttl` seconds it can neither be decided nor used.
-        The request records the client's timeline and `session`, the id of the session or thread that needs the approval.
+        A restarted agent can therefore repeat the call and resume. After `ttl` seconds the approval can no longer be
+        decided or used. The request records the client's timeline and `session`, the id of the session or thread that
+        needs it.
         """
         asked: Fields = {"requester": self._requester, "reason": reason, "ttl_ms": int(ttl * 1000)}
         if session:
@@ -48,7 +50,7 @@ class Approvals:
         return self._execute("approval.request", _action(approval, action, arguments) | asked, id)
 
     def get(self, approval: str, *, wait: float = 0.0) -> Approval:
-        """Its status; while it is pending, this returns after `wait` seconds at the latest."""
+        """Returns the approval, waiting up to `wait` seconds for a decision if it is pending."""
         end = time.monotonic() + wait
         while True:
             left = max(0.0, end - time.monotonic())
@@ -58,11 +60,11 @@ class Approvals:
                 return told
 
     def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Approves what is pending, if it still is what was shown; for operators of the namespace."""
+        """Approves a pending request, provided that it still matches `shown`. Requires the operator role."""
         return self._decide(shown, "approved", by, reason, id)
 
     def refuse(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Refuses what is pending, or withdraws an approval that was not used yet; for operators of the namespace."""
+        """Refuses a pending request, or withdraws an unused approval. Requires the operator role."""
         return self._decide(shown, "refused", by, reason, id)
 
     def _decide(self, shown: Approval, decision: str, by: str, reason: str, id: str | None) -> Approval:
@@ -70,16 +72,16 @@ class Approvals:
         return self._execute("approval.decide", decided, id)
 
     def commit(self, approval: str, action: str, arguments: Any, *operations: Operation) -> Commit:
-        """Uses an approval up for exactly these arguments, in one transaction with what is done."""
+        """Atomically consumes an approval and commits `operations`. The action and arguments must match exactly."""
         agent, key = (self._query("approval.check", _action(approval, action, arguments))).grant
         return self._commit(*operations, Delete(agent, key), require=[Exists(agent, key)])
 
     def use(self, approval: str, action: str, arguments: Any, *, id: str | None = None) -> Approval:
-        """Uses an approval up for exactly these arguments, for an action that is no commit."""
+        """Consumes an approval for an action outside the store. The action and arguments must match exactly."""
         return self._execute("approval.use", _action(approval, action, arguments), id)
 
     def pending(self) -> list[Approval]:
-        """All that can be decided."""
+        """Lists the approvals that are awaiting a decision."""
         found: list[Approval] = []
         after: str | None = ""
         while after is not None:

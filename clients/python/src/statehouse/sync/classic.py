@@ -1,5 +1,5 @@
 # Made from aio/classic.py by tools/make_sync.py; change that one.
-"""The class Statehouse, for programs that were written against the package of that name."""
+"""Compatibility API for programs written against the earlier `statehouse` package."""
 
 import time
 from collections.abc import Iterator
@@ -33,10 +33,10 @@ class _Staged:
 
 
 class Statehouse:
-    """A connection to a cluster, with the calls that the published package had.
+    """A client with the API of the earlier `statehouse` package.
 
-    Transactions are kept here until their commit, which is sent under one id however often it takes: they survive the death
-    of any node. With `numbers="float"` whole numbers come back as floats, as they did before.
+    Transactions are buffered in the client and keep one id across commit retries, so they survive the failure of any
+    node. With `numbers="float"`, integers are returned as floats, as in the earlier package.
     """
 
     def __init__(
@@ -62,17 +62,17 @@ class Statehouse:
         return self._opened
 
     def health(self) -> str:
-        """`ok` when the server serves."""
+        """Returns "ok" if the server is serving."""
         with _raising(ConnectionError):
             return self._client.health()
 
     def version(self) -> tuple[str, str]:
-        """The release of the server, and the commit it was built from."""
+        """Returns the server's version and the Git commit from which it was built."""
         with _raising(StatehouseError):
             return self._client.version()
 
     def begin_transaction(self, timeout_ms: int | None = None, namespace: str | None = None) -> "Transaction":
-        """Begins a transaction; after its time, 30 seconds unless said, it can only be aborted."""
+        """Begins a transaction. After `timeout_ms` (30 seconds by default) it can only be aborted."""
         with _raising(TransactionError):
             home = namespace or self._client.options.namespace
         now = time.monotonic()
@@ -108,29 +108,29 @@ class Statehouse:
         return staged
 
     def get_state(self, agent_id: str, key: str, namespace: str | None = None) -> StateResult:
-        """What a key holds now."""
+        """Returns the current value of a key."""
         with _raising(StatehouseError):
             return self._result(self._in(namespace).get(agent_id, key))
 
     def get_state_at_version(self, agent_id: str, key: str, version: int, namespace: str | None = None) -> StateResult:
-        """What a version of a key held."""
+        """Returns the value of a key at the given version."""
         with _raising(StatehouseError):
             return self._result(self._in(namespace).get(agent_id, key, version=version))
 
     def list_keys(self, agent_id: str, namespace: str | None = None) -> list[str]:
-        """The keys of an agent that hold a value."""
+        """Lists the agent's keys that have a value."""
         with _raising(StatehouseError):
             return [str(key) for key in self._in(namespace).keys(agent_id)]
 
     def scan_prefix(self, agent_id: str, prefix: str, namespace: str | None = None) -> list[StateResult]:
-        """The keys of an agent that begin so, with what they hold."""
+        """Returns the agent's entries whose keys start with `prefix`."""
         with _raising(StatehouseError):
             return [self._result(entry) for entry in self._in(namespace).scan(agent_id, prefix)]
 
     def replay(
         self, agent_id: str, start_ts: int | None = None, end_ts: int | None = None, namespace: str | None = None
     ) -> Iterator[ReplayEvent]:
-        """What was done to an agent, in the order of the commits; both ends are included."""
+        """Yields the agent's events in commit order. Both bounds are inclusive."""
         with _raising(StatehouseError):
             client = self._in(namespace)
             for event in client.replay(agent_id, start=start_ts, end=end_ts):
@@ -144,7 +144,7 @@ class Statehouse:
     def replay_events(
         self, agent_id: str, start_ts: int | None = None, end_ts: int | None = None, namespace: str | None = None
     ) -> Iterator[ReplayEvent]:
-        """The same as `replay`."""
+        """Alias of `replay`."""
         return self.replay(agent_id, start_ts, end_ts, namespace)
 
     def replay_pretty(
@@ -155,13 +155,13 @@ class Statehouse:
         namespace: str | None = None,
         verbose: bool = False,
     ) -> Iterator[str]:
-        """The same as text, one for each operation."""
+        """Yields the agent's history as formatted text, one string per operation."""
         for event in self.replay(agent_id, start_ts, end_ts, namespace):
             for line in event.lines(verbose):
                 yield line
 
     def _in(self, namespace: str | None) -> Client:
-        """The client in a namespace. In another one than its own, another timeline has the name of its timeline."""
+        """Returns a client for the namespace. The timeline name is resolved again in that namespace."""
         is_home = not namespace or namespace == self._client.options.namespace
         return self._client if is_home else self._client.with_options(namespace=namespace)
 
@@ -187,9 +187,9 @@ class Statehouse:
 
 
 class Transaction:
-    """Writes and deletes that are committed all or not at all.
+    """A set of writes and deletes that commit atomically.
 
-    Leaving its `with` block commits, an exception aborts.
+    The `with` block commits on normal exit and aborts on an exception.
     """
 
     def __init__(self, client: Statehouse, txn_id: str, namespace: str = "default") -> None:
@@ -209,14 +209,14 @@ class Transaction:
         self._client._stage(self._txn_id, self._namespace, Delete(agent_id, key))
 
     def commit(self) -> int:
-        """Applies everything that was staged; answers the commit_ts."""
+        """Commits the staged operations and returns the `commit_ts`."""
         self._require_open()
         commit_ts = self._client._commit(self._txn_id, self._namespace)
         self._end = "committed"
         return commit_ts
 
     def abort(self) -> None:
-        """Discards everything that was staged; to do so again changes nothing."""
+        """Discards the staged operations. Aborting twice has no effect."""
         if self._end == "committed":
             raise TransactionError("the transaction is committed, and cannot be aborted any more")
         self._client._abort(self._txn_id)
@@ -242,7 +242,7 @@ class Transaction:
 
 @contextmanager
 def _raising(kind: type[StatehouseError]) -> Iterator[None]:
-    """Turns what a call raises into the error that callers of this class know; the other is its cause."""
+    """Wraps errors in the exception type of the earlier package, keeping the original as the cause."""
     try:
         yield
     except (StatehouseError, ValueError) as error:

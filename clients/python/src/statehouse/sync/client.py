@@ -30,11 +30,11 @@ T = TypeVar("T")
 
 
 class Client(History):
-    """A connection to a cluster: every call finds a node that can answer it, within its time.
+    """A client for a Statehouse cluster. Calls retry and fail over between nodes until their timeout.
 
-    Nothing is sent before the first call. What is not given comes from the environment (STATEHOUSE_ADDRESS,
-    STATEHOUSE_NAMESPACE, STATEHOUSE_TIMELINE, STATEHOUSE_TIMEOUT, STATEHOUSE_TOKEN, STATEHOUSE_TLS_CA) or is the default. One
-    client per process and cluster is enough.
+    The client connects on the first call. Omitted options are read from the environment (STATEHOUSE_ADDRESS,
+    STATEHOUSE_NAMESPACE, STATEHOUSE_TIMELINE, STATEHOUSE_TIMEOUT, STATEHOUSE_TOKEN, STATEHOUSE_TLS_CA) or take their
+    defaults. Share one client per process and cluster.
     """
 
     def __init__(
@@ -55,7 +55,7 @@ class Client(History):
 
     @classmethod
     def of(cls, calls: Calls, is_view: bool = False) -> "Client":
-        """A client of connections that are there. Closing a view does not close them."""
+        """Creates a client on existing connections. If `is_view` is true, closing it leaves them open."""
         client = object.__new__(cls)
         client._calls = calls
         client._is_view = is_view
@@ -63,7 +63,7 @@ class Client(History):
 
     @property
     def options(self) -> Options:
-        """What the client was opened with."""
+        """The client's resolved configuration."""
         return self._calls.options
 
     def with_options(
@@ -74,10 +74,10 @@ class Client(History):
         timeout: float | None = None,
         actor: str | None = None,
     ) -> "Client":
-        """This client in another namespace, on another timeline, with another time per call, or for another actor.
+        """Returns a view of this client with a different namespace, timeline, timeout or actor.
 
-        A timeline is looked for by its name in the namespace that the client works in then.
-        It shares the connections and ends with this one; closing it does nothing.
+        The timeline name is resolved in the view's namespace. The view shares this client's connections and is closed
+        with it; closing the view has no effect.
         """
         changed = {"namespace": namespace, "timeline": timeline, "timeout": timeout, "actor": actor}
         given = {name: value for name, value in changed.items() if value is not None}
@@ -86,10 +86,10 @@ class Client(History):
     def get(
         self, agent: str, key: str, *, at: Moment = None, version: int | None = None, fresh: Fresh = "linearizable"
     ) -> Entry:
-        """What a key holds; or held right after the commit `at`, at the time `at`, or as its `version`.
+        """Returns the entry for a key: the current one, the one as of `at` (a commit or a time), or a given `version`.
 
-        `fresh` says what the node must have applied: every acknowledged commit, at least the one given, or ("local") whatever
-        it has.
+        `fresh` sets the read consistency. "linearizable" sees every acknowledged commit, a `commit_ts` sees at least
+        that commit, and "local" reads whatever the node has applied.
         """
         home = self.options.namespace
         if version is None:
@@ -104,7 +104,7 @@ class Client(History):
     def get_many(
         self, agent: str, keys: Iterable[str], *, at: Moment = None, fresh: Fresh = "linearizable"
     ) -> list[Entry]:
-        """What some keys of an agent hold, in their order and all as of one moment: one call for up to 1,000."""
+        """Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request."""
         if isinstance(keys, str):
             # Its letters would be taken for keys.
             raise TypeError(f"keys is {keys!r}; it must be a list of keys")
@@ -113,7 +113,7 @@ class Client(History):
     def get_pairs(
         self, pairs: Iterable[tuple[str, str]], *, at: Moment = None, fresh: Fresh = "linearizable"
     ) -> list[Entry]:
-        """The same for keys of any agents, each as a pair of agent and key."""
+        """Reads keys of several agents from one snapshot, like `get_many`. Each pair is (agent, key)."""
         return _reads.get_many(self._calls, self.options.namespace, list(pairs), at, fresh)
 
     def put(
@@ -126,11 +126,14 @@ class Client(History):
         ttl: float | None = None,
         id: str | None = None,
     ) -> Commit:
-        """Writes one value. With `if_version` only if that is the key's version; 0 = it must be new."""
+        """Writes a value, which expires after `ttl` seconds if that is set.
+
+        Raises `Conflict` if `if_version` is set and is not the key's version. 0 requires a key that was never written.
+        """
         return self.commit(Put(agent, key, value, ttl), require=self._version(agent, key, if_version), id=id)
 
     def delete(self, agent: str, key: str, *, if_version: int | None = None, id: str | None = None) -> Commit:
-        """Deletes one key; what it held stays in its history."""
+        """Deletes a key. Its earlier values remain in the history."""
         return self.commit(Delete(agent, key), require=self._version(agent, key, if_version), id=id)
 
     @staticmethod
@@ -148,11 +151,13 @@ class Client(History):
         trace_id: str = "",
         labels: Mapping[str, str] = {},
     ) -> Commit:
-        """Applies operations all or not at all, once however often they are sent.
+        """Commits the operations atomically. Retries never apply them twice.
 
-        One commit takes up to 50,000 operations and about 400 MiB, and 64 MiB per value; a large one is uploaded first and
-        then applied atomically. Nothing is applied unless all that is required holds, and the lease `fence` is still held.
-        `reads` is recorded as what the caller had read. A retry with the same `id` (see `new_id`) returns the first result.
+        Raises `Conflict` if a condition in `require` is false, and `Fenced` if the lease `fence` was lost. `reads` is
+        recorded as the read set but not checked. A retry with the same `id` (see `new_id`) returns the first result.
+
+        A commit can hold 50,000 operations and about 400 MiB, with up to 64 MiB per value. A large commit is uploaded
+        first and then applied atomically.
         """
         chosen = id or new_id()
         origin = _requests.origin(actor or self.options.actor, trace_id, labels)
@@ -162,22 +167,22 @@ class Client(History):
         return _large.commit(self._calls, chosen, transaction)
 
     def transaction(self) -> ClientTransaction:
-        """Reads and writes that become one commit when the block is left, if nothing that was read has changed."""
+        """Starts an optimistic transaction, which commits at the end of its block if nothing it read has changed."""
         return ClientTransaction(self._calls)
 
     def transact(self, work: Callable[[ClientTransaction], T]) -> T:
-        """Runs `work` in a transaction, and after a conflict again, until the time of a call is over.
+        """Runs `work` in a transaction and returns its result, retrying on conflict until the timeout.
 
-        It must have no other effects than through its transaction.
+        `work` may run several times, so it must have no side effects outside the transaction.
         """
         return transact(self._calls, work)
 
     def fate(self, id: str) -> Fate:
-        """The outcome of a transaction id. Changes nothing: "unknown" may still become "committed"."""
+        """Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed"."""
         return _answers.fate(id, self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     def resolve(self, id: str) -> Fate:
-        """Resolves the id of a commit or a revert: one without an outcome is aborted for good."""
+        """Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently."""
         return _answers.fate(id, self._calls.ask(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
 
     def scan(
@@ -223,88 +228,88 @@ class Client(History):
                 limit = None if limit is None else limit - 1
 
     def keys(self, agent: str, prefix: str = "", *, at: Moment = None) -> Iterator[str]:
-        """The same without what they hold."""
+        """Yields the agent's keys that start with `prefix`, without their values."""
         request = {"namespace": self.options.namespace, "agent_id": agent, "prefix": prefix}
         for page in _reads.pages(self._calls, _wire.LIST_KEYS, request, at):
             for key in page.keys:
                 yield key
 
     def agents(self, prefix: str = "") -> Iterator[str]:
-        """The agents of the namespace that have ever been written to."""
+        """Yields the agents in the namespace that have ever been written to."""
         request = {"namespace": self.options.namespace, "prefix": prefix}
         for page in _reads.pages(self._calls, _wire.LIST_AGENTS, request):
             for agent in page.agent_ids:
                 yield agent
 
     def namespaces(self) -> list[str]:
-        """All namespaces that have ever been written to."""
+        """Lists the namespaces that have ever been written to."""
         return list((self._calls.ask(_wire.LIST_NAMESPACES, {"options": _requests.read()})).namespaces)
 
     def tools(self, holder: str) -> Tools:
-        """Effects that happen once, however many callers ask for them; claimed in the name of `holder`."""
+        """Returns the API for running side effects at most once. Claims are made in the name of `holder`."""
         return Tools(self._calls, holder, self.with_options(timeline=MAIN).commit)
 
     def leases(self, holder: str) -> Leases:
-        """Leases with fencing tokens, taken in the name of `holder`."""
+        """Returns the API for leases with fencing tokens, held in the name of `holder`."""
         return Leases(self._calls, holder)
 
     def approvals(self, requester: str) -> Approvals:
-        """Approvals of what an agent wants to do, requested in the name of `requester`."""
+        """Returns the API for approvals, requested in the name of `requester`."""
         return Approvals(self._calls, requester, self.commit)
 
     @property
     def timelines(self) -> Timelines:
-        """Branches of the namespace."""
+        """The API for timelines, which are branches of the namespace."""
         return Timelines(self._calls)
 
     @property
     def budgets(self) -> Budgets:
-        """What agents may spend, and have spent."""
+        """The API for spending limits and usage."""
         return Budgets(self._calls)
 
     @property
     def sessions(self) -> Sessions:
-        """Sessions of typed events, with their tokens and cost."""
+        """The API for sessions: logs of typed events with token and cost totals."""
         return Sessions(self._calls)
 
     @property
     def documents(self) -> Documents:
-        """State documents of agents, guilds and all."""
+        """The API for agent, guild and global state documents."""
         return Documents(self._calls)
 
     @property
     def admin(self) -> Admin:
-        """The calls of an operator: members, tokens, quotas, retention, verification and backups."""
+        """The admin API: members, tokens, quotas, retention, verification and backups."""
         return Admin(self._calls)
 
     def query(self, method: str, params: Fields = {}) -> Any:
-        """Asks a method of the agent layer by name that changes nothing, such as `get_user`."""
+        """Calls a read-only method of the agent layer by name, such as `get_user`."""
         return _json.decode(self._calls.query(method, params))
 
     def execute(self, method: str, params: Fields = {}, *, id: str | None = None) -> Any:
-        """Calls any method of the agent layer by name, once however often it has to be sent."""
+        """Calls any method of the agent layer by name. Retries never apply it twice."""
         return self._calls.execute(method, params, id)
 
     def health(self) -> str:
-        """`ok` when a node serves."""
+        """Returns "ok" if a node is serving."""
         return str((self._calls.ask(_wire.HEALTH, {})).status)
 
     def version(self) -> tuple[str, str]:
-        """The release of the node that answers, and the commit it was built from."""
+        """Returns the responding node's version and the Git commit from which it was built."""
         answer = self._calls.ask(_wire.VERSION, {})
         return answer.version, answer.git_sha
 
     def cluster(self) -> ClusterStatus:
-        """Who belongs to the cluster, who leads it, and how far it is."""
+        """Returns the cluster's members, leader and replication progress."""
         return _answers.cluster(self._calls.ask(_wire.CLUSTER_STATUS, {}))
 
     def own_token(self) -> Token | None:
-        """The token that the client shows, with what it grants and when it ends; None = the cluster asks for none."""
+        """Returns the grants and expiry of the client's token, or None if authentication is off."""
         answer = self._calls.ask(_wire.GET_CALLER, {})
         return _answers.token(answer.token) if answer.HasField("token") else None
 
     def close(self) -> None:
-        """Ends all calls and closes all connections."""
+        """Cancels calls in flight and closes all connections."""
         if not self._is_view:
             self._calls.close()
 

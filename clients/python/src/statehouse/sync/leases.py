@@ -1,5 +1,5 @@
 # Made from aio/leases.py by tools/make_sync.py; change that one.
-"""Leases on any number of resources at once: all or none, first come first served, over when their holder dies."""
+"""Leases on sets of resources. They are granted atomically, in FIFO order, and expire unless renewed."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -13,14 +13,14 @@ from ._calls import Calls
 from ._io import repeating, unless_left
 
 SIGNS = 3
-"""How often a holder renews a lease or a claim in the time that it lasts."""
+"""The number of heartbeats per TTL of a lease or a claim."""
 
 
 class Leases:
-    """Takes leases in a holder's name.
+    """Acquires, renews and releases leases on behalf of one holder.
 
-    A lease can expire between the holder's check of the clock and its write. So name the lease with the write,
-    `commit(…, fence=lease)`: it is refused with `Fenced` when another has taken it or its time is over.
+    A lease can expire between a check and a write, so pass it with the write: `commit(…, fence=lease)` raises `Fenced`
+    if the lease has expired or was taken over.
     """
 
     def __init__(self, calls: Calls, holder: str) -> None:
@@ -28,10 +28,10 @@ class Leases:
         self._holder = holder
 
     def acquire(self, *resources: str, ttl: float = 30.0, wait: float = 0.0, id: str | None = None) -> Lease | None:
-        """Takes all resources, waiting for them in their queues, a day at most; None when that was not enough.
+        """Acquires all resources atomically, or returns None after waiting `wait` seconds (one day at most).
 
-        After `ttl` seconds the lease is over unless it is renewed. One that is granted to a task which was cancelled is given
-        back.
+        The lease expires after `ttl` seconds unless it is renewed. A lease granted after the caller was canceled is
+        released automatically.
         """
         return unless_left(self._ask(resources, ttl, wait, False, id), self._give_back)
 
@@ -41,9 +41,9 @@ class Leases:
 
     @contextmanager
     def held(self, *resources: str, ttl: float = 30.0, wait: float = 0.0) -> Iterator[Lease]:
-        """Holds resources while the block runs: renews the lease meanwhile, and gives it back in the end.
+        """Holds a lease for the duration of a block, renewing it in the background and releasing it on exit.
 
-        Raises Fenced when another holds one of them for longer than `wait` seconds.
+        Raises `Fenced` if the resources cannot be acquired within `wait` seconds.
         """
         lease = self.acquire(*resources, ttl=ttl, wait=wait)
         if lease is None:
@@ -59,7 +59,7 @@ class Leases:
                 pass
 
     def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
-        """Takes resources from their holders, who are fenced from now on."""
+        """Acquires the resources immediately and fences their current holders."""
         lease = self._ask(resources, ttl, 0.0, True, id)
         if lease is None:
             raise StatehouseError(f"the node did not hand over {', '.join(resources)}")
@@ -80,17 +80,17 @@ class Leases:
         return Lease(self._holder, {one["resource"]: one["token"] for one in answer["leases"]})
 
     def renew(self, lease: Lease, ttl: float = 30.0, *, id: str | None = None) -> None:
-        """Makes a lease last anew; raises Fenced when it is not held any more."""
+        """Extends a lease to `ttl` seconds from now. Raises `Fenced` if it is no longer held."""
         asked = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
         self._calls.execute("lease.renew", asked, id)
 
     def release(self, lease: Lease, *, id: str | None = None) -> None:
-        """Gives a lease back; raises Fenced when it is not held any more."""
+        """Releases a lease. Raises `Fenced` if it is no longer held."""
         self._calls.execute("lease.release", {"fences": fences(lease)}, id)
 
 
 def sign(renew: Callable[[], object]) -> Callable[[], bool]:
-    """Renews a lease or a claim, and answers whether it can still be renewed."""
+    """Wraps a renewal as a heartbeat that returns whether to keep renewing."""
 
     def renewed() -> bool:
         try:
@@ -106,5 +106,5 @@ def sign(renew: Callable[[], object]) -> Callable[[], bool]:
 
 
 def fences(lease: Lease | None) -> list[Fields] | None:
-    """A lease as calls of the agent layer name it."""
+    """Converts a lease to the `fences` parameter of the agent layer."""
     return [{"resource": name, "token": token} for name, token in lease.tokens.items()] if lease else None

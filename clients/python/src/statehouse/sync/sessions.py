@@ -1,5 +1,5 @@
 # Made from aio/sessions.py by tools/make_sync.py; change that one.
-"""Sessions of typed events, with the tokens and the money that they took."""
+"""Sessions: append-only logs of typed events, with token and cost accounting."""
 
 import math
 from collections.abc import Iterable, Iterator, Mapping
@@ -24,7 +24,7 @@ _INLINE_BYTES_MAX = (1 << 20) - 64
 
 
 class Sessions:
-    """Begins, fills and reads sessions."""
+    """Creates, appends to, reads and deletes sessions."""
 
     def __init__(self, calls: Calls) -> None:
         self._calls = calls
@@ -38,22 +38,23 @@ class Sessions:
         writers: Literal["append", "reject", "fenced"] = "append",
         id: str | None = None,
     ) -> SessionInfo:
-        """Begins a session. `session_id` is its id, which is used once; `id` is the transaction id of this call.
+        """Creates a session. `session_id` must never have been used; `id` is the transaction id of this call.
 
-        `writers` says what a second writer does: appends too, is refused, or takes over and fences the first one. In the
-        last two cases a writer opens the session with `open_writer` and names its lease with each event.
+        `writers` sets the policy for a second writer: "append" allows it, "reject" refuses it, and "fenced" lets it
+        take over and fence the first. With the last two, a writer calls `open_writer` and passes its lease with each
+        event.
         """
         asked = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
         return _session(self._calls.execute("events.create_session", asked, id))
 
     def get(self, session_id: str) -> SessionInfo:
-        """A session without its events."""
+        """Returns the metadata of a session, without its events."""
         return _session(_json.decode(self._calls.query("events.get_session", {"id": session_id})))
 
     def open_writer(
         self, session_id: str, writer: str, *, ttl: float = 30.0, wait: float = 0.0, id: str | None = None
     ) -> Lease:
-        """Becomes the writer of a session."""
+        """Acquires the session's writer lease. Pass it to `append` as `fence`."""
         wait = min(wait, WAIT_MAX)
         asked = {"id": session_id, "writer": writer, "ttl_ms": int(ttl * 1000), "wait_ms": int(wait * 1000)}
         answer = self._calls.execute("events.open_writer", asked, id, patience=wait)
@@ -77,11 +78,11 @@ class Sessions:
         fence: Lease | None = None,
         id: str | None = None,
     ) -> SessionEvent:
-        """Appends an event; the server gives it the next number and the time.
+        """Appends an event. The server assigns its sequence number and time.
 
-        Types that are counted: llm_request and llm_response (tokens and cost), tool_called, error. With `expected`, the
-        number of the last event, it is a conflict when another was appended meanwhile. `fence` is a writer's lease.
-        The payload may have up to 64 MiB.
+        `llm_request` and `llm_response` events count toward tokens and cost; `tool_called` and `error` events are
+        counted. Raises `Conflict` if `expected` is set and is not the sequence number of the last event. `fence` is the
+        writer's lease. The payload limit is 64 MiB.
         """
         metadata: Fields = {
             "tokens_in": tokens_in,
@@ -117,7 +118,7 @@ class Sessions:
         since: datetime | None = None,
         until: datetime | None = None,
     ) -> Iterator[SessionEvent]:
-        """The events from a number on, of some types or all, and of a span of time; both ends are included."""
+        """Yields events from sequence number `start`, optionally filtered by type and by an inclusive time range."""
         asked: Fields = {
             "id": session_id,
             "limit": _PAGE,
@@ -135,7 +136,7 @@ class Sessions:
             following = page.get("next_seq")
 
     def state(self, session_id: str) -> SessionState:
-        """What the events have come to."""
+        """Returns the session's totals and the latest payload of each event type."""
         text = self._calls.query("events.state", {"id": session_id})
         told = _json.decode(text)
         for type, reference in told.get("data_parts", {}).items():
@@ -155,7 +156,7 @@ class Sessions:
     def totals(
         self, session_id: str, by: Literal["all", "model", "tool", "worker"] = "all", *, at: datetime | None = None
     ) -> dict[str, Any]:
-        """What a session took, in all or by each model, tool or worker; until a moment, too. Fractions are Decimal."""
+        """Returns a session's usage, overall or by model, tool or worker, up to the time `at`. Fractions are Decimal."""
         asked = {"id": session_id, "by": by, "at": _requests.text(at)}
         return dict(_json.decode_exact(self._calls.query("events.totals", asked)))
 

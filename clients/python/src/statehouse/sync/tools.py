@@ -30,18 +30,18 @@ from .leases import SIGNS, sign
 _RETRY_AFTER_MAX = 3600.0
 
 _APART = "tool-results"
-"""The agent that has the results which are too large for the record of their effect, in pieces.
+"""The agent that stores, in chunks, results that are too large for a tool record.
 
-It is that of main: effects are those of all timelines.
+It is on main, because tool records are shared by all timelines.
 """
 _APART_SECONDS = 31 * 86400.0
 """A day longer than the server keeps the record."""
 _RECORD_BYTES = 1_000_000
-"""So large may a result be that stands in the record itself."""
+"""The largest result that is stored inline in the record."""
 _PIECE = 250_000
 """Characters, so at most as many bytes."""
 _REFERENCE = "@result"
-"""What stands in the record then: the name of the pieces under this one."""
+"""The field of a record's output that names the chunks of a large result."""
 _NOT_STORED = "result not stored: "
 """Begins the error of a call that succeeded with a result that could not be stored."""
 
@@ -159,7 +159,7 @@ class Tools:
         return _json.decode(text)
 
     def _kept(self, text: str) -> Any:
-        """What stands in the record of an effect for its result: that, or where its pieces are."""
+        """Returns the output to record: the result itself, or a reference to its uploaded chunks."""
         result = _json.decode(text)
         if len(text.encode()) <= _RECORD_BYTES and not _is_reference(result):
             return result
@@ -170,7 +170,7 @@ class Tools:
         return {_REFERENCE: name}
 
     def _whole(self, output: Any) -> Any:
-        """The result that stands in the record of an effect, or that it refers to."""
+        """Returns the result for a recorded output, fetching its chunks if it is a reference."""
         if not _is_reference(output):
             return output
         pieces = scan(self._calls.view(timeline=MAIN), self._calls.options.namespace, _APART, f"{output[_REFERENCE]}/")
