@@ -1,4 +1,4 @@
-/** The calls of an operator, in a module of their own: programs that do not import it do not load it. */
+/** The admin API. It is a separate module so that programs that do not need it do not load it. */
 
 import * as answers from "./answers.js";
 import { type CallOptions, Calls } from "./calls.js";
@@ -7,88 +7,91 @@ import { newId } from "./ids.js";
 import { readOptions, type StatehouseOptions } from "./options.js";
 import type { AccessGrant, AccessRole, Ask } from "./wire.js";
 
-/** What is known of an access token; its secret is known only to the caller that created it. */
+/** Metadata of an access token. The secret is available only to the caller that created it. */
 export interface Token {
   readonly name: string;
-  /** As ROLE:NAMESPACE, such as "writer:shop" or "admin:*". */
+  /** Each is ROLE:NAMESPACE, such as "writer:shop" or "admin:*". */
   readonly grants: readonly string[];
-  /** The token by which it was made. */
+  /** The name of the token that created this one. */
   readonly createdBy: string;
   readonly created: Date;
-  /** undefined = it does not expire. */
+  /** When the token expires; undefined if it never does. */
   readonly expires: Date | undefined;
 }
 
-/** The most that a namespace may take of what all share; 0 = there is no such limit. */
+/** The limits of a namespace. 0 means unlimited. */
 export interface QuotaLimits {
   readonly bytesMax: number;
   readonly agentsMax: number;
   readonly operationsPerSecondMax: number;
 }
 
-/** The quota of a namespace, and how much of it is used. */
+/** Returns the quota and usage of a namespace. */
 export interface Quota extends QuotaLimits {
   readonly bytes: number;
   readonly agents: number;
-  /** Only then do `bytes` and `agents` hold everything, and the quota binds. */
+  /**
+   * Whether usage has been fully counted. Until then `bytes` and `agents` are partial and the quota is not enforced.
+   */
   readonly isCounted: boolean;
 }
 
-/** How much of its past a namespace keeps; a rule of 0 is none. */
+/** The history retention policy of a namespace. A rule set to 0 is disabled. */
 export interface RetentionRules {
   readonly maxAgeMs: number;
   readonly maxCommits: number;
   readonly keepVersions: number;
 }
 
-/** The rules of a namespace, and what they have come to. */
+/** The retention policy of a namespace and the oldest commit that it has kept. */
 export interface Retention extends RetentionRules {
-  /** The oldest commit as of which it can be read; 0 = all of them. */
+  /** The oldest commit at which the namespace can be read; 0 if all history is available. */
   readonly floor: number;
 }
 
-/** Some of the fields, and what any call takes. */
+/** Any subset of the fields of `T`, plus the common call options. */
 type Some<T> = { readonly [Field in keyof T]?: T[Field] | undefined } & CallOptions;
 
 const SECRET_BYTES = 32;
 const GRANT = /^(reader|writer|operator|admin):(.+)$/;
 
-/** Members, access tokens, quotas and retention. */
+/** Manages members, access tokens, quotas and retention. */
 export class Admin {
   private readonly calls: Calls;
 
-  /** Takes what `Statehouse` takes. */
+  /** Accepts the same options as `Statehouse`. */
   constructor(options: StatehouseOptions = {}) {
     this.calls = new Calls(readOptions(options));
   }
 
-  /** Makes a member the leader and waits until it leads; answers who leads. */
+  /** Transfers leadership to the member `to`, waits for the transfer, and returns the leader's id. */
   async transferLeadership(to: string, o: CallOptions = {}): Promise<string> {
     return (await this.calls.ask("ClusterService/TransferLeadership", { nodeId: to }, o, this.patient)).leaderId;
   }
 
   /**
-   * Lets in a node that was started with `--join`; both addresses are those by which members and clients of gRPC reach it.
+   * Adds a node that was started with `--join`. `raftAddress` is for other members, and `address` for gRPC clients.
    *
-   * Answers when it holds everything and votes. When that takes longer than a call, ask again: the change goes on meanwhile.
+   * Resolves once the node has caught up and become a voter. If the call times out, repeat it; the change continues in
+   * the background.
    */
   async addMember(id: string, raftAddress: string, address: string, o: CallOptions = {}): Promise<void> {
     const add = { nodeId: id, raftAddress, apiAddress: address };
     await this.calls.ask("ClusterService/ChangeMembers", { add }, o, this.patient);
   }
 
-  /** Lets a waiting node take the place of a member that is gone; what is not given is as the old one has it. */
+  /** Replaces a lost member with a node that is waiting to join. Omitted fields keep the old member's values. */
   async replaceMember(id: string, o: Some<{ successor: string; raftAddress: string; address: string }> = {}): Promise<void> {
     const successor = { nodeId: o.successor, raftAddress: o.raftAddress, apiAddress: o.address };
     await this.calls.ask("ClusterService/ChangeMembers", { replace: { nodeId: id, successor } }, o, this.patient);
   }
 
-  /** Takes a member out of the cluster; its process stops. */
+  /** Removes a member from the cluster. Its process exits. */
   async removeMember(id: string, o: CallOptions = {}): Promise<void> {
     await this.calls.ask("ClusterService/ChangeMembers", { remove: { nodeId: id } }, o, this.patient);
   }
 
-  /** Sets log time, by which keys expire, back to the clocks of the members; answers by how many milliseconds it was ahead. */
+  /** Resets log time, which drives key expiry, to the members' clocks. Returns how many milliseconds ahead it was. */
   async resetLogTime(o: CallOptions = {}): Promise<number> {
     return Number((await this.calls.ask("ClusterService/ResetLogTime", {}, o, this.patient)).aheadMs);
   }
@@ -99,9 +102,10 @@ export class Admin {
   }
 
   /**
-   * Makes an access token with grants such as "writer:shop" or "admin:*"; it ends after `lifeMs`.
+   * Creates and returns an access token with grants such as "writer:shop" or "admin:*".
    *
-   * The secret is made here, and only its hash is sent: this is the one time that it is seen.
+   * If `lifeMs` is set, the token expires after that time. The secret is generated locally and only its hash is sent,
+   * so it cannot be retrieved later.
    */
   async createToken(name: string, grants: readonly string[], o: Some<{ lifeMs: number }> = {}): Promise<string> {
     const granted = grants.map(grant);
@@ -133,12 +137,12 @@ export class Admin {
     await this.calls.ask("AccessService/RevokeToken", { name, txnId: id }, o, { id });
   }
 
-  /** The tokens that the caller could revoke, by name. */
+  /** Lists the tokens that the caller may revoke, sorted by name. */
   async tokens(o: CallOptions = {}): Promise<Token[]> {
     return (await this.calls.ask("AccessService/ListTokens", {}, o)).tokens.map(answers.token);
   }
 
-  /** The quota of a namespace, and how much of it is used. */
+  /** Returns the quota and usage of a namespace. */
   async quota(namespace: string, o: CallOptions = {}): Promise<Quota> {
     const { quota, bytes, agents, isCounted } = await this.calls.ask("QuotaService/GetQuota", { namespace }, o);
     return {
@@ -151,14 +155,14 @@ export class Admin {
     };
   }
 
-  /** Sets the quota of a namespace; what is not given has no limit. Data beyond it is kept. */
+  /** Sets the quota of a namespace. Omitted limits are unlimited. Existing data over the quota is kept. */
   async setQuota(namespace: string, o: Some<QuotaLimits> = {}): Promise<void> {
     const id = newId();
     const quota = { bytesMax: o.bytesMax, agentsMax: o.agentsMax, operationsPerSecondMax: o.operationsPerSecondMax };
     await this.calls.ask("QuotaService/SetQuota", { namespace, quota, txnId: id }, o, { id });
   }
 
-  /** How much of its past a namespace keeps. */
+  /** Returns the retention policy of a namespace. */
   async retention(namespace: string, o: CallOptions = {}): Promise<Retention> {
     const { policy, floorTs } = await this.calls.ask("HistoryService/GetRetention", { namespace }, o);
     return {
@@ -169,7 +173,7 @@ export class Admin {
     };
   }
 
-  /** Has a namespace keep so much of its past from now on; without a rule all. Erased history does not come back. */
+  /** Sets the retention policy. With no rules, all history is kept. Erased history cannot be restored. */
   async setRetention(namespace: string, o: Some<RetentionRules> = {}): Promise<void> {
     const id = newId();
     const policy = { maxAgeMs: o.maxAgeMs && Math.ceil(o.maxAgeMs), maxCommits: o.maxCommits, keepVersions: o.keepVersions };

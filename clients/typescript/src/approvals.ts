@@ -8,7 +8,7 @@ import type { Json } from "./json.js";
 import { transaction } from "./requests.js";
 import type { Commit } from "./values.js";
 
-/** Who decided, when and why. `token` is the name of the decider's token, empty where the cluster asks for none. */
+/** The decision on an approval. `token` is the name of the decider's token; empty if authentication is off. */
 export interface Decision {
   readonly by: string;
   readonly token: string;
@@ -16,7 +16,7 @@ export interface Decision {
   readonly at: Date;
 }
 
-/** An approval as it was when the cluster was asked. Only an approved one can be used, once, before it expires. */
+/** The state of an approval when it was read. Once approved, it can be used one time before it expires. */
 export interface Approval {
   readonly id: string;
   readonly status: "pending" | "approved" | "refused" | "used" | "expired";
@@ -42,9 +42,10 @@ const DECISIONS = "@decisions";
 const LOOK_MS = 1000;
 
 /**
- * Requests approvals in the name of an agent, and decides them in the name of a person or a policy.
+ * Requests approvals on behalf of an agent, and records the decisions of a person or a policy.
  *
- * An approval that cannot be used throws `Fenced`; its detail `reason` is pending, changed, refused, used or expired.
+ * Using an approval that is not usable throws `Fenced`, with `details.reason` set to pending, changed, refused, used or
+ * expired.
  */
 export class Approvals {
   constructor(
@@ -53,10 +54,11 @@ export class Approvals {
   ) {}
 
   /**
-   * Requests approval, or returns the status of the request that was made under this `id`.
+   * Requests an approval, or returns the existing request with this `id`.
    *
-   * So an agent that was restarted asks again and goes on. After `ttlMs`, a day unless said, it can neither be decided nor used.
-   * The request records the client's timeline and `session`, the id of the session or thread that needs the approval.
+   * A restarted agent can therefore repeat the call and resume. After `ttlMs` (default: one day) the approval can no
+   * longer be decided or used. The request records the client's timeline and `session`, the id of the session or thread
+   * that needs it.
    */
   request(
     id: string,
@@ -68,7 +70,7 @@ export class Approvals {
     return this.execute("approval.request", { id, action, arguments: args ?? null, session: o.session, ...asked }, o);
   }
 
-  /** Its status; while it is pending, this returns after `waitMs` at the latest. */
+  /** Returns the approval, waiting up to `waitMs` for a decision if it is pending. */
   async get(id: string, o: { waitMs?: number | undefined } & CallOptions = {}): Promise<Approval> {
     const end = performance.now() + (o.waitMs ?? 0);
     while (true) {
@@ -80,12 +82,12 @@ export class Approvals {
     }
   }
 
-  /** Approves what is pending, if it still is what was shown; for operators of the namespace. */
+  /** Approves a pending request, provided that it still matches `shown`. Requires the operator role. */
   approve(shown: Approval, by: string, o: { reason?: string | undefined } & RepeatableOptions = {}): Promise<Approval> {
     return this.decide(shown, "approved", by, o);
   }
 
-  /** Refuses what is pending, or withdraws an approval that was not used yet; for operators of the namespace. */
+  /** Refuses a pending request, or withdraws an unused approval. Requires the operator role. */
   refuse(shown: Approval, by: string, o: { reason?: string | undefined } & RepeatableOptions = {}): Promise<Approval> {
     return this.decide(shown, "refused", by, o);
   }
@@ -100,7 +102,7 @@ export class Approvals {
     return this.execute("approval.decide", { id, digest, decision, by, reason: o.reason ?? "" }, o);
   }
 
-  /** Uses an approval up for exactly these arguments, in one transaction with what is done. */
+  /** Atomically consumes an approval and commits `operations`. The action and arguments must match exactly. */
   async commit(
     id: string,
     action: string,
@@ -115,12 +117,12 @@ export class Approvals {
     return commit(this.calls, newId(), transaction(namespace, [...operations, remove(DECISIONS, grant)], terms), o);
   }
 
-  /** Uses an approval up for exactly these arguments, for an action that is no commit. */
+  /** Consumes an approval for an action outside the store. The action and arguments must match exactly. */
   use(id: string, action: string, args: unknown, o: RepeatableOptions = {}): Promise<Approval> {
     return this.execute("approval.use", { id, action, arguments: args ?? null }, o);
   }
 
-  /** All that can be decided. */
+  /** Lists the approvals that are awaiting a decision. */
   async pending(o: CallOptions = {}): Promise<Approval[]> {
     const found: Approval[] = [];
     let after: string | null = "";

@@ -1,10 +1,10 @@
-/** Budgets that bound what agents spend: reserve before a call, settle after it with what it really took. */
+/** Spending limits for agents: reserve budget before a call, then settle with the actual usage. */
 
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import type { Json } from "./json.js";
 import { exact, type Money } from "./sessions.js";
 
-/** What is spent: money exactly, as text such as "0.25" or a number that says the same. */
+/** Usage by unit. `money` is exact: a decimal string such as "0.25", or the equivalent number. */
 export interface Spending {
   tokens?: number | undefined;
   money?: Money | undefined;
@@ -14,7 +14,7 @@ export interface Spending {
 /** Exact amounts by unit: tokens, money and calls. */
 export type Amounts = Readonly<Record<string, string>>;
 
-/** Amounts that are held for a call until it is settled or released, or `expires` has passed. */
+/** Budget held for a call until it is settled, is released, or expires. */
 export interface Reservation {
   readonly id: string;
   readonly reserved: Amounts;
@@ -22,10 +22,10 @@ export interface Reservation {
 }
 
 /**
- * What was charged.
+ * The amounts charged for a reservation.
  *
- * `over` is by how much that is more than was reserved. `isLate` says that the reservation had expired, so that others may have
- * reserved the same amounts.
+ * `over` is the excess over the reserved amounts. `isLate` is true if the reservation had expired, in which case other
+ * callers may have reserved the same budget.
  */
 export interface Settlement {
   readonly spent: Amounts;
@@ -33,7 +33,7 @@ export interface Settlement {
   readonly isLate: boolean;
 }
 
-/** Who spends, and on what. */
+/** The attribution of a charge, which selects the budgets that apply and groups the usage report. */
 export interface Spender {
   agent?: string | undefined;
   session?: string | undefined;
@@ -47,11 +47,11 @@ const DIGITS_MAX = 18;
 
 type Told = Readonly<Record<string, string | number>> | null | undefined;
 
-/** The budgets of a namespace: `namespace`, `agent:NAME`, `session:ID` and `label:TEXT`. */
+/** Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`. */
 export class Budgets {
   constructor(private readonly calls: Calls) {}
 
-  /** Sets all limits of a budget; a unit without one is counted and not bounded. For operators of the namespace. */
+  /** Replaces the limits of a budget. Omitted units are tracked but unlimited. Requires the operator role. */
   async set(
     budget: string,
     limits: Spending & { period?: "total" | "day" | "month" | undefined } & RepeatableOptions,
@@ -59,12 +59,18 @@ export class Budgets {
     await this.calls.execute("budget.set", { budget, period: limits.period ?? "total", ...amounts(limits) }, limits);
   }
 
-  /** What is spent, reserved and left of a budget, over each period that it is set for. Fractions are text. */
+  /**
+   * Returns the spent, reserved and remaining amounts of a budget for each configured period. Fractions are strings.
+   */
   get(budget: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>[]> {
     return this.calls.query("budget.get", { budget }, o, true);
   }
 
-  /** What was charged over all sessions, told apart by any of day, agent, model and tool; days like 2026-10-07. */
+  /**
+   * Returns the charges of all sessions, grouped by any of "day", "agent", "model" and "tool".
+   *
+   * `since` and `until` are dates such as "2026-10-07".
+   */
   usage(
     by: readonly string[],
     o: { since?: string | undefined; until?: string | undefined } & CallOptions = {},
@@ -73,10 +79,10 @@ export class Budgets {
   }
 
   /**
-   * Reserves the most that a call can take from all budgets that bound it, or from none.
+   * Atomically reserves the maximum cost of a call from all budgets that apply to it.
    *
-   * Throws `QuotaExceeded` when one has too little left. What is neither settled nor released is free again after `ttlMs`, 10
-   * minutes unless said.
+   * Throws `QuotaExceeded` if any budget is insufficient. A reservation that is neither settled nor released expires
+   * after `ttlMs` (default: 10 minutes).
    */
   async reserve(most: Spending & Spender & { ttlMs?: number | undefined } & RepeatableOptions): Promise<Reservation> {
     const { agent, session, labels = [], model, tool } = most;
@@ -91,7 +97,7 @@ export class Budgets {
     return { id: told.id, reserved: texts(told.reserved), expires: new Date(told.expires_at) };
   }
 
-  /** Charges what a call really took, also when that is more than was reserved. What is left out took that. */
+  /** Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved. */
   async settle(reservation: Reservation, spent: Spending & RepeatableOptions = {}): Promise<Settlement> {
     const params = { id: reservation.id, ...amounts(spent) };
     const how = { decimals: true };
@@ -99,7 +105,7 @@ export class Budgets {
     return { spent: texts(told.spent), over: texts(told.over), isLate: told.late };
   }
 
-  /** Gives back what was reserved for a call that took nothing. */
+  /** Releases a reservation without charging anything. */
   async release(reservation: Reservation, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("budget.release", { id: reservation.id }, o);
   }

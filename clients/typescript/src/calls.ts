@@ -1,4 +1,4 @@
-/** Carries calls to a node that can answer them, each within its time. */
+/** Sends requests, with retries and failover, within each call's timeout. */
 
 import { onAbort } from "./aborts.js";
 import { OutcomeUnknown, Refused, StatehouseError } from "./errors.js";
@@ -11,35 +11,37 @@ import { Tries } from "./tries.js";
 import { refusal } from "./verdict.js";
 import type { CommitResponse, Calls as Methods, ResolveTransactionResponse } from "./wire.js";
 
-/** What any call takes. */
+/** Options accepted by every call. */
 export interface CallOptions {
-  /** Ends the call. A write that was sent by then ends with `OutcomeUnknown`, anything else with the signal's reason. */
+  /**
+   * Aborts the call. A write that was already sent rejects with `OutcomeUnknown`, other calls with the signal's reason.
+   */
   signal?: AbortSignal | undefined;
 }
 
-/** What a call of the agent layer takes that changes something. */
+/** Options of calls that change state. */
 export interface RepeatableOptions extends CallOptions {
-  /** The `id` of the `OutcomeUnknown` that the same call ended with: then it is done once, whatever became of it. */
+  /** The transaction id. To retry after `OutcomeUnknown`, pass that error's `id`: the call is never applied twice. */
   id?: string | undefined;
 }
 
-/** What a call is beside its request. */
+/** Internal settings of a call. */
 interface How {
   /** The transaction id of a write. */
   readonly id?: string | undefined;
-  /** When the call began that this one goes on with: they have its time together. */
+  /** The start time of an enclosing call whose timeout this one shares. */
   readonly began?: number | undefined;
-  /** How long the node may wait before it answers. */
+  /** How long the node may block before it responds. */
   readonly patienceMs?: number | undefined;
-  /** Once it aborts no try begins any more, unless an earlier one may have been applied. One that is under way goes on. */
+  /** Stops new attempts once aborted, unless an earlier one may have been applied. An attempt in flight continues. */
   readonly left?: AbortSignal | undefined;
-  /** Whether numbers with a fraction are answered as strings. */
+  /** Whether to return fractional numbers as strings. */
   readonly decimals?: boolean | undefined;
-  /** Sends the node what it lacked when it refused the call, and says what to ask then; undefined when that was not the reason. */
+  /** Uploads the data whose absence caused a refusal and returns the request to retry; undefined for other refusals. */
   readonly mend?: ((refusal: Refused) => Promise<object | undefined>) | undefined;
 }
 
-/** Parameters of the agent layer; what is undefined was not given. */
+/** Parameters of an agent layer method. Undefined fields are omitted. */
 export type Params = Readonly<Record<string, unknown>>;
 
 /** A node that is asked to wait stops a tenth before the caller's time is over. */
@@ -59,12 +61,12 @@ export class Calls {
 
   constructor(readonly options: Options) {}
 
-  /** The same on the timeline main, where each has at least so much time. */
+  /** Returns a view on the main timeline with a timeout of at least `timeoutMs`. */
   onMain(timeoutMs = 0): Calls {
     return new Calls({ ...this.options, timeline: MAIN, timeoutMs: Math.max(timeoutMs, this.options.timeoutMs) });
   }
 
-  /** The number of the client's timeline. It is looked up once: the name may be given to another one later. */
+  /** Returns the number of the client's timeline. It is resolved only once, because the name may be reused later. */
   async timeline(o: CallOptions): Promise<number> {
     const { namespace, timeline: name } = this.options;
     if (name !== MAIN && this.number === 0) {
@@ -73,12 +75,12 @@ export class Calls {
     return this.number;
   }
 
-  /** A request as it is sent: about the client's timeline. */
+  /** Returns the request addressed to the client's timeline. */
   async placed<M extends keyof Methods>(method: M, request: Methods[M][0], o: CallOptions): Promise<Methods[M][0]> {
     return this.options.timeline === MAIN ? request : placed(method, request, await this.timeline(o));
   }
 
-  /** The tries of a call that begins now, or has begun already. */
+  /** Creates the retry state of a call. */
   tries(
     name: string,
     id = "",
@@ -90,7 +92,7 @@ export class Calls {
     return new Tries(nodes, { name: name.replace(/.*\//, ""), id, timeoutMs, tryTimeoutMs }, retry, began);
   }
 
-  /** Calls a method until it is answered, refused, or its time is over. */
+  /** Calls a method, retrying until it succeeds, is refused, or times out. */
   async ask<M extends keyof Methods>(
     method: M,
     request: Methods[M][0],
@@ -190,7 +192,7 @@ export class Calls {
     }
   }
 
-  /** The node to ask next, and how long to wait for the answer; throws when the call is over. */
+  /** Returns the node and timeout for the next attempt. Throws if the call was aborted or has timed out. */
   async nextNode(tries: Tries, signal: AbortSignal | undefined): Promise<{ address: string; timeoutMs: number }> {
     while (true) {
       if (signal?.aborted) {
@@ -207,7 +209,7 @@ export class Calls {
     }
   }
 
-  /** Opens a stream at one node, which may be silent for as long as a call may take. */
+  /** Opens a stream on one node, with the call timeout as its idle timeout. */
   stream<M extends keyof Methods>(
     address: string,
     method: M,
@@ -219,13 +221,13 @@ export class Calls {
     return messages as AsyncGenerator<Methods[M][1], void, undefined>;
   }
 
-  /** Asks a method of the agent layer that changes nothing. */
+  /** Calls a read-only method of the agent layer. */
   async query<T>(method: string, params: Params, o: CallOptions = {}, decimals = false): Promise<T> {
     const request = { namespace: this.options.namespace, method, params: encode(params, method) };
     return (await this.ask("AgentService/Query", request, o, { decimals })).result as T;
   }
 
-  /** Calls a method of the agent layer, once however often it has to be sent. */
+  /** Calls a method of the agent layer under one id, so that retries never apply it twice. */
   async execute<T>(
     method: string,
     params: Params,
@@ -274,7 +276,7 @@ export class Calls {
   }
 }
 
-/** Waits, no longer than the caller wants. */
+/** Sleeps for `millis`, or until the signal aborts. */
 export function pause(millis: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

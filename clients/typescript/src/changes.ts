@@ -1,97 +1,104 @@
-/** What a transaction does and requires. Where a namespace is left out, it is the client's. */
+/** Operations and conditions that make up a transaction. `namespace` defaults to the client's namespace. */
 
 import { encode } from "./json.js";
 import type { PatchStep } from "./values.js";
 import type { Ask, TransactionOperation, Condition as WireCondition } from "./wire.js";
 
-/** Something that a transaction does to a key. */
+/** A write in a transaction. */
 export type Operation = Ask<TransactionOperation>;
 
-/** Something that must hold at the moment of commit, or nothing of the transaction is applied. */
+/** A precondition. If it is false at commit time, the whole transaction is rejected. */
 export type Condition = Ask<WireCondition>;
 
-/** Where a key is, if not in the client's namespace. */
+/** Overrides the client's namespace for one key. */
 export interface Place {
   namespace?: string | undefined;
 }
 
-/** How a value is kept. */
+/** Options for storing a value. */
 export interface Keeping extends Place {
-  /** How long the key holds the value, in milliseconds; without it until it is written again. */
+  /** The value's time to live in milliseconds. Default: no expiry. */
   ttlMs?: number | undefined;
 }
 
-/** Puts a value. */
+/** Writes a value. */
 export function put(agent: string, key: string, value: unknown, o: Keeping = {}): Operation {
   return { ...kept(agent, key, o), json: encode(value, `the value of '${key}'`) };
 }
 
-/** Puts a value if the key holds none; else its version in the answer is 0, and the other operations are applied. */
+/**
+ * Writes a value if the key has none.
+ *
+ * Otherwise this operation is skipped and reports version 0; the rest of the transaction still applies.
+ */
 export function putIfAbsent(agent: string, key: string, value: unknown, o: Keeping = {}): Operation {
   return { ...kept(agent, key, o), putIfAbsent: { json: encode(value, `the value of '${key}'`) } };
 }
 
-/** Has the key lose the value that it holds after `ttlMs` from now, or without that never. */
+/** Sets the current value to expire in `ttlMs`. Without `ttlMs`, removes its expiry. */
 export function touch(agent: string, key: string, o: Keeping = {}): Operation {
   return { ...kept(agent, key, o), touch: {} };
 }
 
-/** Deletes a key; deleting one that holds nothing makes a version too. */
+/** Deletes a key. This creates a version even if the key has no value. */
 export function remove(agent: string, key: string, { namespace }: Place = {}): Operation {
   return { namespace, agentId: agent, key, delete: {} };
 }
 
-/** Deletes every key of the agent that begins so, 10,000 at most; the commit answers which ones under `deleted`. */
+/** Deletes the agent's keys that start with `prefix`, up to 10,000. `Commit.deleted` lists them. */
 export function removeAll(agent: string, prefix = "", { namespace }: Place = {}): Operation {
   return { namespace, agentId: agent, key: prefix, deletePrefix: {} };
 }
 
 /**
- * Gives the key's list its next item, which is the key `itemKey(key, number)`.
+ * Appends an item to the key's list. The item is stored under `itemKey(key, number)`.
  *
- * The number is counted from 1 without a gap; it is the version that the commit answers for this.
+ * Items are numbered consecutively from 1. `Commit.versions` reports the number as this operation's version.
  */
 export function append(agent: string, key: string, value: unknown, o: Keeping = {}): Operation {
   return { ...kept(agent, key, o), append: encode(value, `the value of '${key}'`) };
 }
 
-/** Adds exactly, without reading first: a number, or each number of an object to the one at its place. */
+/** Atomically increments a number, using exact arithmetic. If `amount` is an object, increments each field. */
 export function add(agent: string, key: string, amount: unknown, { namespace }: Place = {}): Operation {
   return { namespace, agentId: agent, key, add: encode(amount, `the value of '${key}'`) };
 }
 
-/** Changes the value by a JSON Merge Patch (RFC 7396); where there is none, an empty object. */
+/** Applies a JSON Merge Patch (RFC 7396). A missing value is treated as an empty object. */
 export function mergePatch(agent: string, key: string, patch: unknown, { namespace }: Place = {}): Operation {
   return { namespace, agentId: agent, key, mergePatch: encode(patch, `the patch of '${key}'`) };
 }
 
-/** Changes the value by a JSON Patch (RFC 6902). A step that does not fit, a failed test too, refuses the transaction. */
+/** Applies a JSON Patch (RFC 6902). If any step fails, including a `test`, the transaction is rejected. */
 export function jsonPatch(agent: string, key: string, steps: readonly PatchStep[], { namespace }: Place = {}): Operation {
   return { namespace, agentId: agent, key, jsonPatch: encode(steps, `the patch of '${key}'`) };
 }
 
-/** The key's latest version, deletes counted, is this one; 0 = it was never written. */
+/** Requires the key's latest version, counting deletes, to equal `version`. 0 means never written. */
 export function versionIs(agent: string, key: string, version: number, { namespace }: Place = {}): Condition {
   return { namespace, agentId: agent, key, versionEquals: version };
 }
 
-/** The key holds a value. */
+/** Requires the key to have a value. */
 export function exists(agent: string, key: string, { namespace }: Place = {}): Condition {
   return { namespace, agentId: agent, key, exists: true };
 }
 
-/** The key holds no value. */
+/** Requires the key to have no value. */
 export function isAbsent(agent: string, key: string, { namespace }: Place = {}): Condition {
   return { namespace, agentId: agent, key, exists: false };
 }
 
-/** Nothing was written to the key after this commit; with an empty key, to no key of the agent, new ones included. */
+/**
+ * Requires that the key was not written after commit `since`. An empty `key` covers all of the agent's keys, even new
+ * ones.
+ */
 export function unchanged(agent: string, key: string, since: number, { namespace }: Place = {}): Condition {
   const about = { namespace, agentId: agent, key };
   return key === "" ? { ...about, agentUnchangedSince: since } : { ...about, unchangedSince: since };
 }
 
-/** The key under which an item of a list is read. */
+/** Returns the key under which a list item is stored. */
 export function itemKey(key: string, number: number): string {
   return `${key}/${String(number).padStart(19, "0")}`;
 }

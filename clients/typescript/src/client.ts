@@ -1,4 +1,4 @@
-/** The client: what most programs need. */
+/** The main client class. */
 
 import { untilAborted } from "./aborts.js";
 import type { Token } from "./admin.js";
@@ -23,21 +23,21 @@ import { Tools } from "./tools.js";
 import { Transaction, transact } from "./transaction.js";
 import type * as values from "./values.js";
 
-/** What a single write takes. */
+/** Options of `put` and `delete`. */
 export interface WriteOptions extends RepeatableOptions {
-  /** Writes only if that is the key's version; 0 = it must be new. */
+  /** Throws `Conflict` unless the key has this version. 0 requires a key that was never written. */
   ifVersion?: number | undefined;
 }
 
-/** What a commit takes beside its operations. */
+/** Options of `commit`. */
 export interface CommitOptions extends CallOptions {
-  /** Nothing is applied unless all of these hold. */
+  /** Preconditions. If one is false, nothing is applied and the call throws `Conflict`. */
   require?: readonly Condition[] | undefined;
-  /** Nothing is applied unless this lease is still held. */
+  /** A lease that must still be held. Otherwise nothing is applied and the call throws `Fenced`. */
   fence?: values.Lease | undefined;
-  /** Recorded as what the caller had read. */
+  /** The read set to record with the commit. It is not checked. */
   reads?: readonly values.Read[] | undefined;
-  /** The transaction id, made by `newId` and kept by the caller: sent again under it, the same is answered as the first time. */
+  /** The transaction id, from `newId`. A retry with the same id returns the first result. */
   id?: string | undefined;
   actor?: string | undefined;
   traceId?: string | undefined;
@@ -45,9 +45,9 @@ export interface CommitOptions extends CallOptions {
 }
 
 /**
- * A client of a cluster: every call finds a node that can answer it, within its time.
+ * A client for a Statehouse cluster. Calls retry and fail over between nodes until their timeout.
  *
- * Nothing is sent before the first call, and nothing is to be closed. One client per process and cluster is enough.
+ * The client connects on the first call and does not need to be closed. Share one client per process and cluster.
  */
 export class Statehouse {
   private readonly calls: Calls;
@@ -57,16 +57,16 @@ export class Statehouse {
   }
 
   /**
-   * This client in another namespace, on another timeline, with another time per call, or for another actor.
+   * Returns a view of this client with a different namespace, timeline, timeout or actor.
    *
-   * A timeline is looked for by its name in the namespace that the client works in then.
+   * The timeline name is resolved in the view's namespace.
    */
   with(options: ViewOptions): Statehouse {
     const view: Statehouse = Object.create(Statehouse.prototype);
     return Object.assign(view, { calls: new Calls(changedOptions(this.calls.options, options)) });
   }
 
-  /** What a key holds; or held right after the commit `at`, at the time `at`, or as its `version`. */
+  /** Returns the entry for a key: the current one, the one as of `at` (a commit or a time), or a given `version`. */
   async get<T = Json>(
     agent: string,
     key: string,
@@ -84,7 +84,7 @@ export class Statehouse {
     return whole(this.calls, namespace, answer.parts, answers.entry<T>(key, answer, answer.readTs), o);
   }
 
-  /** What some keys of an agent hold, in their order and all as of one moment: one call for up to 1,000. */
+  /** Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request. */
   async getMany<T = Json>(agent: string, keys: Iterable<string>, o: ReadingOptions = {}): Promise<values.Entry<T>[]> {
     if (typeof keys === "string") {
       // Its letters would be taken for keys.
@@ -93,20 +93,21 @@ export class Statehouse {
     return getMany(this.calls, agent, [...keys], o);
   }
 
-  /** Writes one value. */
+  /** Writes a value. Throws `Conflict` if `ifVersion` is set and is not the key's version. */
   async put(agent: string, key: string, value: unknown, o: WriteOptions & Keeping = {}): Promise<values.Commit> {
     return this.commit([put(agent, key, value, o)], { ...o, require: version(agent, key, o) });
   }
 
-  /** Deletes one key; what it held stays in its history. */
+  /** Deletes a key. Its earlier values remain in the history. */
   async delete(agent: string, key: string, o: WriteOptions & Place = {}): Promise<values.Commit> {
     return this.commit([remove(agent, key, o)], { ...o, require: version(agent, key, o) });
   }
 
   /**
-   * Applies operations atomically, and once however often they are sent.
+   * Commits the operations atomically. Retries never apply them twice.
    *
-   * One commit takes up to 50,000 operations and about 400 MiB, and 64 MiB per value; a large one is uploaded first.
+   * A commit can hold 50,000 operations and about 400 MiB, with up to 64 MiB per value. A large commit is uploaded
+   * first.
    */
   async commit(operations: readonly Operation[], o: CommitOptions = {}): Promise<values.Commit> {
     const { namespace, actor } = this.calls.options;
@@ -114,36 +115,36 @@ export class Statehouse {
     return commit(this.calls, o.id ?? newId(), transaction(namespace, operations, terms), o);
   }
 
-  /** Reads and writes that become one commit with `commit()`, if nothing that was read has changed. */
+  /** Starts an optimistic transaction. Its `commit()` succeeds only if nothing that it read has changed. */
   transaction(o: CallOptions = {}): Transaction {
     return new Transaction(this.calls, o);
   }
 
   /**
-   * Runs `work` in a transaction, commits it, and after a conflict does both again, until the time of a call is over.
+   * Runs `work` in a transaction, commits it and returns its result, retrying on conflict until the timeout.
    *
-   * It must have no other effects than through its transaction.
+   * `work` may run several times, so it must have no side effects outside the transaction.
    */
   transact<T>(work: (transaction: Transaction) => Promise<T> | T, o: CallOptions = {}): Promise<T> {
     return transact(this.calls, work, o);
   }
 
-  /** The outcome of a transaction id. Changes nothing: "unknown" may still become "committed". */
+  /** Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed". */
   async fate(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return answers.fate(id, await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o));
   }
 
-  /** Resolves the id of a commit or a revert: one without an outcome is aborted for good. */
+  /** Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently. */
   async resolve(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return answers.fate(id, await this.calls.ask("StatehouseService/ResolveTransaction", { txnId: id }, o, { id }));
   }
 
-  /** The keys of an agent that begin so, with what they hold, in ascending order unless said and all as of one moment. */
+  /** Yields the agent's entries whose keys start with `prefix`, from one snapshot. The default order is ascending. */
   scan<T = Json>(agent: string, prefix = "", o: ScanOptions = {}): AsyncGenerator<values.Entry<T>, void, undefined> {
     return scan(this.calls, agent, prefix, o);
   }
 
-  /** The keys of an agent that begin so, in ascending order and all as of one moment. */
+  /** Yields the agent's keys that start with `prefix`, in ascending order and from one snapshot. */
   async *keys(agent: string, prefix = "", o: ReadingOptions = {}): AsyncGenerator<string, void, undefined> {
     const request = { namespace: this.calls.options.namespace, agentId: agent, prefix };
     for await (const page of pages(this.calls, "StatehouseService/ListKeys", request, o)) {
@@ -151,7 +152,7 @@ export class Statehouse {
     }
   }
 
-  /** The agents of the namespace that have ever been written to. */
+  /** Yields the agents in the namespace that have ever been written to. */
   async *agents(prefix = "", o: CallOptions = {}): AsyncGenerator<string, void, undefined> {
     const request = { namespace: this.calls.options.namespace, prefix };
     for await (const page of pages(this.calls, "StatehouseService/ListAgents", request, o)) {
@@ -159,30 +160,31 @@ export class Statehouse {
     }
   }
 
-  /** All namespaces that have ever been written to. */
+  /** Lists the namespaces that have ever been written to. */
   async namespaces(o: CallOptions = {}): Promise<string[]> {
     return (await this.calls.ask("StatehouseService/ListNamespaces", {}, o)).namespaces;
   }
 
   /**
-   * The events of an agent, or with "" of all agents of the namespace, in the order of their commits.
+   * Yields the events of an agent, or of the namespace if `agent` is "", in commit order. Nothing is re-executed.
    *
-   * They are fetched as they are read. When the node that sends them dies, another one goes on without a gap or a duplicate.
+   * Events are streamed on demand. If the node fails, the stream resumes on another node without gaps or duplicates.
    */
   replay(agent = "", o: history.ReplayOptions = {}): AsyncGenerator<values.Event, void, undefined> {
     return history.replay(this.calls, agent, o);
   }
 
   /**
-   * Every commit of an agent, or with "" of all agents, from now on or after the commit `after`, as it happens.
+   * Subscribes to the commits of an agent, or of the namespace if `agent` is "". Starts now, or after the commit
+   * `after`.
    *
-   * What commits after this has answered is delivered, once and in order, whatever node dies.
+   * Every matching commit made after the promise resolves is delivered once and in order, even across node failures.
    */
   watch(agent = "", o: history.WatchOptions = {}): Promise<history.Watch> {
     return history.Watch.open(this.calls, agent, o);
   }
 
-  /** The versions of a key, newest first. */
+  /** Yields the versions of a key, newest first. */
   async *versions(agent: string, key: string, o: CallOptions = {}): AsyncGenerator<values.KeyVersion, void, undefined> {
     const { namespace } = this.calls.options;
     const request = { namespace, agentId: agent, key, values: true };
@@ -193,7 +195,7 @@ export class Statehouse {
     }
   }
 
-  /** The keys of an agent that differ between two moments, each with a JSON Patch. */
+  /** Returns the agent's keys that differ between `before` and `after`, each with a JSON Patch. */
   diff(
     agent: string,
     o: { key?: string | undefined; before: Moment; after?: Moment | undefined } & CallOptions,
@@ -202,85 +204,87 @@ export class Statehouse {
   }
 
   /**
-   * Puts a key, or with "" a whole agent, back to what it was, as a new commit; what is in history stays there.
+   * Restores a key, or the whole agent if `key` is "", to an earlier state in a new commit. History is not rewritten.
    *
-   * Another writer meanwhile is a conflict; then it is tried again, but with an `id` of the caller's.
+   * A concurrent write causes a conflict, which is retried automatically unless the caller supplies `id`.
    */
   revert(agent: string, key: string, o: history.RevertOptions): Promise<values.Revert> {
     return history.revert(this.calls, agent, key, o);
   }
 
-  /** What a transaction wrote and what it had read, as it was then; with `later` also who had read what it wrote. */
+  /**
+   * Returns a transaction's writes, and its reads with the values that it saw. `later` adds the readers of its writes.
+   */
   explain(what: history.Subject, o: { later?: boolean | undefined } & CallOptions = {}): Promise<values.Explanation> {
     return history.explain(this.calls, what, o);
   }
 
-  /** When an agent, or with "" all of the namespace, committed how much, in equal spans of time. Reads no values. */
+  /** Counts the commits of an agent, or of the namespace if `agent` is "", in equal time buckets. Reads no values. */
   activity(agent = "", o: history.ActivityOptions = {}): Promise<values.Activity> {
     return history.activity(this.calls, agent, o);
   }
 
-  /** Effects that happen once, however many callers ask for them; claimed in the name of `holder`. */
+  /** Returns the API for running side effects at most once. Claims are made in the name of `holder`. */
   tools(holder: string): Tools {
     return new Tools(this.calls, holder);
   }
 
-  /** Leases with fencing tokens, taken in the name of `holder`. */
+  /** Returns the API for leases with fencing tokens, held in the name of `holder`. */
   leases(holder: string): Leases {
     return new Leases(this.calls, holder);
   }
 
-  /** Approvals of what an agent wants to do, requested in the name of `requester`. */
+  /** Returns the API for approvals, requested in the name of `requester`. */
   approvals(requester: string): Approvals {
     return new Approvals(this.calls, requester);
   }
 
-  /** Branches of the namespace. */
+  /** The API for timelines, which are branches of the namespace. */
   get timelines(): Timelines {
     return new Timelines(this.calls);
   }
 
-  /** What agents may spend, and have spent. */
+  /** The API for spending limits and usage. */
   get budgets(): Budgets {
     return new Budgets(this.calls);
   }
 
-  /** Sessions of typed events, with their tokens and cost. */
+  /** The API for sessions: logs of typed events with token and cost totals. */
   get sessions(): Sessions {
     return new Sessions(this.calls);
   }
 
-  /** State documents of agents, guilds and all. */
+  /** The API for agent, guild and global state documents. */
   get documents(): Documents {
     return new Documents(this.calls);
   }
 
-  /** Asks a method of the agent layer by name that changes nothing, such as `get_user`. */
+  /** Calls a read-only method of the agent layer by name, such as `get_user`. */
   query<T = Json>(method: string, params: Readonly<Record<string, unknown>> = {}, o: CallOptions = {}): Promise<T> {
     return this.calls.query(method, params, o);
   }
 
-  /** Calls any method of the agent layer by name, once however often it has to be sent. */
+  /** Calls any method of the agent layer by name. Retries never apply it twice. */
   execute<T = Json>(method: string, params: Readonly<Record<string, unknown>> = {}, o: RepeatableOptions = {}): Promise<T> {
     return this.calls.execute(method, params, o);
   }
 
-  /** `ok` when a node serves. */
+  /** Returns "ok" if a node is serving. */
   async health(o: CallOptions = {}): Promise<string> {
     return (await this.calls.ask("StatehouseService/Health", {}, o)).status;
   }
 
-  /** The release of the node that answers, and the commit it was built from. */
+  /** Returns the responding node's version and the Git commit from which it was built. */
   async version(o: CallOptions = {}): Promise<{ version: string; gitSha: string }> {
     return this.calls.ask("StatehouseService/Version", {}, o);
   }
 
-  /** Who belongs to the cluster, who leads it, and how far it is. */
+  /** Returns the cluster's members, leader and replication progress. */
   async cluster(o: CallOptions = {}): Promise<values.ClusterStatus> {
     return answers.cluster(await this.calls.ask("ClusterService/GetClusterStatus", {}, o));
   }
 
-  /** The token that the client shows, with what it grants and when it ends; undefined = the cluster asks for none. */
+  /** Returns the grants and expiry of the client's token, or undefined if authentication is off. */
   async ownToken(o: CallOptions = {}): Promise<Token | undefined> {
     const { token } = await this.calls.ask("CallerService/GetCaller", {}, o);
     return token === undefined ? undefined : answers.token(token);

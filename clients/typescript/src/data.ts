@@ -6,7 +6,7 @@ const HEAD = /^data:[^,]*;base64,/;
 /** So many characters are made at once. */
 const CHUNK = 8192;
 
-/** A value that stands for bytes of a type such as `image/png`; `dataBytes` gives them back. */
+/** Encodes bytes with a media type such as `image/png` as a data URL. `dataBytes` decodes it. */
 export function dataUrl(content: Uint8Array, contentType = "application/octet-stream"): string {
   if (!TYPE.test(contentType)) {
     throw new TypeError(`contentType is '${contentType}'; write one such as image/png`);
@@ -18,7 +18,7 @@ export function dataUrl(content: Uint8Array, contentType = "application/octet-st
   return `data:${contentType};base64,${btoa(text)}`;
 }
 
-/** The bytes that a value stands for. */
+/** Decodes a data URL created by `dataUrl`. Throws `TypeError` for other values. */
 export function dataBytes(value: unknown): Uint8Array {
   if (typeof value !== "string" || !HEAD.test(value)) {
     throw new TypeError("this value does not stand for bytes");

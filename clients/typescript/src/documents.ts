@@ -1,34 +1,34 @@
-/** State documents of agents, guilds and all: one JSON object each, with a version that every change counts up. */
+/** State documents: one versioned JSON object per agent, per guild (a group of agents), and per namespace. */
 
 import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
 import type { Json } from "./json.js";
 import { fences } from "./leases.js";
 import type { Lease, PatchStep } from "./values.js";
 
-/** A state document, or what it holds at a path. */
+/** A state document, or the part of it at a path. */
 export interface StateDocument {
   readonly value: Json;
-  /** Counted up by each change; 0 = there is none. */
+  /** Increases with each change; 0 if the document does not exist. */
   readonly version: number;
   readonly time: Date;
   readonly isLatest: boolean;
 }
 
-/** What is read of a document. */
+/** Options for reading a document. `version` or `at` selects a historical state. */
 export interface DocumentMoment extends CallOptions {
-  /** A place in it such as `$.plan.steps`; all of it unless said. */
+  /** Selects a part of the document, such as `$.plan.steps`. Default: the whole document. */
   path?: string | undefined;
   version?: number | undefined;
   at?: Date | undefined;
 }
 
-/** How a document is changed. */
+/** Options for updating a document. */
 export interface DocumentChange extends RepeatableOptions {
-  /** A place in it such as `$.plan.steps`; all of it unless said. */
+  /** Selects a part of the document, such as `$.plan.steps`. Default: the whole document. */
   path?: string | undefined;
-  /** Refused with `Conflict` when it has another version. */
+  /** Throws `Conflict` unless the document has this version. */
   ifVersion?: number | undefined;
-  /** Refused with `Fenced` unless this lease is still held. */
+  /** Throws `Fenced` unless this lease is still held. */
   fence?: Lease | undefined;
 }
 
@@ -39,65 +39,65 @@ interface Told {
   readonly is_latest?: boolean;
 }
 
-/** Names the documents, and pauses and restores guilds. */
+/** Gives access to state documents, and pauses, checkpoints and restores guilds (groups of agents). */
 export class Documents {
   constructor(private readonly calls: Calls) {}
 
-  /** The document of an agent of a guild. */
+  /** Returns a handle to the document of an agent in a guild. */
   agent(guild: string, agent: string): DocumentAccess {
     return new DocumentAccess(this.calls, { state_owner: "agent", guild_id: guild, agent_id: agent });
   }
 
-  /** The document of a guild. */
+  /** Returns a handle to the shared document of a guild. */
   guild(guild: string): DocumentAccess {
     return new DocumentAccess(this.calls, { state_owner: "guild", guild_id: guild });
   }
 
-  /** The document of all. */
+  /** Returns a handle to the global document. */
   everyone(): DocumentAccess {
     return new DocumentAccess(this.calls, { state_owner: "global" });
   }
 
-  /** Refuses all changes of a guild's documents until `resume`. */
+  /** Rejects all changes to a guild's documents until `resume` is called. */
   async pause(guild: string, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("guild.pause", { guild_id: guild }, o);
   }
 
-  /** Takes changes again. */
+  /** Allows changes to a paused guild's documents again. */
   async resume(guild: string, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("guild.resume", { guild_id: guild }, o);
   }
 
-  /** Names this moment of a guild's documents. */
+  /** Creates a named checkpoint of a guild's documents. */
   async checkpoint(guild: string, name: string, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("guild.checkpoint", { guild_id: guild, name }, o);
   }
 
-  /** Puts all documents of a guild back to a named moment; what was in between stays in the history. */
+  /** Restores all of a guild's documents to a checkpoint. The intervening versions remain in the history. */
   async restore(guild: string, name: string, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("guild.restore", { guild_id: guild, name }, o);
   }
 }
 
-/** Reads and changes one document. */
+/** Reads and updates one document. */
 export class DocumentAccess {
   constructor(
     private readonly calls: Calls,
     private readonly owner: Params,
   ) {}
 
-  /** The document, or what it holds at a path; now, as of a version, or as of a time. */
+  /** Returns the document, or its part at `path`. `version` or `at` selects a historical state. */
   async get(o: DocumentMoment = {}): Promise<StateDocument> {
     const asked = { ...this.owner, state_path: o.path, version: o.version, timestamp: o.at?.getTime() };
     return documentOf(await this.calls.query("state.fetch", asked, o));
   }
 
-  /** Changes it by a JSON Merge Patch: members are replaced, and taken away by null. */
+  /** Applies a JSON Merge Patch (RFC 7396): given fields are replaced, and null removes a field. */
   merge(patch: Readonly<Record<string, unknown>>, o: DocumentChange = {}): Promise<StateDocument> {
     return this.update({ update_format: "json-merge-patch", state_update: patch }, o);
   }
 
-  /** Changes it by a JSON Patch (RFC 6902); if a step does not fit, nothing is changed. */
+  /** Applies a JSON Patch (RFC 6902) atomically. If any step fails, the document is unchanged. */
   patch(steps: readonly PatchStep[], o: DocumentChange = {}): Promise<StateDocument> {
     return this.update({ update_format: "json-patch", state_update: { operations: steps } }, o);
   }
@@ -112,7 +112,7 @@ export class DocumentAccess {
     return documentOf(await this.calls.execute("state.load", { ...this.owner, state: value, version }, o));
   }
 
-  /** Takes the document away; its versions stay in the history. */
+  /** Deletes the document. Its versions remain in the history. */
   async remove(o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("state.remove", this.owner, o);
   }

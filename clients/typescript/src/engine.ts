@@ -1,6 +1,5 @@
 /**
- * The client of the agent engine as it was published before: 25 methods over JSON-RPC. Programs written for it run with only the
- * name of the package changed.
+ * A drop-in replacement for the published agent engine client: 25 methods over JSON-RPC. Only the package name changes.
  */
 
 import { authorization, isExposed, type Options, parsed, variable } from "./options.js";
@@ -95,13 +94,13 @@ export interface Channel extends EntityBase {
 export interface StateEngineClientOptions {
   /** The HTTP address of a node, such as http://127.0.0.1:3030. */
   url: string;
-  /** An access token, where the cluster asks for one. It is never sent in clear text to another machine. STATEHOUSE_TOKEN. */
+  /** An access token, never sent in clear text to another machine. Default: STATEHOUSE_TOKEN. */
   token?: string | undefined;
-  /** `default`. */
+  /** Default: `default`. */
   namespace?: string | undefined;
 }
 
-/** What `StateEngineClient` throws when the answer has a status of HTTP that is no success. */
+/** Thrown by `StateEngineClient` when the response has an HTTP error status. */
 export class HttpError extends Error {
   override name = "HttpError";
 
@@ -110,7 +109,7 @@ export class HttpError extends Error {
   }
 }
 
-/** What `StateEngineClient` throws when the engine refuses a call; `data` says more where the engine does. */
+/** Thrown by `StateEngineClient` when the engine rejects a call. `data` may hold details. */
 export class JsonRpcError extends Error {
   override name = "JsonRpcError";
 
@@ -128,7 +127,7 @@ interface Answer {
   readonly error?: { readonly message: string; readonly code: number; readonly data?: unknown };
 }
 
-/** Users, channels, sessions, goals, tool executions and memories. STATEHOUSE_TIMELINE names the timeline that it works on. */
+/** Manages users, channels, sessions, goals, tool executions and memories. STATEHOUSE_TIMELINE selects the timeline. */
 export class StateEngineClient {
   private readonly url: string;
   private readonly headers: Readonly<Record<string, string>>;

@@ -1,21 +1,19 @@
-/**
- * Everything that can go wrong. Three failures of a call are to be told apart: `Refused`, `Unavailable` and `OutcomeUnknown`.
- */
+/** Errors of the client. Callers should distinguish three kinds: `Refused`, `Unavailable` and `OutcomeUnknown`. */
 
-/** The base of all errors of this package. */
+/** Base class of this package's errors. */
 export class StatehouseError extends Error {
   override name = "StatehouseError";
-  /** The result of an effect that `once` ran, when it could not be recorded: this is the only copy. */
+  /** The result of a tool that `once` ran but could not record. This is the only copy. */
   declare readonly output?: unknown;
 }
 
-/** What the server adds to a refusal, such as the key and its current version. */
+/** Additional fields of a refusal, such as the key and its current version. */
 export type Details = Readonly<Record<string, string>>;
 
 /**
- * The server refused the call. Nothing was applied; the same call again is refused again.
+ * The server rejected the request. Nothing was applied, and an identical retry is rejected too.
  *
- * `code` says why. Most codes have a class of their own.
+ * `code` identifies the reason. Most codes have their own subclass.
  */
 export class Refused extends StatehouseError {
   override name = "Refused";
@@ -29,97 +27,98 @@ export class Refused extends StatehouseError {
   }
 }
 
-/** A condition did not hold at the moment of commit, such as that a key which was read has not changed. */
+/** A precondition failed at commit time, for example because a key changed after it was read. */
 export class Conflict extends Refused {
   override name = "Conflict";
 
-  /** The version that the key of the condition has now; undefined when it was no condition on one. */
+  /** The current version of the conflicting key, or undefined if the condition was not on a single key. */
   get currentVersion(): number | undefined {
     const version = this.details.current_version;
     return version === undefined ? undefined : Number(version);
   }
 }
 
-/** The lease is no longer the caller's, or the approval cannot be used; then the detail `reason` says why. */
+/** The caller has lost the lease, or the approval cannot be used. For approvals, see `details.reason`. */
 export class Fenced extends Refused {
   override name = "Fenced";
 }
 
-/** The call has a part that the server cannot take; the message names it. */
+/** The request has an invalid argument, which the message identifies. */
 export class InvalidRequest extends Refused {
   override name = "InvalidRequest";
 }
 
-/** Something is larger than it may be. The details are `limit`, `max` and `actual`. */
+/** The request exceeds a size limit. `details` contains `limit`, `max` and `actual`. */
 export class LimitExceeded extends Refused {
   override name = "LimitExceeded";
 }
 
-/** The namespace or a budget has too little left. */
+/** The request would exceed a namespace quota or a budget. */
 export class QuotaExceeded extends Refused {
   override name = "QuotaExceeded";
 }
 
-/** The disks of the cluster are full. Deletes are still taken. */
+/** The cluster is out of disk space. Deletes are still accepted. */
 export class StorageFull extends Refused {
   override name = "StorageFull";
 }
 
-/** A patch or a sum does not fit the value that it found. */
+/** A patch or an increment cannot be applied to the current value. */
 export class NotApplicable extends Refused {
   override name = "NotApplicable";
 }
 
-/** A rule of sessions, tools, approvals or budgets is broken, such as that an id is used once. */
+/** The request violates a rule of sessions, tools, approvals or budgets, for example by reusing an id. */
 export class RuleBroken extends Refused {
   override name = "RuleBroken";
 }
 
-/** What was asked for is not there. */
+/** The requested resource does not exist. */
 export class NotFound extends Refused {
   override name = "NotFound";
 }
 
-/** Retention has erased that history. The detail `oldest_commit_ts` names the oldest one that is left. */
+/** Retention has erased the requested history. `details.oldest_commit_ts` is the oldest readable commit. */
 export class Compacted extends Refused {
   override name = "Compacted";
 }
 
-/** That moment has not come yet. */
+/** The requested commit or time is in the future. */
 export class FuturePoint extends Refused {
   override name = "FuturePoint";
 }
 
-/** The transaction id was used before for something else, was aborted, or is too old. */
+/** The transaction id was already used for a different request, was aborted, or has expired. */
 export class TransactionIdRefused extends Refused {
   override name = "TransactionIdRefused";
 }
 
-/** The caller shows no token, or one that the cluster does not know. */
+/** The access token is missing or invalid. */
 export class Unauthenticated extends Refused {
   override name = "Unauthenticated";
 }
 
-/** The caller's token does not grant this. The details are `role` and `namespace`. */
+/** The token does not permit this request. `details` contains `role` and `namespace`. */
 export class PermissionDenied extends Refused {
   override name = "PermissionDenied";
 }
 
-/** The node does not know the call: it is older than this client. */
+/** The node is too old to support the request. */
 export class Unsupported extends Refused {
   override name = "Unsupported";
 }
 
-/** No node could do it within the call's time. A write was certainly not applied. */
+/** No node could serve the request before the timeout. If it was a write, it was not applied. */
 export class Unavailable extends StatehouseError {
   override name = "Unavailable";
 }
 
 /**
- * A write was sent, and no node reported its outcome within the call's time.
+ * A write was sent, but no node reported its outcome before the timeout. It may have been applied.
  *
- * It may have been applied. The same call with this `id` is safe: it is applied once. Of a commit or a revert `resolve(id)` tells
- * too. It cannot of tools, leases, sessions, approvals and budgets, which commit under ids of their own.
+ * Retrying the call with this `id` is safe and never applies it twice. For a commit or a revert, `resolve(id)` also
+ * determines the outcome. `resolve` does not work for tools, leases, sessions, documents, approvals and budgets, which
+ * commit under internal ids.
  */
 export class OutcomeUnknown extends StatehouseError {
   override name = "OutcomeUnknown";
@@ -133,12 +132,12 @@ export class OutcomeUnknown extends StatehouseError {
   }
 }
 
-/** A value has a part that JSON cannot hold; the message names its place. Nothing was sent. */
+/** A value cannot be encoded as JSON and was not sent. The message gives the path of the offending part. */
 export class UnserializableValue extends StatehouseError {
   override name = "UnserializableValue";
 }
 
-/** An effect that should happen once has no result to give. `key` names the effect. */
+/** Base class of errors thrown when a tool call has no result to return. `key` identifies the call. */
 export class ToolError extends StatehouseError {
   override name = "ToolError";
 
@@ -151,7 +150,7 @@ export class ToolError extends StatehouseError {
   }
 }
 
-/** It was tried and failed; the message is what it failed with. */
+/** The tool ran and failed. The message is the recorded error. */
 export class EffectFailed extends ToolError {
   override name = "EffectFailed";
 }

@@ -1,4 +1,4 @@
-/** The past and the present as it happens: replay, watch, versions, differences, reverts and reasons. */
+/** History and change streams: replay, watch, versions, diff, revert and explain. */
 
 import { onAbort } from "./aborts.js";
 import * as answers from "./answers.js";
@@ -11,32 +11,32 @@ import { type Fresh, labels, type Moment, point, reading } from "./requests.js";
 import type { Activity, Event, ExplainedRead, Explanation, KeyDiff, LaterRead, PatchStep, Revert } from "./values.js";
 import type { Ask, DiffRequest, EventFilter, ExplainRequest, ReplayEvent } from "./wire.js";
 
-/** Which events a replay or a watch shows. */
+/** Filters for a replay or a watch. */
 export interface EventOptions extends CallOptions {
-  /** Only operations on keys that begin so. */
+  /** Only operations on keys with this prefix. */
   prefix?: string | undefined;
-  /** Only operations of this kind; expiries are deletes too. */
+  /** Only operations of this kind. "delete" includes expiries. */
   kind?: "put" | "delete" | "expiry" | undefined;
-  /** Only what this actor committed. */
+  /** Only commits by this actor. */
   actor?: string | undefined;
   labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** What a replay takes. Both ends are included. */
+/** Options of `replay`. Both bounds are inclusive. */
 export interface ReplayOptions extends EventOptions {
-  /** The first commit, or the time from which on. */
+  /** The first commit, or the start time. */
   from?: Moment | undefined;
-  /** The last commit, or the time until which. */
+  /** The last commit, or the end time. */
   to?: Moment | undefined;
   newestFirst?: boolean | undefined;
-  /** At most so many events. */
+  /** The maximum number of events. */
   limit?: number | undefined;
   fresh?: Fresh | undefined;
 }
 
-/** What a watch takes. */
+/** Options of `watch`. */
 export interface WatchOptions extends EventOptions {
-  /** Every commit after this one, such as an earlier watch's `resumeToken`; without it from now on. */
+  /** Starts after this commit, such as the `resumeToken` of an earlier watch. Default: new commits only. */
   after?: number | undefined;
 }
 
@@ -81,12 +81,12 @@ function filter(o: EventOptions): Ask<EventFilter> {
 }
 
 /**
- * Commits as they happen, each once and in order. It ends when it is closed or its loop is left.
+ * A stream that delivers each commit once, in order. It ends when it is closed or its loop exits.
  *
- * When no node can go on for as long as a call may take, it throws `Unavailable`; a new one after its `resumeToken` misses nothing.
+ * Throws `Unavailable` if no node can resume it within the timeout. A new watch after its `resumeToken` misses nothing.
  */
 export class Watch implements AsyncIterable<Event> {
-  /** The last commit that was delivered or passed over; `watch(agent, { after })` goes on behind it. */
+  /** The last commit that was delivered or filtered out. Pass it to `watch(agent, { after })` to resume. */
   resumeToken: number;
 
   private constructor(
@@ -99,7 +99,7 @@ export class Watch implements AsyncIterable<Event> {
     this.resumeToken = (first?.commitTs ?? position.next ?? 1) - 1;
   }
 
-  /** Begins a watch; whatever commits after this has answered is delivered. */
+  /** Opens a watch. Every matching commit made after the promise resolves is delivered. */
   static async open(calls: Calls, agent: string, o: WatchOptions): Promise<Watch> {
     const position = new WatchPosition({
       namespace: calls.options.namespace,
@@ -154,7 +154,7 @@ export class Watch implements AsyncIterable<Event> {
     }
   }
 
-  /** Ends the watch, also for a caller that is reading it. */
+  /** Closes the watch and ends any iteration in progress. */
   close(): void {
     this.aborter.abort(CLOSED);
   }
@@ -190,11 +190,11 @@ export async function diff(
   return found;
 }
 
-/** What a revert takes: to which moment, or to which version of a key. */
+/** Options of `revert`: either a commit or time (`to`), or a `version` of the key. */
 export type RevertOptions = ({ to: Moment; version?: never } | { version: number; to?: never }) &
   CallOptions & { id?: string | undefined };
 
-/** Puts a key, or a whole agent where none is named, back to what it was. */
+/** Restores a key, or the whole agent if `key` is empty, to an earlier state. */
 export async function revert(calls: Calls, agent: string, key: string, o: RevertOptions): Promise<Revert> {
   const request = {
     namespace: calls.options.namespace,
@@ -209,10 +209,10 @@ export async function revert(calls: Calls, agent: string, key: string, o: Revert
   return o.id === undefined ? untilNoConflict(calls.options, o.signal, () => ask(newId())) : ask(o.id);
 }
 
-/** A transaction, by its id or by a version of a key that it made. */
+/** Identifies a transaction by its id or by a key version that it created. */
 export type Subject = string | { readonly agent: string; readonly key: string; readonly version: number };
 
-/** What a transaction wrote and what it had read. With `later` also who had read what it wrote. */
+/** Returns a transaction's writes and reads. `later` adds the readers of its writes. */
 export async function explain(
   calls: Calls,
   what: Subject,
@@ -239,18 +239,18 @@ export async function explain(
   return { event: await wholeEvent(calls, first.event as ReplayEvent, o), reads, later };
 }
 
-/** Which time is looked at, with both ends, and how closely. */
+/** Options of `activity`. Both bounds are inclusive. */
 export interface ActivityOptions extends CallOptions {
-  /** The first commit, or the time from which on; without it the oldest such commit that can be read. */
+  /** The first commit, or the start time. Default: the oldest readable matching commit. */
   from?: Moment | undefined;
-  /** The last commit, or the time until which; without it the newest. */
+  /** The last commit, or the end time. Default: the newest commit. */
   to?: Moment | undefined;
-  /** Into how many spans of equal length that time is divided, up to 400; 1. */
+  /** The number of equal time buckets, up to 400. Default: 1. */
   spans?: number | undefined;
   fresh?: Fresh | undefined;
 }
 
-/** When an agent, or the namespace where none is named, committed how much. */
+/** Counts the commits of an agent, or of the namespace if `agent` is empty, over time. */
 export async function activity(calls: Calls, agent: string, o: ActivityOptions): Promise<Activity> {
   const request = {
     namespace: calls.options.namespace,

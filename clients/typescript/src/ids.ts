@@ -5,7 +5,7 @@ const COUNTER_MAX = 0xfff;
 let millis = 0;
 let counter = 0;
 
-/** Makes the id of a transaction. Kept by the caller before the commit, it makes a repetition harmless after a crash too. */
+/** Generates a transaction id. Persist it before committing to make a retry safe even after a crash. */
 export function newId(): string {
   const now = Date.now();
   if (now > millis) {

@@ -1,4 +1,4 @@
-/** The client of Statehouse, the replicated, transactional, versioned and replayable state store for AI agents. */
+/** TypeScript client for Statehouse, a replicated, transactional, versioned state store for AI agents. */
 
 export type { Token } from "./admin.js";
 export type { Approval, Approvals, Decision } from "./approvals.js";

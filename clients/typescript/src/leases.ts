@@ -1,4 +1,4 @@
-/** Leases on any number of resources at once: all or none, first come first served, over when their holder dies. */
+/** Leases on sets of resources. They are granted atomically, in FIFO order, and expire unless renewed. */
 
 import { unlessAborted } from "./aborts.js";
 import type { Calls, RepeatableOptions } from "./calls.js";
@@ -6,13 +6,13 @@ import { StatehouseError } from "./errors.js";
 import { waitTime } from "./options.js";
 import type { Lease } from "./values.js";
 
-/** How long a lease lasts unless it is renewed. */
+/** Options for acquiring or renewing a lease. */
 export interface LeaseOptions extends RepeatableOptions {
-  /** 30,000 unless said. */
+  /** The time until the lease expires unless it is renewed. Default: 30,000. */
   ttlMs?: number | undefined;
 }
 
-/** A lease as calls of the agent layer name it. */
+/** A resource and its fencing token, as the agent layer takes them. */
 export interface Fence {
   readonly resource: string;
   readonly token: number;
@@ -21,10 +21,10 @@ export interface Fence {
 const TTL_MS = 30_000;
 
 /**
- * Takes leases in a holder's name.
+ * Acquires, renews and releases leases on behalf of one holder.
  *
- * A lease can expire between the holder's check of the clock and its write. So name the lease with the write,
- * `commit([…], { fence: lease })`: it is refused with `Fenced` when another has taken it or its time is over.
+ * A lease can expire between a check and a write, so pass it with the write: `commit([…], { fence: lease })` throws
+ * `Fenced` if the lease has expired or was taken over.
  */
 export class Leases {
   constructor(
@@ -33,9 +33,9 @@ export class Leases {
   ) {}
 
   /**
-   * Takes all resources, waiting for them in their queues for `waitMs`, a day at most; undefined when that was not enough.
+   * Acquires all resources atomically, or returns undefined after waiting `waitMs` (one day at most).
    *
-   * A caller that aborts this gets the signal's reason at once, and what is granted after that is given back.
+   * Aborting rejects immediately with the signal's reason. A lease granted after that is released automatically.
    */
   acquire(
     resources: string | readonly string[],
@@ -44,7 +44,7 @@ export class Leases {
     return this.ask(resources, o, waitTime(o.waitMs ?? 0), false);
   }
 
-  /** Takes resources from their holders, who are fenced from now on. */
+  /** Acquires the resources immediately and fences their current holders. */
   async takeOver(resources: string | readonly string[], o: LeaseOptions = {}): Promise<Lease> {
     const lease = await this.ask(resources, o, 0, true);
     if (lease === undefined) {
@@ -74,13 +74,13 @@ export class Leases {
     return unlessAborted(signal, granted, (lease) => lease && this.release(lease));
   }
 
-  /** Makes a lease last anew; throws `Fenced` when it is not held any more. */
+  /** Extends a lease to `ttlMs` from now. Throws `Fenced` if it is no longer held. */
   async renew(lease: Lease, o: LeaseOptions = {}): Promise<void> {
     const params = { fences: fences(lease), holder: lease.holder, ttl_ms: Math.ceil(o.ttlMs ?? TTL_MS) };
     await this.calls.execute("lease.renew", params, o);
   }
 
-  /** Gives a lease back; throws `Fenced` when it is not held any more. */
+  /** Releases a lease. Throws `Fenced` if it is no longer held. */
   async release(lease: Lease, o: RepeatableOptions = {}): Promise<void> {
     await this.calls.execute("lease.release", { fences: fences(lease) }, o);
   }
@@ -91,7 +91,7 @@ export function leaseOf(holder: string, granted: readonly Fence[]): Lease {
   return { holder, tokens: Object.fromEntries(granted.map(({ resource, token }) => [resource, token])) };
 }
 
-/** What a call names a lease with. */
+/** Converts a lease to the `fences` parameter of the agent layer. */
 export function fences(lease: Lease | undefined): Fence[] | undefined {
   return lease && Object.entries(lease.tokens).map(([resource, token]) => ({ resource, token }));
 }

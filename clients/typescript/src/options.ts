@@ -1,4 +1,4 @@
-/** How a client finds the cluster, how it authenticates, and how long it waits. */
+/** Client configuration: addresses, authentication, timeouts and retries. */
 
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
@@ -6,18 +6,18 @@ import { MAIN } from "./placing.js";
 import { defaultAuthorities, type TlsFiles, tlsFetch } from "./tls.js";
 import { Nodes } from "./tries.js";
 
-/** What a client is opened with. What is left out comes from the environment, where there is one, or is the default. */
+/** Client options. Omitted options are read from the environment, if there is one, or take their defaults. */
 export interface StatehouseOptions {
   /**
-   * The HTTP addresses of the nodes, separated by commas: `localhost:3030` or `https://state.example.com`. With several the client
-   * survives the death of any node. STATEHOUSE_HTTP_URL; `localhost:3030`.
+   * Comma-separated HTTP addresses of the nodes, such as `localhost:3030` or `https://state.example.com`. List several
+   * to fail over between nodes. Default: STATEHOUSE_HTTP_URL, then `localhost:3030`.
    */
   addresses?: string | undefined;
-  /** STATEHOUSE_NAMESPACE; `default`. */
+  /** Default: STATEHOUSE_NAMESPACE, then `default`. */
   namespace?: string | undefined;
-  /** The timeline of the namespace to work on. STATEHOUSE_TIMELINE; `main`. */
+  /** The timeline to read and write. Default: STATEHOUSE_TIMELINE, then `main`. */
   timeline?: string | undefined;
-  /** An access token. It is never sent in clear text to another machine. STATEHOUSE_TOKEN. */
+  /** An access token, never sent in clear text to another machine. Default: STATEHOUSE_TOKEN. */
   token?: string | undefined;
   /** A file that holds the token, reloaded when it changes. Ignored if `token` is given. STATEHOUSE_TOKEN_FILE. */
   tokenFile?: string | undefined;
@@ -26,31 +26,31 @@ export interface StatehouseOptions {
    * STATEHOUSE_TLS_CA, which adds to the default CAs instead of replacing them.
    */
   tls?: TlsFiles | undefined;
-  /** The time of a call with all its tries. STATEHOUSE_TIMEOUT, in seconds or with a unit; 10,000. */
+  /** The timeout of a call, including retries. Default: STATEHOUSE_TIMEOUT (in seconds or with a unit), then 10,000. */
   timeoutMs?: number | undefined;
-  /** Who commits, as the history names it. */
+  /** The actor name recorded with each commit. */
   actor?: string | undefined;
   retry?: { [Name in keyof Retry]?: Retry[Name] | undefined } | undefined;
   /** Sends the requests. Default: the platform's `fetch`. */
   fetch?: Fetch | undefined;
 }
 
-/** What is needed of `fetch`: what platforms add to theirs is not. */
+/** The subset of `fetch` that the client needs, without platform extensions. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
-/** How a call is tried again; all times in milliseconds. */
+/** Retry policy. All durations are in milliseconds. */
 export interface Retry {
-  /** What one node may take of a call's time until its answer begins, and a second more for each MB of the request; 2,000. */
+  /** Timeout of one attempt until the response starts, extended by a second per MB of the request. Default: 2,000. */
   tryTimeoutMs: number;
-  /** The longest wait after every node was asked once; doubled each time; 10. */
+  /** Maximum backoff after the first round of attempts on all nodes. Doubles each round. Default: 10. */
   firstWaitMs: number;
-  /** 250. */
+  /** Upper limit of the backoff. Default: 250. */
   longestWaitMs: number;
-  /** How long a client that has never reached a node looks for one; 3,000. */
+  /** Timeout for the client's first successful connection to any node. Default: 3,000. */
   connectTimeoutMs: number;
 }
 
-/** The options in force. */
+/** The resolved configuration of a client. */
 export interface Options {
   readonly namespace: string;
   readonly timeline: string;
@@ -60,7 +60,7 @@ export interface Options {
   /** Returns the authorization header for the next request. */
   readonly headers: () => Readonly<Record<string, string>>;
   readonly fetch: Fetch;
-  /** What the client has found out about them is shared by its views. */
+  /** The known state of the nodes, shared by all views of the client. */
   readonly nodes: Nodes;
 }
 
@@ -74,7 +74,7 @@ const SCHEME = /^(authorization:\s*)?bearer\s+/i;
 const WAIT_MS_MAX = 86_400_000;
 const LOOPBACK = /^(localhost|.*\.localhost|127(\.\d{1,3}){3}|\[::1\])$/;
 
-/** What was given, else what the environment says, else the defaults. */
+/** Resolves each option from its argument, then the environment, then the default. */
 export function readOptions(given: StatehouseOptions): Options {
   if (typeof given !== "object" || typeof (given.addresses ?? "") !== "string") {
     // Programs without types would be sent to the default address.
@@ -121,10 +121,10 @@ function readRetry(given: StatehouseOptions["retry"]): Retry {
   };
 }
 
-/** What a view of a client may have otherwise. */
+/** The options that a view created by `with` can override. */
 export type ViewOptions = Pick<StatehouseOptions, "namespace" | "timeline" | "timeoutMs" | "actor">;
 
-/** These options with others in the place of some. */
+/** Returns a copy of the options with the overrides applied. */
 export function changedOptions(options: Options, changed: ViewOptions): Options {
   return {
     ...options,
@@ -148,7 +148,7 @@ function address(text: string): URL {
   return url;
 }
 
-/** The address that a text names, if it names one. */
+/** Parses a URL; returns undefined if it is invalid. */
 export function parsed(text: string): URL | undefined {
   try {
     return new URL(text);
@@ -202,7 +202,7 @@ function credentials(given: string | undefined, addresses: readonly URL[]): Read
   return token === "" ? {} : { authorization: `Bearer ${token}` };
 }
 
-/** Whether others can read on its way what is sent there. */
+/** Returns whether requests to the URL would leave this machine unencrypted. */
 export const isExposed = (url: URL): boolean => url.protocol === "http:" && !LOOPBACK.test(url.hostname);
 
 function requireSafe(token: string, addresses: readonly URL[]): void {
@@ -238,7 +238,7 @@ function positive(name: string, millis: number): number {
 
 const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1$/, "$2");
 
-/** A variable of the environment without blanks and quotes around it; empty where there is none, as in a browser. */
+/** Returns an environment variable, trimmed and unquoted; empty if it is unset or there is no environment. */
 export function variable(name: string): string {
   const scope = globalThis as { process?: { env?: Record<string, string | undefined> } };
   try {

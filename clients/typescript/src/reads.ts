@@ -9,15 +9,15 @@ import { type Fresh, type Listing, listing, type Moment, reading } from "./reque
 import type { Entry } from "./values.js";
 import type { Ask, Long, ReadOptions, ScanPrefixResponse, Calls as Wire } from "./wire.js";
 
-/** What a read takes. */
+/** Options of reads. */
 export interface ReadingOptions extends CallOptions {
-  /** Right after this commit, or at this time; without it now. */
+  /** Reads the state as of this commit or time. Default: the current state. */
   at?: Moment | undefined;
-  /** What the node must have applied before it answers; every acknowledged commit, unless said. */
+  /** The read consistency. Default: "linearizable". */
   fresh?: Fresh | undefined;
 }
 
-/** What a listing with values takes. */
+/** Options of `scan`. */
 export interface ScanOptions extends ReadingOptions, Listing {}
 
 const PAGE = 500;
@@ -30,7 +30,7 @@ export interface KeyName {
   readonly key: string;
 }
 
-/** What a key holds, or held; `gone` is a version whose value is known to be erased. */
+/** Reads one key. `gone` is a version whose value is known to be erased. */
 export async function get<T>(calls: Calls, name: KeyName, o: ReadingOptions, gone = 0): Promise<Entry<T>> {
   const { namespace, agent, key } = name;
   const request = { namespace, agentId: agent, key, options: reading(o.at, o.fresh) };
@@ -41,7 +41,7 @@ export async function get<T>(calls: Calls, name: KeyName, o: ReadingOptions, gon
   return whole(calls, namespace, answer.parts, entry, o, again);
 }
 
-/** What some keys of an agent hold, or held, all as of one moment. */
+/** Reads several keys of an agent from one snapshot. */
 export async function getMany<T>(calls: Calls, agent: string, keys: readonly string[], o: ReadingOptions): Promise<Entry<T>[]> {
   const found: Entry<T>[] = [];
   const { namespace } = calls.options;
@@ -69,7 +69,7 @@ export async function getMany<T>(calls: Calls, agent: string, keys: readonly str
   return found;
 }
 
-/** The keys of an agent that begin so, with what they hold. */
+/** Returns the agent's entries whose keys start with `prefix`. */
 export async function* scan<T>(
   calls: Calls,
   agent: string,
@@ -107,7 +107,7 @@ type Paged = {
   [M in keyof Wire]: Wire[M][1] extends { nextPageToken: string; readTs: Long } ? M : never;
 }[keyof Wire];
 
-/** The pages of a listing, all from one cut of the state. */
+/** Yields the pages of a listing, all from one snapshot. */
 export async function* pages<M extends Paged>(
   calls: Calls,
   method: M,

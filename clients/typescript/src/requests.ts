@@ -1,4 +1,4 @@
-/** What callers ask, as the messages of the contract. */
+/** Converts arguments to request messages. */
 
 import { type Condition, exists, type Operation, versionIs } from "./changes.js";
 import { encode } from "./json.js";
@@ -6,22 +6,25 @@ import type { Lease, Read } from "./values.js";
 import type * as wire from "./wire.js";
 import type { Ask } from "./wire.js";
 
-/** A point of the past: right after a commit, or the latest commit at or before a time. */
+/** A point in history: just after a commit, or the latest commit at or before a time. */
 export type Moment = number | Date;
 
-/** What a node must have applied before it answers: every acknowledged commit, at least this one, or whatever it has. */
+/**
+ * Read consistency. "linearizable" sees every acknowledged commit, a number sees at least that commit, and "local"
+ * reads whatever the node has applied.
+ */
 export type Fresh = "linearizable" | "local" | number;
 
-/** What a field of a listed object must be like, such as `["stars", ">=", 4]`; one that is not there is only unequal. */
+/** A filter on a top-level field of a value, such as `["stars", ">=", 4]`. A missing field matches only "!=". */
 export type FieldCondition = readonly [field: string, comparison: "==" | "!=" | "<" | "<=" | ">" | ">=", value: unknown];
 
-/** Which entries are listed, and in which order. */
+/** The order, limit and filters of a listing. */
 export interface Listing {
-  /** What comes first: the first key unless said, the last key, or what was written last. */
+  /** Ascending by key (the default), descending by key, or most recently written first. */
   order?: "firstKey" | "lastKey" | "newest" | undefined;
-  /** At most so many entries. */
+  /** The maximum number of entries. */
   limit?: number | undefined;
-  /** Only objects whose fields meet all of these. */
+  /** Only objects that match all of these conditions. */
   where?: readonly FieldCondition[] | undefined;
 }
 
@@ -40,7 +43,7 @@ const COMPARISONS: Readonly<Record<string, wire.Comparison>> = {
 };
 const LEASES = "@leases";
 
-/** How a read is to be answered. */
+/** Builds the read options of a request. */
 export function reading(at?: Moment, fresh: Fresh = "linearizable"): Ask<wire.ReadOptions> {
   const how = { ...point(at), parts: true };
   switch (fresh) {
@@ -61,7 +64,7 @@ export function point(at?: Moment): Ask<wire.Point> {
   return at === undefined ? {} : { commitTs: at };
 }
 
-/** What a listing is asked for; undefined when that is all there is, by key. */
+/** Builds the list options of a request; undefined for an unfiltered listing in key order. */
 export function listing({ order = "firstKey", limit, where = [] }: Listing): Ask<wire.ListOptions> | undefined {
   if (order === "firstKey" && limit === undefined && where.length === 0) {
     return undefined;
@@ -83,7 +86,7 @@ function known<T>(words: Readonly<Record<string, T>>, word: string, what: string
   return found;
 }
 
-/** What a commit carries beside its operations. */
+/** The preconditions and metadata of a commit. */
 export interface Terms {
   require?: readonly Condition[] | undefined;
   fence?: Lease | undefined;

@@ -1,4 +1,4 @@
-/** Sessions of typed events, with the tokens and the money that they took. */
+/** Sessions: append-only logs of typed events, with token and cost accounting. */
 
 import { untilAborted } from "./aborts.js";
 import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
@@ -12,7 +12,7 @@ import { utf8Length } from "./plan.js";
 import type { Lease } from "./values.js";
 import type { ValueParts } from "./wire.js";
 
-/** An exact amount of money: text such as "0.018", or a number that says the same. */
+/** An exact amount of money: a decimal string such as "0.018", or the equivalent number. */
 export type Money = string | number;
 
 /** A session of typed events. */
@@ -26,7 +26,7 @@ export interface SessionInfo {
   readonly writers: string;
 }
 
-/** What is told of an event beside its payload. */
+/** Usage and attribution recorded with an event. */
 export interface EventMetadata {
   tokensIn?: number | undefined;
   tokensOut?: number | undefined;
@@ -41,17 +41,17 @@ export interface EventMetadata {
 /** One event of a session. */
 export interface SessionEvent extends Readonly<EventMetadata> {
   readonly sessionId: string;
-  /** Counted from 1 without a gap. */
+  /** The position in the session, numbered consecutively from 1. */
   readonly sequence: number;
   readonly type: string;
   readonly payload: Json;
   readonly time: Date;
 }
 
-/** What the events of a session have come to; tokens and cost are those of requests to models and their answers. */
+/** The aggregate state of a session. Tokens and cost are summed over `llm_request` and `llm_response` events. */
 export interface SessionState {
   readonly sessionId: string;
-  /** The number of the newest event. */
+  /** The sequence number of the latest event. */
   readonly version: number;
   /** The latest payload of each type. */
   readonly data: Readonly<Record<string, Json>>;
@@ -63,35 +63,35 @@ export interface SessionState {
   readonly errors: number;
 }
 
-/** What a new session is. */
+/** Options for creating a session. */
 export interface NewSession extends CallOptions {
   /**
-   * It is used once; made up unless given. With the `id` of the `OutcomeUnknown` that a call without one ended with, no second
-   * session is made: if there is one, that is `RuleBroken`.
+   * The session id, which must never have been used. Default: generated. To retry after `OutcomeUnknown`, pass that
+   * error's `id`; if the session was created, the retry throws `RuleBroken` instead of creating another.
    */
   id?: string | undefined;
   name?: string | undefined;
   labels?: Readonly<Record<string, string>> | undefined;
   /**
-   * What a second writer does: appends too, is refused, or takes over and fences the first one. In the last two cases a writer
-   * opens the session with `openWriter` and names its lease with each event.
+   * The policy for a second writer: "append" allows it, "reject" refuses it, and "fenced" lets it take over and fence
+   * the first. With the last two, a writer calls `openWriter` and passes its lease with each event.
    */
   writers?: "append" | "reject" | "fenced" | undefined;
 }
 
-/** What an event is appended with. */
+/** Options for appending an event. */
 export interface AppendOptions extends EventMetadata, CallOptions {
-  /** The number of the last event; it is a conflict when another was appended meanwhile. */
+  /** Throws `Conflict` unless this is the sequence number of the last event. */
   expected?: number | undefined;
-  /** A writer's lease. */
+  /** The writer's lease, from `openWriter`. */
   fence?: Lease | undefined;
-  /** The transaction id of the append, kept by the caller to repeat it after a crash. */
+  /** The transaction id. Persist it to retry the append safely after a crash. */
   id?: string | undefined;
 }
 
-/** Which events of a session are read; both ends are included. */
+/** Filters for reading a session's events. The bounds are inclusive. */
 export interface EventsOptions extends CallOptions {
-  /** The number of the first one. */
+  /** The sequence number of the first event. */
   from?: number | undefined;
   types?: readonly string[] | undefined;
   since?: Date | undefined;
@@ -142,11 +142,11 @@ const PAGE = 1000;
 /** An event must fit a value of 1 MiB together with what the node adds. */
 const INLINE_BYTES_MAX = (1 << 20) - 64;
 
-/** Begins, fills and reads sessions. */
+/** Creates, appends to, reads and deletes sessions. */
 export class Sessions {
   constructor(private readonly calls: Calls) {}
 
-  /** Begins a session. */
+  /** Creates a session. */
   async create(o: NewSession = {}): Promise<SessionInfo> {
     const id = o.id ?? newId();
     const params = { id, name: o.name ?? "", labels: o.labels ?? {}, writers: o.writers ?? "append" };
@@ -155,12 +155,12 @@ export class Sessions {
     return session(await this.calls.execute("events.create_session", params, { signal: o.signal }, how));
   }
 
-  /** A session without its events. */
+  /** Returns the metadata of a session, without its events. */
   async get(id: string, o: CallOptions = {}): Promise<SessionInfo> {
     return session(await this.calls.query("events.get_session", { id }, o));
   }
 
-  /** Becomes the writer of a session. */
+  /** Acquires the session's writer lease. Pass it to `append` as `fence`. */
   async openWriter(id: string, writer: string, o: LeaseOptions & { waitMs?: number | undefined } = {}): Promise<Lease> {
     const waitMs = waitTime(o.waitMs ?? 0);
     const params = { id, writer, ttl_ms: Math.ceil(o.ttlMs ?? 30_000), wait_ms: waitMs };
@@ -169,9 +169,10 @@ export class Sessions {
   }
 
   /**
-   * Appends an event; the server gives it the next number and the time.
+   * Appends an event. The server assigns its sequence number and time.
    *
-   * Types that are counted: llm_request and llm_response (tokens and cost), tool_called, error. The payload may have 64 MiB.
+   * `llm_request` and `llm_response` events count toward tokens and cost; `tool_called` and `error` events are counted.
+   * The payload limit is 64 MiB.
    */
   async append(sessionId: string, type: string, payload: unknown = null, o: AppendOptions = {}): Promise<SessionEvent> {
     const params = {
@@ -202,7 +203,7 @@ export class Sessions {
     return event({ ...told, payload: decode(text) as Json });
   }
 
-  /** The events of a session. */
+  /** Yields the events of a session in order. */
   async *events(sessionId: string, o: EventsOptions = {}): AsyncGenerator<SessionEvent, void, undefined> {
     const params = { id: sessionId, limit: PAGE, types: o.types ?? [], from_time: o.since, to_time: o.until };
     let following: number | null | undefined = o.from ?? 1;
@@ -218,7 +219,7 @@ export class Sessions {
     }
   }
 
-  /** What the events have come to. */
+  /** Returns the session's totals and the latest payload of each event type. */
   async state(sessionId: string, o: CallOptions = {}): Promise<SessionState> {
     const told = await this.calls.query<ToldState>("events.state", { id: sessionId }, o);
     for (const [type, parts] of Object.entries(told.data_parts ?? {})) {
@@ -237,7 +238,9 @@ export class Sessions {
     };
   }
 
-  /** What a session took, in all or by each model, tool or worker; until a moment, too. Fractions are text, with every digit. */
+  /**
+   * Returns a session's usage, overall or by model, tool or worker, up to the time `at`. Fractions are exact strings.
+   */
   totals(
     sessionId: string,
     o: { by?: "all" | "model" | "tool" | "worker" | undefined; at?: Date | undefined } & CallOptions = {},

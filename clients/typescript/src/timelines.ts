@@ -1,4 +1,4 @@
-/** Timelines: branches of a namespace, to try something on real state and to merge it or throw it away. */
+/** Timelines: branches of a namespace for experimenting on real state, then merging or discarding the result. */
 
 import { time } from "./answers.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
@@ -12,26 +12,26 @@ import type { TimelineInfo } from "./wire.js";
 /** A branch of a namespace. */
 export interface Timeline {
   readonly name: string;
-  /** The name of the timeline that it was made from. */
+  /** The name of the timeline from which it was forked. */
   readonly parent: string;
-  /** The last commit of its parent that it has. */
+  /** The last commit that it inherits from its parent. */
   readonly forkTs: number;
-  /** The commit that made it. */
+  /** The commit that created it. */
   readonly createdTs: number;
   readonly created: Date;
-  /** When it is deleted by itself; undefined = never. */
+  /** When it is deleted automatically; undefined if it does not expire. */
   readonly ends: Date | undefined;
-  /** Whether tools may have new effects there. */
+  /** Whether tools may run new side effects on it. */
   readonly effects: boolean;
 }
 
-/** What a new timeline is. */
+/** Options for creating a timeline. */
 export interface NewTimeline extends RepeatableOptions {
-  /** It has what its parent held then; without it, what that holds now. */
+  /** The point in the parent's history at which to fork. Default: now. */
   at?: Moment | undefined;
-  /** After how long it is deleted by itself. */
+  /** The time until the timeline is deleted automatically. Default: never. */
   ttlMs?: number | undefined;
-  /** With `false` a tool that has no known result is refused there. */
+  /** If `false`, tool calls that have no recorded result are refused on the timeline. */
   effects?: boolean | undefined;
 }
 
@@ -41,41 +41,44 @@ export interface KeyOfAgent {
   readonly key: string;
 }
 
-/** A key that a timeline has changed and that its parent does not hold alike. */
+/** A key that was changed on a timeline and differs from the parent. */
 export interface TimelineChange extends KeyOfAgent {
-  /** On the timeline. */
+  /** The key's version on the timeline. */
   readonly version: number;
-  /** On its parent; 0 = it was never written there. */
+  /** The key's version on the parent; 0 if it was never written there. */
   readonly parentVersion: number;
-  /** Whether it holds nothing on the timeline. */
+  /** Whether the key has no value on the timeline. */
   readonly deleted: boolean;
-  /** How many items its list got on the timeline; 0 = it is no list, or was written by other means. */
+  /** The number of list items appended on the timeline; 0 if the key is not a list or was written in another way. */
   readonly appended: number;
-  /** Whether the parent has changed it too, since the timeline was made or last merged. */
+  /** Whether the parent also changed the key since the fork or the last merge. */
   readonly conflict: boolean;
 }
 
-/** As in git, "ours" is what the parent holds and "theirs" what the timeline holds. */
+/** Options of `merge`. As in Git, "ours" is the parent and "theirs" is the timeline. */
 export interface MergeOptions extends RepeatableOptions {
-  /** Only what this agent has changed is merged; the rest stays for later merges. */
+  /** Merges only this agent's changes and leaves the rest for later merges. */
   agent?: string | undefined;
-  /** What becomes of a key that both have changed. With "refuse", the default, nothing is merged, and `RuleBroken` names the key. */
+  /**
+   * Resolves keys that both sides changed. With "refuse", the default, nothing is merged and `RuleBroken` names the
+   * key.
+   */
   conflicts?: "refuse" | "ours" | "theirs" | undefined;
-  /** Keys that stay as the parent holds them, changed by both or not. */
+  /** Keys that keep the parent's value, whether or not they conflict. */
   ours?: readonly KeyOfAgent[] | undefined;
-  /** Keys that are taken as the timeline holds them. */
+  /** Keys that take the timeline's value. */
   theirs?: readonly KeyOfAgent[] | undefined;
-  /** Keys that get another value. */
+  /** Keys to set to an explicit value. */
   values?: readonly (KeyOfAgent & { readonly value: unknown })[] | undefined;
 }
 
-/** How much longer a merge may take than other calls: large values are looked at first. */
+/** Extra timeout for a merge, which first checks large values. */
 const CHECKED_MS = 10_000;
 
 /**
- * Makes, lists, compares, merges and deletes the timelines of the namespace.
+ * Creates, lists, compares, merges and deletes the timelines of the namespace.
  *
- * `db.with({ timeline: "try" })` is the client that works on one.
+ * To read and write on a timeline, use `db.with({ timeline: "try" })`.
  */
 export class Timelines {
   private readonly calls: Calls;
@@ -84,7 +87,7 @@ export class Timelines {
     this.calls = from.onMain();
   }
 
-  /** Makes a timeline of what the client's own one holds now, or held at a moment. Nothing is copied. */
+  /** Forks the client's timeline at its current state, or as of `at`. No data is copied. */
   async create(name: string, o: NewTimeline = {}): Promise<Timeline> {
     const withoutEffects = o.effects === false ? true : undefined;
     const parent = await this.from.timeline(o);
@@ -103,7 +106,7 @@ export class Timelines {
     }
   }
 
-  /** The timeline of a name; throws `NotFound` when there is none. */
+  /** Returns the named timeline. Throws `NotFound` if it does not exist. */
   async get(name: string, o: CallOptions = {}): Promise<Timeline> {
     return timeline(await this.find(name, o));
   }
@@ -112,13 +115,13 @@ export class Timelines {
     return this.calls.ask("TimelineService/GetTimeline", { namespace: this.calls.options.namespace, name }, o);
   }
 
-  /** All of them but main, by name. */
+  /** Lists all timelines except main, sorted by name. */
   async list(o: CallOptions = {}): Promise<Timeline[]> {
     const { namespace } = this.calls.options;
     return (await this.calls.ask("TimelineService/ListTimelines", { namespace }, o)).timelines.map(timeline);
   }
 
-  /** What was changed on a timeline since it was made, or last merged, and is not the same on its parent. */
+  /** Returns the keys that a timeline changed since its fork or last merge and that differ from its parent. */
   async compare(name: string, o: CallOptions = {}): Promise<TimelineChange[]> {
     const { namespace } = this.calls.options;
     const { number } = await this.find(name, o);
@@ -134,7 +137,7 @@ export class Timelines {
     }));
   }
 
-  /** Takes over into its parent what was changed on a timeline, in one transaction; answers how many keys that were. */
+  /** Merges a timeline's changes into its parent in one transaction, and returns the number of keys merged. */
   async merge(name: string, o: MergeOptions = {}): Promise<number> {
     const { number } = await this.find(name, o);
     const decisions = [
@@ -151,7 +154,7 @@ export class Timelines {
     return o.id === undefined ? untilNoConflict(this.calls.options, o.signal, () => ask(newId())) : ask(o.id);
   }
 
-  /** Deletes a timeline and all that was written on it. Refused while others were made from it. */
+  /** Deletes a timeline and its data. Refused while it has child timelines. */
   async delete(name: string, o: RepeatableOptions = {}): Promise<void> {
     const id = o.id ?? newId();
     try {
@@ -171,7 +174,7 @@ export class Timelines {
     }
   }
 
-  /** What all calls have that change something. */
+  /** Returns the fields common to all mutating requests. */
   private changing(txnId: string) {
     const { namespace, actor } = this.calls.options;
     return { namespace, txnId, origin: { actor } };

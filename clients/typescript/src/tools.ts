@@ -24,26 +24,26 @@ import { waitTime } from "./options.js";
 import { scan } from "./reads.js";
 import { transaction } from "./requests.js";
 
-/** How an effect is done once. */
+/** Options of `once`. */
 export interface OnceOptions extends CallOptions {
   /**
-   * The `id` of the `OutcomeUnknown` that the same call ended with, and no other: a claim that is made again under its id is granted
-   * again, so one that was kept over a crash would do the effect twice.
+   * Must come from the `OutcomeUnknown` that the same call has just thrown. A claim repeated under its id is granted
+   * again, so an id kept across a crash would run the effect twice.
    */
   id?: string | undefined;
-  /** Names the effect instead of tool and input. */
+  /** Identifies the call instead of the tool name and input. */
   key?: string | undefined;
-  /** How long to wait for another who is doing it; as long as a call may take, unless said. */
+  /** How long to wait for another worker that is running the tool. Default: the client's timeout. */
   waitMs?: number | undefined;
-  /** How long after its last renewal a caller counts as dead; 30,000. */
+  /** How long after its last heartbeat a worker counts as dead. Default: 30,000. */
   claimMs?: number | undefined;
-  /** How often an effect that threw may be tried in all; 1. */
+  /** The maximum number of attempts for an effect that throws. Default: 1. */
   attempts?: number | undefined;
-  /** How long after the first failure it may be tried again, and twice as long after each further one; 0. */
+  /** The backoff after the first failure, doubled after each further one. Default: 0. */
   retryAfterMs?: number | undefined;
   /** The effect is safe to repeat: it is retried once if its worker died or its outcome is unknown. */
   repeatable?: boolean | undefined;
-  /** The id of an approval that the effect needs and uses up. */
+  /** The id of an approval that the call requires and consumes. */
   approval?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Reads and writes that become one commit, valid only if nothing that was read has changed meanwhile. */
+/** Optimistic transactions, which commit only if nothing that they read has changed. */
 
 import type { CallOptions, Calls } from "./calls.js";
 import * as changes from "./changes.js";
@@ -12,11 +12,11 @@ import { entries, get, type KeyName, pages } from "./reads.js";
 import { transaction } from "./requests.js";
 import type { Commit, Entry, Lease, Read } from "./values.js";
 
-/** All reads see one moment, that of the first; writes are kept here until the commit. */
+/** An optimistic transaction. The first read fixes the snapshot, and writes are buffered until the commit. */
 export class Transaction {
-  /** The id it is committed under. */
+  /** The transaction id. */
   readonly id = newId();
-  /** The answer, once it is committed. */
+  /** The result of the commit; undefined until then. */
   result: Commit | undefined;
 
   private readonly reads = new Map<string, Entry<unknown> & KeyName>();
@@ -32,7 +32,7 @@ export class Transaction {
     private readonly o: CallOptions,
   ) {}
 
-  /** What the transaction has staged for a key, or else what it held at the moment of the first read. */
+  /** Returns the value staged for a key in this transaction, or else its entry in the snapshot. */
   async get<T = Json>(agent: string, key: string, place: Place = {}): Promise<Entry<T>> {
     this.requireOpen();
     const name = { namespace: place.namespace ?? this.home, agent, key };
@@ -86,9 +86,10 @@ export class Transaction {
   }
 
   /**
-   * The keys of an agent that begin so, with what is staged.
+   * Returns the entries whose keys start with `prefix`, including staged writes.
    *
-   * No key of the agent, new ones included, may be written to until the commit. At most 50,000 keys may have been read.
+   * After a scan, a concurrent write to any key of the agent, even a new one, makes the commit conflict. A transaction
+   * can read at most 50,000 keys.
    */
   async scan<T = Json>(agent: string, prefix = "", place: Place = {}): Promise<Entry<T>[]> {
     this.requireOpen();
@@ -135,13 +136,13 @@ export class Transaction {
     this.operations.push(...operations);
   }
 
-  /** Requires something more at the moment of commit. */
+  /** Adds conditions to be checked at commit time. */
   require(...conditions: Condition[]): void {
     this.requireOpen();
     this.conditions.push(...conditions);
   }
 
-  /** Requires that a lease is still held. */
+  /** Requires the lease to still be held at commit time. */
   fencedBy(lease: Lease): void {
     this.requireOpen();
     this.fence = lease;
@@ -154,9 +155,9 @@ export class Transaction {
   }
 
   /**
-   * Commits the writes if every key that was read is unchanged, else throws `Conflict`.
+   * Commits the writes atomically. Throws `Conflict` if a key that was read has changed.
    *
-   * After `Unavailable` or `OutcomeUnknown` it may be called again: the id is the same, so nothing is applied twice.
+   * It is safe to call again after `Unavailable` or `OutcomeUnknown`: the id is the same, so nothing is applied twice.
    */
   async commit(): Promise<Commit> {
     this.requireOpen();
@@ -180,7 +181,7 @@ export class Transaction {
   }
 }
 
-/** Runs something in a transaction until it meets no conflict, as long as a call may take. */
+/** Runs `work` in a transaction, retrying on conflict until the timeout. */
 export function transact<T>(calls: Calls, work: (transaction: Transaction) => Promise<T> | T, o: CallOptions): Promise<T> {
   return untilNoConflict(calls.options, o.signal, async () => {
     const transaction = new Transaction(calls, o);

@@ -1,25 +1,25 @@
-/** What calls answer: plain values that do not change. */
+/** Immutable result types of the client. */
 
 import type { Refused } from "./errors.js";
 import type { Json } from "./json.js";
 
-/** What a key holds, or held. */
+/** A current or historical value of a key, with its version. */
 export interface Entry<T = Json> {
   readonly key: string;
-  /** undefined when the key holds nothing. */
+  /** The value; undefined if the key has none. */
   readonly value: T | undefined;
   readonly exists: boolean;
-  /** Counted from 1 over writes and deletes of the key; 0 = never written, or staged and not yet committed. */
+  /** Starts at 1 and increases with each write or delete. 0 if never written, or staged but not yet committed. */
   readonly version: number;
-  /** The commit that made this version. */
+  /** The sequence number of the commit that created this version. */
   readonly commitTs: number;
-  /** When that was. */
+  /** The commit time. */
   readonly time: Date;
-  /** The commit as of which this was read: nothing later was seen, everything earlier was. */
+  /** The snapshot that was read: it includes every commit up to this one and none after it. */
   readonly readTs: number;
 }
 
-/** A key that `removeAll` has deleted, and the version that this made. */
+/** A key deleted by `removeAll`, with the version that the delete created. */
 export interface Deleted {
   readonly namespace: string;
   readonly agent: string;
@@ -27,21 +27,21 @@ export interface Deleted {
   readonly version: number;
 }
 
-/** The answer to a transaction that was applied. */
+/** The result of a committed transaction. */
 export interface Commit {
   readonly id: string;
-  /** Its place in the order of all commits: the first one of a cluster is 1, the next one 2. */
+  /** The commit's sequence number in the cluster, starting at 1. It is not a time. */
   readonly commitTs: number;
   readonly time: Date;
-  /** The version that each operation made, in their order. */
+  /** The version created by each operation, in order. */
   readonly versions: readonly number[];
-  /** Whether this id had been committed before; if so, this is the original answer. */
+  /** True if this id was already committed. The other fields then describe the original commit. */
   readonly replayed: boolean;
-  /** What each `removeAll` has deleted. */
+  /** The keys deleted by `removeAll` operations. */
   readonly deleted: readonly Deleted[];
 }
 
-/** A version of a key that a transaction had read when it decided; version 0 = the key had never been written. */
+/** A key version in a transaction's read set. Version 0 means that the key had never been written. */
 export interface Read {
   readonly namespace?: string | undefined;
   readonly agent: string;
@@ -49,7 +49,7 @@ export interface Read {
   readonly version: number;
 }
 
-/** Who and what a transaction comes from. */
+/** The source of a transaction, recorded with its event. */
 export interface Origin {
   readonly actor: string;
   readonly traceId: string;
@@ -66,13 +66,13 @@ export interface Change {
   readonly deleted: boolean;
   /** A delete caused by the expiry of the value's time to live. */
   readonly expired: boolean;
-  /** It was superseded, and retention has erased its value. */
+  /** True if the version was superseded and retention has erased its value. */
   readonly erased: boolean;
-  /** When the key loses the value unless it is written again. */
+  /** When the value expires, unless the key is written again. */
   readonly expires: Date | undefined;
 }
 
-/** A committed transaction as a replay or a watch shows it: the operations that were asked for. */
+/** A committed transaction from a replay or a watch. Contains only the operations that match the request. */
 export interface Event extends Origin {
   readonly id: string;
   readonly commitTs: number;
@@ -81,7 +81,7 @@ export interface Event extends Origin {
   readonly reads: readonly Read[];
 }
 
-/** A version of a key, and the transaction that made it. */
+/** A version of a key, with metadata of the transaction that created it. */
 export interface KeyVersion extends Origin {
   readonly version: number;
   readonly value: Json | undefined;
@@ -99,17 +99,17 @@ export interface PatchStep {
   readonly value?: unknown;
 }
 
-/** A key that differs between two moments. */
+/** A key that differs between the two sides of a diff. */
 export interface KeyDiff {
   readonly key: string;
-  /** 0 = the key held nothing. */
+  /** 0 if the key had no value. */
   readonly versionBefore: number;
   readonly versionAfter: number;
-  /** What makes the later value of the earlier one; undefined = the key was deleted. */
+  /** The patch from the earlier value to the later one; undefined if the key was deleted. */
   readonly patch: readonly PatchStep[] | undefined;
 }
 
-/** The answer to a revert: a new commit, and the keys that it put or deleted. */
+/** The result of a revert: the new commit and the keys that it wrote or deleted. */
 export interface Revert {
   readonly id: string;
   readonly commitTs: number;
@@ -118,36 +118,36 @@ export interface Revert {
   readonly replayed: boolean;
 }
 
-/** Something that a transaction had read, as it was then. */
+/** A key that a transaction read, with the value that it saw. */
 export interface ExplainedRead extends Read {
   readonly value: Json | undefined;
   readonly exists: boolean;
-  /** The transaction that had written it. */
+  /** The id of the transaction that wrote this version. */
   readonly id: string;
   readonly commitTs: number;
   /** Retention has erased that version. */
   readonly erased: boolean;
 }
 
-/** A later transaction that had read what the explained one wrote. */
+/** A later transaction that read a version written by the explained transaction. */
 export interface LaterRead extends Read {
   readonly id: string;
   readonly commitTs: number;
 }
 
-/** Why a transaction was what it was: what it wrote, what it had read, and who read it later. */
+/** The provenance of a transaction: its writes, its reads, and the later readers of its writes. */
 export interface Explanation {
   readonly event: Event;
   readonly reads: readonly ExplainedRead[];
   readonly later: readonly LaterRead[];
 }
 
-/** The commits in one of some spans of time. */
+/** The commit count of one time bucket. */
 export interface ActivitySpan {
-  /** Which of the spans, counted from 0. */
+  /** The zero-based index of the bucket. */
   readonly index: number;
   readonly commits: number;
-  /** There are too many to be counted, and about so many. */
+  /** True if there were too many commits to count exactly, so that `commits` is an estimate. */
   readonly isEstimate: boolean;
   readonly firstCommitTs: number;
   readonly firstTime: Date;
@@ -155,16 +155,16 @@ export interface ActivitySpan {
   readonly lastTime: Date;
 }
 
-/** When an agent, or a namespace, committed how much. */
+/** A histogram of the commits of an agent or a namespace over time. */
 export interface Activity {
-  /** Those with commits, the oldest first. */
+  /** The non-empty buckets, oldest first. */
   readonly spans: readonly ActivitySpan[];
-  /** Where the time begins that was divided into spans. */
+  /** The start of the time range. */
   readonly start: Date;
   readonly end: Date;
-  /** The oldest commit as of which the namespace can be read; 0 = all of them. */
+  /** The oldest commit at which the namespace can be read; 0 if all history is available. */
   readonly floor: number;
-  /** The latest commit that was looked at. */
+  /** The latest commit that the query covered. */
   readonly readTs: number;
 }
 
@@ -178,19 +178,19 @@ export type Fate =
 export interface Member {
   readonly id: string;
   readonly role: string;
-  /** Where clients that speak gRPC reach it. */
+  /** The address of its gRPC API. */
   readonly address: string;
-  /** Log entries that it has not acknowledged; undefined unless the leader was asked. */
+  /** The number of log entries that it has not acknowledged; undefined unless the leader served the request. */
   readonly lag: number | undefined;
 }
 
 /** The cluster as one node sees it. */
 export interface ClusterStatus {
   readonly id: string;
-  /** The node that answered. */
+  /** The id of the node that responded. */
   readonly node: string;
   readonly role: string;
-  /** Empty = none is known. */
+  /** The id of the leader; empty if unknown. */
   readonly leader: string;
   readonly term: number;
   /** The last commit that the node has applied. */
@@ -199,7 +199,7 @@ export interface ClusterStatus {
   readonly members: readonly Member[];
 }
 
-/** Resources that a holder has for a time, each with a fencing token that is larger than all before it. */
+/** A time-limited lock on resources. `tokens` has a monotonically increasing fencing token for each resource. */
 export interface Lease {
   readonly holder: string;
   readonly tokens: Readonly<Record<string, number>>;
