@@ -101,7 +101,7 @@ class Node:
         """Ends the process with SIGKILL or SIGTERM."""
         if self._process is not None:
             self._process.kill() if kill else self._process.terminate()
-            self._process.wait()
+            self._process.wait(READY_SECONDS)
             self._process = None
 
     def wipe(self) -> None:

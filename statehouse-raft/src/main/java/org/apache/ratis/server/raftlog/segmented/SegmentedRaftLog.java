@@ -543,9 +543,10 @@ public final class SegmentedRaftLog extends RaftLogBase implements ReplacesRatis
 
     @Override
     public void close() throws IOException {
+        // Statehouse: this joins a thread that takes the write lock, so it must happen outside that lock.
+        cacheEviction.close();
         try (AutoCloseableLock writeLock = writeLock()) {
             super.close();
-            cacheEviction.close();
             cache.close();
         }
         fileLogWorker.close();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -16,8 +18,10 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.SizeInBytes;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +51,29 @@ class SegmentedRaftLogTest {
             assertThat(log.getFlushIndex()).isEqualTo(8);
             assertThat(log.updateCommitIndex(8, 3, true)).isTrue();
         }
+    }
+
+    /** The eviction thread takes the write lock, so waiting for it while holding that lock can deadlock a shutdown. */
+    @Test
+    void closeStopsTheEvictionThreadWithoutTheWriteLock() throws Exception {
+        SegmentedRaftLog log = open(CompletableFuture.completedFuture(null));
+        String member = log.getName().substring(0, log.getName().lastIndexOf('-'));
+        Thread eviction = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(member + "-cacheEviction"))
+                .findAny()
+                .orElseThrow();
+        var closing = new FutureTask<>(() -> {
+            log.close();
+            return true;
+        });
+
+        try (AutoCloseableLock held = log.writeLock()) {
+            assertThat(held).isNotNull();
+            new Thread(closing).start();
+            Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !eviction.isAlive());
+        }
+
+        assertThat(closing.get()).isTrue();
     }
 
     private static CompletableFuture<Void> append(RaftLog log, long term, long first, long last) {
