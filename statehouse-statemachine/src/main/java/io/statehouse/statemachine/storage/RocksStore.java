@@ -33,6 +33,9 @@ import org.rocksdb.WriteOptions;
  * in a call or in RocksDB's own threads, every later write and flush fails too.
  */
 public final class RocksStore implements Store {
+    /** Serializing a unit takes up to three times its size in the heap, so units with more rows are passed row by row. */
+    private static final int SERIALIZED_ROWS_MAX = 20_000;
+
     private static final String BACKGROUND_ERRORS = "rocksdb.background-errors";
 
     /** With this end the names of the files that hold rows. */
@@ -239,16 +242,24 @@ public final class RocksStore implements Store {
     @Override
     public void write(WriteUnit unit) {
         settings.requireHealthy();
-        rows.clear();
-        unit.replay(rows);
+        boolean isLarge = unit.rowCount() > SERIALIZED_ROWS_MAX;
         Map<Table, Garbage> replaced = garbage.measure(unit);
-        try (WriteBatch batch = new WriteBatch(rows.toBytes())) {
+        try (WriteBatch batch = isLarge ? new WriteBatch() : serialized(unit)) {
+            if (isLarge) {
+                unit.replay(new NativeRows(batch, tables));
+            }
             database().write(withoutLog, batch);
         } catch (RocksDBException e) {
             throw failed("cannot write a unit of " + unit.rowCount() + " rows", e);
         }
         unit.replay(heads);
         compactor.add(replaced);
+    }
+
+    private WriteBatch serialized(WriteUnit unit) {
+        rows.clear();
+        unit.replay(rows);
+        return new WriteBatch(rows.toBytes());
     }
 
     @Override

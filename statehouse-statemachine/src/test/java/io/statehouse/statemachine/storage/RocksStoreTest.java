@@ -3,9 +3,12 @@ package io.statehouse.statemachine.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.codec.KeyCodec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +47,29 @@ class RocksStoreTest {
                 assertThat(again.get(table, key(1))).isEqualTo(VALUE);
                 assertThat(again.get(table, key(2))).isNull();
             }
+        }
+    }
+
+    @Test
+    void unitWithManyRowsIsWrittenWithoutACopyInTheHeap() {
+        int rows = 25_000;
+        byte[] value = new byte[1 << 10];
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (RocksStore store = RocksStore.open(directory);
+                WriteUnit unit = new WriteUnit(store)) {
+            write(store, 0);
+            unit.delete(Table.HEADS, key(0));
+            for (int row = 1; row <= rows; row++) {
+                unit.put(Table.VERSIONS, KeyCodec.ofNumber(row), value);
+            }
+            long before = threads.getCurrentThreadAllocatedBytes();
+
+            store.write(unit);
+
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan((long) rows * value.length / 2);
+            assertThat(store.get(Table.HEADS, key(0))).isNull();
+            assertThat(store.all(Table.VERSIONS, KeyRange.all()).size()).isEqualTo(rows + 1);
+            assertThat(store.get(Table.VERSIONS, KeyCodec.ofNumber(rows))).isEqualTo(value);
         }
     }
 
