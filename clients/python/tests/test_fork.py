@@ -1,12 +1,9 @@
 """Workers that are forked from a preloaded parent."""
 
-import os
 import subprocess
 import sys
 
 import pytest
-
-from statehouse import Client
 
 PROGRAM = """
 import asyncio, multiprocessing, sys
@@ -27,8 +24,10 @@ worker.kill()
 
 
 @pytest.mark.parametrize(("parent", "expected"), [("cold", "worker read False"), ("warm", "first call after the fork")])
-def test_a_forked_asyncio_worker_works_or_names_the_remedy(db: Client, parent: str, expected: str) -> None:
-    command = [sys.executable, "-c", PROGRAM, os.environ["STATEHOUSE_TEST_ADDRESS"], db.namespace, parent]
+def test_a_forked_asyncio_worker_works_or_names_the_remedy(
+    address: str, namespace: str, parent: str, expected: str
+) -> None:
+    command = [sys.executable, "-c", PROGRAM, address, namespace, parent]
     run = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
 
     assert expected in run.stdout + run.stderr
