@@ -18,7 +18,10 @@ export interface ReadingOptions extends CallOptions {
 }
 
 /** Options of `scan`. */
-export interface ScanOptions extends ReadingOptions, Listing {}
+export interface ScanOptions extends ReadingOptions, Listing {
+  /** Starts after this key, which need not exist but must have the prefix. Not allowed with the order `newest`. */
+  after?: string | undefined;
+}
 
 const PAGE = 500;
 const KEYS_MAX = 1000;
@@ -81,13 +84,38 @@ export async function* scan<T>(
     return;
   }
   const { namespace } = calls.options;
-  const list = listing(o);
+  const { after, order, limit = Number.POSITIVE_INFINITY } = o;
+  const list = after === undefined ? listing(o) : { ...listing(o), after };
+  const isPast = (key: string): boolean => after === undefined || compareKeys(key, after) * (order === "lastKey" ? -1 : 1) > 0;
+  let isFirstPage = true;
   for await (const page of pages(calls, "StatehouseService/ScanPrefix", { namespace, agentId: agent, prefix, list }, o)) {
     if (list !== undefined && !page.listApplied) {
-      throw new Unsupported("the node does not know the order and limit of a listing; upgrade the cluster", "UNSUPPORTED");
+      throw new Unsupported("the node does not support the order and limit of a scan; upgrade the cluster", "UNSUPPORTED");
     }
+    const [first] = page.entries;
+    if (isFirstPage && first !== undefined && !isPast(first.key)) {
+      // Nodes of version 0.1 ignore `after`, so the keys before it are skipped here.
+      let left = limit;
+      for await (const entry of scan<T>(calls, agent, prefix, { ...o, after: undefined, limit: undefined })) {
+        if (isPast(entry.key)) {
+          yield entry;
+          if (--left === 0) {
+            break;
+          }
+        }
+      }
+      return;
+    }
+    isFirstPage &&= first === undefined;
     yield* entries<T>(calls, namespace, page, o);
   }
+}
+
+/** Orders keys by code point, which is the order of their UTF-8 bytes. */
+export function compareKeys(a: string, b: string): number {
+  const [one, other] = [[...a], [...b]];
+  const at = one.findIndex((character, index) => character !== other[index]);
+  return at < 0 ? one.length - other.length : (one[at]?.codePointAt(0) ?? 0) - (other[at]?.codePointAt(0) ?? -1);
 }
 
 /** The entries of a page; a large value is fetched when its turn comes. */

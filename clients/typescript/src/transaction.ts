@@ -8,7 +8,7 @@ import { untilNoConflict } from "./conflicts.js";
 import { StatehouseError } from "./errors.js";
 import { newId } from "./ids.js";
 import { decode, type Json, JsonText } from "./json.js";
-import { entries, get, type KeyName, pages } from "./reads.js";
+import { compareKeys, entries, get, type KeyName, pages } from "./reads.js";
 import { transaction } from "./requests.js";
 import type { Commit, Entry, Lease, Read } from "./values.js";
 
@@ -104,7 +104,7 @@ export class Transaction {
         found.set(key, stagedEntry<T>(key, staged));
       }
     }
-    return [...found.values()].filter((one) => one.exists).sort((a, b) => compare(a.key, b.key));
+    return [...found.values()].filter((one) => one.exists).sort((a, b) => compareKeys(a.key, b.key));
   }
 
   private async fetchAll<T>({ namespace, agent, key: prefix }: KeyName, how: { at?: number; fresh?: number }) {
@@ -194,13 +194,6 @@ export function transact<T>(calls: Calls, work: (transaction: Transaction) => Pr
 }
 
 const fullName = ({ namespace, agent, key }: Omit<Read, "version">): string => JSON.stringify([namespace, agent, key]);
-
-/** By Unicode's code points, as UTF-8 is ordered. */
-function compare(a: string, b: string): number {
-  const [one, other] = [[...a], [...b]];
-  const at = one.findIndex((character, index) => character !== other[index]);
-  return at < 0 ? one.length - other.length : (one[at]?.codePointAt(0) ?? 0) - (other[at]?.codePointAt(0) ?? -1);
-}
 
 function stagedEntry<T>(key: string, operation: Operation): Entry<T> {
   const text = operation.json;

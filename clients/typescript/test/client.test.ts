@@ -289,6 +289,31 @@ test("a listing has an order, a limit and conditions", async () => {
   await assert.rejects(keys({ order: "last_key" as never }), /'last_key' is no order; use firstKey, lastKey, newest/);
 });
 
+test("a scan starts after a key, also on a node that ignores the option", async () => {
+  const db = await client();
+  const keys = ["k/a", "k/b", "k/\uffff", "k/\u{1f642}"];
+  await db.commit(keys.map((key) => put("ada", key, 1)));
+  const old = new Statehouse({
+    fetch: async (_, { body }) => {
+      const { order, limit } = JSON.parse(String(body)).list ?? {};
+      const listed = (order === "LIST_ORDER_LAST_KEY" ? keys.toReversed() : keys).slice(0, limit);
+      return Response.json({
+        readTs: "1",
+        nextPageToken: "",
+        listApplied: true,
+        entries: listed.map((key) => ({ key, json: 1 })),
+      });
+    },
+  });
+  for (const one of [db, old]) {
+    const scan = async (o: ScanOptions): Promise<string[]> => (await all(one.scan("ada", "k/", o))).map(({ key }) => key);
+    assert.deepEqual(await scan({ after: "k/a", limit: 2 }), keys.slice(1, 3));
+    assert.deepEqual(await scan({ after: "k/\uffff" }), keys.slice(3));
+    assert.deepEqual(await scan({ after: "k/c", order: "lastKey", limit: 1 }), ["k/b"]);
+    assert.deepEqual(await scan({ after: "k/a", order: "lastKey" }), []);
+  }
+});
+
 test("a node that does not know the order of a listing is told to be too old", async () => {
   const page = { readTs: "1", nextPageToken: "", entries: [{ key: "a", json: 1 }] };
   const db = new Statehouse({ fetch: async () => Response.json(page) });
