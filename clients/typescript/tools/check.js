@@ -77,22 +77,27 @@ function testAdapters(names, environment) {
   install(LANGGRAPH);
   checkPackage(LANGGRAPH, "esm-only");
   run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
+  testLangGraph(names.length === 0 ? [] : ["-t", names.map(literal).join("|")], environment);
+}
+
+function testLangGraph(patterns, environment) {
   const reporters = ["--reporter=default", "--reporter=junit", `--outputFile.junit=${join(REPORTS, "TEST-langgraph-js.xml")}`];
-  const patterns = names.length === 0 ? [] : ["-t", names.map(literal).join("|")];
   const vitest = join(LANGGRAPH, "node_modules/.bin/vitest");
   run("tests of langgraph-js", vitest, ["run", ...reporters, ...patterns], environment, LANGGRAPH);
 }
 
 /** Runs a few sequences of the differential tests, which is all that the quick layer has time for. */
 function testAdaptersBriefly(environment) {
+  const examples = { STATEHOUSE_TEST_EXAMPLES: process.env.STATEHOUSE_TEST_EXAMPLES ?? "3" };
   run("build the client", process.execPath, ["tools/build.js"]);
   for (const folder of OTHERS) {
     install(folder);
     if (compile(folder)) {
-      const examples = { STATEHOUSE_TEST_EXAMPLES: process.env.STATEHOUSE_TEST_EXAMPLES ?? "3" };
       testFolder(folder, (file) => file === "differential.test.js", [], { ...environment, ...examples });
     }
   }
+  install(LANGGRAPH);
+  testLangGraph(["differential"], { ...environment, ...examples });
 }
 
 /** A name as a pattern that means just that. */

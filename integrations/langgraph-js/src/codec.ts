@@ -1,8 +1,9 @@
-/** Values as LangGraph serializes them, kept as plain JSON where they are, so that people and other programs can read them. */
+/** Stores the output of LangGraph's serializer as plain JSON where possible, so that other tools can read it. */
 
 import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
+import { fromBase64, toBase64 } from "./text.js";
 
-/** A value in the store: JSON, or bytes of some other type. Neither = undefined. */
+/** A stored value: JSON, or bytes with a serialization type. An empty object represents `undefined`. */
 export interface Stored {
   readonly json?: unknown;
   readonly type?: string;
@@ -10,33 +11,61 @@ export interface Stored {
 }
 
 const JSON_TYPE = "json";
+const ESCAPED_SURROGATE = /\\ud[89a-f]/i;
+/** Leaves room below the node's nesting limit for the objects that wrap a value. */
+const DEPTH_MAX = 100;
 
-/** How JSON writes half of a surrogate pair, such as a text has that was cut through an emoji. Nodes take no such text. */
-export const HALF_A_PAIR = /\\ud[89a-f]/i;
-
-/** The client reads a large integer as a bigint, which JSON.stringify refuses; LangGraph wrote it from a number. */
+/** Serializes like `JSON.stringify`, but writes a bigint as a number: the client reads large integers as bigints. */
 export function textOf(value: unknown): string | undefined {
   return JSON.stringify(value, (_, one: unknown) => (typeof one === "bigint" ? Number(one) : one));
 }
 
+/** Whether every node accepts the value as JSON. Nodes limit nesting, and those of version 0.1 reject lone surrogates. */
+export function isPlainJson(text: string, parsed: unknown): boolean {
+  return !ESCAPED_SURROGATE.test(text) && !isDeeper(parsed, DEPTH_MAX);
+}
+
+function isDeeper(value: unknown, depth: number): boolean {
+  return (
+    typeof value === "object" && value !== null && (depth === 0 || Object.values(value).some((one) => isDeeper(one, depth - 1)))
+  );
+}
+
+/** Returns the stored form of a JSON text. */
+export function storedJson(text: string): Stored {
+  const json: unknown = JSON.parse(text);
+  return isPlainJson(text, json) ? { json } : { type: JSON_TYPE, base64: toBase64(new TextEncoder().encode(text)) };
+}
+
+/** Returns the JSON text of a stored value, or `undefined` if it is not JSON. */
+export function jsonText({ json, type, base64 }: Stored): string | undefined {
+  if (base64 === undefined) {
+    return textOf(json);
+  }
+  return type === JSON_TYPE ? new TextDecoder().decode(fromBase64(base64)) : undefined;
+}
+
+/** Converts between values and their stored form. */
 export class Codec {
   constructor(private readonly serde: SerializerProtocol) {}
 
   async dump(value: unknown): Promise<Stored> {
     const [type, bytes] = await this.serde.dumpsTyped(value);
-    const text = type === JSON_TYPE ? new TextDecoder().decode(bytes) : undefined;
-    if (text === undefined || HALF_A_PAIR.test(text)) {
-      return { type, base64: btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join("")) };
+    if (type !== JSON_TYPE) {
+      return { type, base64: toBase64(bytes) };
     }
-    return text === "" ? {} : { json: JSON.parse(text) };
+    return bytes.length === 0 ? {} : storedJson(new TextDecoder().decode(bytes));
   }
 
   async load(stored: Stored): Promise<unknown> {
     if (stored.base64 !== undefined) {
-      const bytes = Uint8Array.from(atob(stored.base64), (character) => character.charCodeAt(0));
-      return this.serde.loadsTyped(stored.type ?? "", bytes);
+      return this.serde.loadsTyped(stored.type ?? "", fromBase64(stored.base64));
     }
     const text = textOf(stored.json);
-    return text === undefined ? undefined : this.serde.loadsTyped(JSON_TYPE, text);
+    return text === undefined ? undefined : this.loadJson(text);
+  }
+
+  loadJson(text: string): Promise<unknown> {
+    return this.serde.loadsTyped(JSON_TYPE, text);
   }
 }

@@ -1,23 +1,23 @@
-/** What a thread can refuse. */
+/** Errors that end a run. */
 
 import { StatehouseError } from "statehouse-client";
 
 /**
- * Another run has written to the thread since this one read it, so this one may not go on.
+ * Another run wrote to the thread after this run read it, so this run's checkpoint was not stored.
  *
- * Nothing of the other run is lost. To go on from where the thread is now, invoke the graph again.
+ * The other run is unaffected. Invoke the graph again to continue from the latest checkpoint.
  */
 export class ThreadTakenOver extends StatehouseError {
   override name = "ThreadTakenOver";
 
   constructor(
     readonly threadId: string,
-    /** The checkpoint that is the newest of the thread now. */
+    /** The ID of the thread's latest checkpoint. */
     readonly winner: string,
     cause: Error,
   ) {
     super(
-      `another run has taken over thread '${threadId}' with checkpoint ${winner}; invoke the graph again to go on from there`,
+      `another run has taken over thread '${threadId}' with checkpoint ${winner}; invoke the graph again to continue from it`,
       {
         cause,
       },
@@ -25,7 +25,7 @@ export class ThreadTakenOver extends StatehouseError {
   }
 }
 
-/** The thread was deleted since this run read it, and stays so: the late checkpoint was not stored. */
+/** The thread was deleted after this run read it, so this run's write was not stored. */
 export class ThreadDeleted extends StatehouseError {
   override name = "ThreadDeleted";
 
@@ -33,6 +33,6 @@ export class ThreadDeleted extends StatehouseError {
     readonly threadId: string,
     cause: Error,
   ) {
-    super(`thread '${threadId}' was deleted while this run was under way; invoke the graph again to begin anew`, { cause });
+    super(`thread '${threadId}' was deleted during this run; invoke the graph again to start a new thread`, { cause });
   }
 }

@@ -1,5 +1,6 @@
 /** LangGraph on Statehouse. */
 
+export type { ConnectionOptions } from "./connect.js";
 export { ThreadDeleted, ThreadTakenOver } from "./errors.js";
 export { StatehouseSaver, type StatehouseSaverOptions } from "./saver.js";
-export { StatehouseStore, type StatehouseStoreOptions } from "./store.js";
+export { type SearchOptions, StatehouseStore, type StatehouseStoreOptions } from "./store.js";

@@ -1,17 +1,32 @@
-/** Where the parts of a checkpoint are: a thread is an agent, and its namespaces and checkpoints are parts of its keys. */
+/** The key layout of checkpoints. Each thread is one agent; checkpoint namespaces and IDs are parts of its keys. */
 
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { decodePart, encodePart, LONE_SURROGATE } from "./text.js";
 
-/** The key of a thread that is written when the thread is deleted. */
+/** The key that is written when a thread is deleted. */
 export const DELETED = "deleted";
+export const HEADS = "h/";
+export const CHECKPOINTS = "c/";
 
-/** Names of agents that begin with @ are not for everybody. */
-export const agentOf = (thread: string): string => thread.replace(/^[@%]/, encodeURIComponent);
+/** Marks an agent ID that holds a fully encoded thread ID. */
+const ENCODED = "%=";
 
-export const threadOf = (agent: string): string => agent.replace(/^%(40|25)/, decodeURIComponent);
+/** Returns the agent of a thread. The cluster reserves IDs that start with `@`, and this adapter those that start with `%`. */
+export function agentOf(threadId: unknown): string {
+  const thread = String(threadId);
+  return LONE_SURROGATE.test(thread) ? ENCODED + encodePart(thread) : thread.replace(/^[@%]/, encodeURIComponent);
+}
 
-/** A checkpoint of a thread; without an id a namespace of it. */
+/** Reverses `agentOf`. */
+export function threadOf(agent: string): string {
+  return agent.startsWith(ENCODED) ? decodePart(agent.slice(ENCODED.length)) : agent.replace(/^%(40|25)/, decodeURIComponent);
+}
+
+/** Returns the key of a list segment, which all namespaces and channels of a thread share. */
+export const segmentKey = (digest: string): string => `s/${digest}`;
+
+/** Identifies a checkpoint, or a checkpoint namespace if the ID is empty. */
 export class Place {
   constructor(
     readonly agent: string,
@@ -19,25 +34,23 @@ export class Place {
     readonly id: string,
   ) {}
 
-  /** What a configuration names; undefined when it names no thread. */
+  /** Returns the place that a config selects, or `undefined` if it has no thread ID. */
   static of(config: RunnableConfig): Place | undefined {
     const { thread_id, checkpoint_ns = "" } = config.configurable ?? {};
-    return thread_id === undefined
-      ? undefined
-      : new Place(agentOf(String(thread_id)), checkpoint_ns, getCheckpointId(config) || "");
+    return thread_id === undefined ? undefined : new Place(agentOf(thread_id), checkpoint_ns, getCheckpointId(config) || "");
   }
 
   static require(config: RunnableConfig): Place {
     const place = Place.of(config);
     if (place === undefined) {
-      throw new Error('a thread is needed: pass { configurable: { thread_id: "…" } } when the graph is invoked');
+      throw new Error('the config has no "thread_id"; invoke the graph with { configurable: { thread_id: "…" } }');
     }
     return place;
   }
 
-  /** The one that a key of a checkpoint belongs to. */
+  /** Parses the key of a checkpoint or of a write. */
   static ofKey(agent: string, key: string): Place {
-    const [, namespace = "", id = ""] = key.split("/").map(decodeURIComponent);
+    const [, namespace = "", id = ""] = key.split("/").map(decodePart);
     return new Place(agent, namespace, id);
   }
 
@@ -49,32 +62,36 @@ export class Place {
     return { configurable: { thread_id: threadOf(this.agent), checkpoint_ns: this.namespace, checkpoint_id: this.id } };
   }
 
-  /** Tells it from all others. */
+  /** A unique name, for use as a map key. */
   get name(): string {
     return JSON.stringify([this.agent, this.namespace, this.id]);
   }
 
-  private key(...parts: readonly (string | number)[]): string {
-    return parts.map(encodeURIComponent).join("/");
-  }
-
   get head(): string {
-    return this.key("h", this.namespace);
+    return key("h", this.namespace);
   }
 
   get checkpoint(): string {
-    return this.key("c", this.namespace, this.id);
+    return key("c", this.namespace, this.id);
   }
 
+  /** The prefix of this checkpoint's writes. */
   get writes(): string {
-    return this.key("w", this.namespace, this.id, "");
+    return key("w", this.namespace, this.id, "");
+  }
+
+  /** The prefix of the writes of all checkpoints in the namespace. */
+  get allWrites(): string {
+    return key("w", this.namespace, "");
   }
 
   write(task: string, index: number): string {
-    return this.key("w", this.namespace, this.id, task, index);
+    return key("w", this.namespace, this.id, task, index);
   }
 
   value(channel: string, version: string | number): string {
-    return this.key("v", this.namespace, channel, version);
+    return key("v", this.namespace, channel, version);
   }
 }
+
+const key = (...parts: readonly (string | number)[]): string => parts.map(encodePart).join("/");

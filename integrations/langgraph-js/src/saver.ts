@@ -7,19 +7,15 @@ import {
   type Checkpoint,
   type CheckpointListOptions,
   type CheckpointMetadata,
-  type CheckpointPendingWrite,
   type CheckpointTuple,
-  compareWritesSortKeys,
   type DeltaChannelHistory,
   getCheckpointId,
-  maxChannelVersion,
   type PendingWrite,
   type SerializerProtocol,
-  TASKS,
   WRITES_IDX_MAP,
-  writesSortKey,
 } from "@langchain/langgraph-checkpoint";
 import {
+  type Commit,
   type Condition,
   Conflict,
   type Entry,
@@ -29,236 +25,141 @@ import {
   putIfAbsent,
   remove,
   removeAll,
-  Statehouse,
-  type StatehouseOptions,
+  type Statehouse,
+  Unsupported,
   unchanged,
   versionIs,
 } from "statehouse-client";
-import { Codec, type Stored } from "./codec.js";
+import { Codec } from "./codec.js";
+import { type ConnectionOptions, connect } from "./connect.js";
+import { deltaHistory } from "./deltas.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
-import { agentOf, DELETED, Place, threadOf } from "./places.js";
+import { settled, track } from "./in-flight.js";
+import { candidates } from "./listing.js";
+import { split } from "./lists.js";
+import { asOf, chunks, collect } from "./paging.js";
+import { agentOf, DELETED, HEADS, Place, segmentKey, threadOf } from "./places.js";
+import { type CheckpointRecord, type Head, Reader, type Write, type Written } from "./reader.js";
+import { Runs, type Seen } from "./runs.js";
+import { indexing, ThreadIndex, termsOf } from "./thread-index.js";
 
-/** What a saver is opened with, beside what the client takes. Threads live in the namespace `langgraph-js` unless another is given. */
-export interface StatehouseSaverOptions extends StatehouseOptions {
-  /** Whether a run that was overtaken by another one is refused with `ThreadTakenOver`; true unless said. */
+/** The options of a saver. `namespace` defaults to `langgraph-js`, also with an existing client. */
+export interface StatehouseSaverOptions extends ConnectionOptions {
+  /** Whether a run fails with `ThreadTakenOver` if another run has written since it read the thread. Defaults to true. */
   singleWriter?: boolean;
+  /** Fields to copy from a run's `metadata` or `configurable` into the metadata of its checkpoints, such as `["user_id"]`. */
+  metadataFields?: readonly string[];
   serde?: SerializerProtocol;
 }
 
-/** The newest checkpoint of a thread and a namespace. Each checkpoint makes a new version of it. */
-interface Head {
-  readonly id: string;
-}
-
-/** A checkpoint without the values of its channels, which have keys of their own. */
-interface Record {
-  readonly parent: string;
-  readonly checkpoint: Stored;
-  readonly metadata: Stored;
-}
-
-type Written = readonly [channel: string, value: Stored];
-
-/** What a task wrote to a channel. */
-interface Write {
-  readonly task: string;
-  readonly path: string;
-  readonly channel: string;
-  readonly value: Stored;
-  /** All that the task wrote after it, where one commit has no room for a key of each. */
-  readonly more?: readonly Written[];
+/** A checkpoint's record, and the head from the same snapshot. */
+interface Found {
+  readonly place: Place;
+  readonly record: CheckpointRecord;
+  readonly head: Entry<Head>;
 }
 
 type KeyedWrite = readonly [key: string, write: Write];
-
-/** What was known when a checkpoint was last read or written. */
-interface Seen {
-  /** The version of the head. */
-  readonly head: number;
-  /** The commit until which the thread was not deleted. */
-  readonly since: number;
-}
-
 type HistoryOptions = Parameters<BaseCheckpointSaver["getDeltaChannelHistory"]>[0];
 
-const SEEN_MAX = 10_000;
-const DELETES_MAX = 1000;
-/** What the cluster calls the limits on one value. */
+const DELETES_PER_COMMIT = 1000;
+/** The cluster's names for the limits on a single value. */
 const VALUE_LIMITS = ["valueBytesMax", "largeValueBytesMax"];
 
 /**
- * Keeps the checkpoints of LangGraph in Statehouse.
+ * Stores LangGraph checkpoints in Statehouse.
  *
- * A thread has one writer at a time: a run whose checkpoint is not the newest any more when it stores the next one is
- * refused. Replays and forks of old checkpoints read first, so they pass.
+ * A thread has one writer at a time: a run fails if another one has stored a checkpoint since it last read or wrote the thread.
+ * Replays and forks of old checkpoints start with a read, so they succeed.
  */
 export class StatehouseSaver extends BaseCheckpointSaver<number> {
   private readonly db: Statehouse;
   private readonly singleWriter: boolean;
-  private readonly seen = new Map<string, Seen>();
-  /** What each run has seen itself. LangGraph gives all calls of a run the same `metadata`. */
-  private readonly runs = new WeakMap<object, Map<string, Seen>>();
-  /** When each thread was last read, for what a run writes before its first checkpoint is there. */
-  private readonly begun = new Map<string, number>();
+  private readonly metadataFields: readonly string[];
+  private readonly index: ThreadIndex;
+  private readonly runs = new Runs();
+  /** The last queued checkpoint of each namespace. Parallel calls of a subgraph take turns instead of retrying. */
+  private readonly queues = new Map<string, Promise<unknown>>();
 
-  constructor({ singleWriter = true, serde, ...options }: StatehouseSaverOptions = {}) {
+  constructor({ singleWriter = true, metadataFields = [], serde, ...options }: StatehouseSaverOptions = {}) {
     super(serde);
     this.singleWriter = singleWriter;
-    this.db = new Statehouse({ ...options, namespace: options.namespace ?? "langgraph-js" });
+    this.metadataFields = metadataFields;
+    this.db = connect(options, "langgraph-js");
+    this.index = new ThreadIndex(this.db, () => this.codec);
   }
 
-  private get codec(): Codec {
-    return new Codec(this.serde);
-  }
-
-  /** The fraction keeps a fork from overwriting the values of the run that it left. */
+  /** Returns a higher version. Its random fraction keeps a fork from overwriting the values of another branch. */
   override getNextVersion(current: number | undefined): number {
     return Math.floor(current ?? 0) + 1 + Math.random();
   }
 
-  /** The checkpoint that is named, or the newest of the thread. */
+  /** Returns the checkpoint that the config selects, or the latest one if it has no `checkpoint_id`. */
   async getTuple(config: RunnableConfig): Promise<CheckpointTuple | undefined> {
     const place = Place.of(config);
     if (place === undefined) {
       return undefined;
     }
+    await settled(place);
     const head = await this.db.get<Head>(place.agent, place.head);
-    remember(this.begun, place.agent, head.readTs);
-    const found = place.at(getCheckpointId(config) || (head.value?.id ?? ""));
-    if (!head.exists || found.id === "") {
-      return undefined;
+    this.runs.recordRead(config, place, head.readTs);
+    if (!head.exists) {
+      this.runs.record(config, place.at(""), { head: head.version, since: head.readTs });
     }
-    const record = await this.db.get<Record>(place.agent, found.checkpoint, { at: head.readTs, fresh: head.readTs });
-    if (record.value === undefined) {
-      return undefined;
-    }
-    this.note(config, found, { head: head.version, since: head.readTs });
-    return this.tuple(found, record.value, head.readTs);
+    const found = await this.find(place, head);
+    return found && this.loadForRun(config, found);
   }
 
-  /** Notes that a run has read or written a checkpoint. */
-  private note({ metadata }: RunnableConfig, place: Place, seen: Seen): void {
-    remember(this.seen, place.name, seen);
-    if (metadata !== undefined) {
-      const own = this.runs.get(metadata) ?? new Map<string, Seen>();
-      remember(own, place.name, seen);
-      this.runs.set(metadata, own);
+  /** Yields the matching checkpoints, newest first. Without a `thread_id`, it lists those of all threads. */
+  async *list(config: RunnableConfig, options: CheckpointListOptions = {}): AsyncGenerator<CheckpointTuple> {
+    const { checkpoint_ns: namespace, checkpoint_id } = config.configurable ?? {};
+    const { filter, limit = Number.POSITIVE_INFINITY } = options;
+    const thread = Place.of(config);
+    if (limit <= 0) {
+      return;
     }
-  }
-
-  /** What a run has seen of a checkpoint itself: another one may have read it again after the run was overtaken. */
-  private seenBy({ metadata }: RunnableConfig, place: Place): Seen | undefined {
-    return (metadata && this.runs.get(metadata)?.get(place.name)) ?? this.seen.get(place.name);
-  }
-
-  /** Rebuilds values from what earlier checkpoints hold. No run goes on from these reads, so they are not noted. */
-  override getDeltaChannelHistory(asked: HistoryOptions): Promise<{ [channel: string]: DeltaChannelHistory }> {
-    const reader = Object.create(this, { note: { value: () => undefined } });
-    return super.getDeltaChannelHistory.call(reader, asked);
-  }
-
-  private async tuple(place: Place, record: Record, at: number): Promise<CheckpointTuple> {
-    const { codec } = this;
-    const checkpoint = (await codec.load(record.checkpoint)) as Checkpoint;
-    const versions = Object.entries(checkpoint.channel_versions);
-    const keys = versions.map(([channel, version]) => place.value(channel, version));
-    const [values, pendingWrites] = await Promise.all([
-      this.db.getMany<Stored>(place.agent, keys, { at, fresh: at }),
-      this.pending(place, at),
-    ]);
-    for (const [index, [channel]] of versions.entries()) {
-      const stored = values[index]?.value;
-      if (stored !== undefined) {
-        checkpoint.channel_values[channel] = await codec.load(stored);
-      }
+    if (thread !== undefined) {
+      await settled(thread);
     }
-    const parent = place.at(record.parent);
-    if (checkpoint.v < 4 && parent.id !== "") {
-      await this.migrate(checkpoint, parent, at);
-    }
-    return {
-      config: place.config,
-      checkpoint,
-      metadata: (await codec.load(record.metadata)) as CheckpointMetadata,
-      pendingWrites,
-      ...(parent.id === "" ? {} : { parentConfig: parent.config }),
-    };
-  }
-
-  /** What tasks wrote, in the order in which a run applies it. */
-  private async pending(place: Place, at: number): Promise<CheckpointPendingWrite[]> {
-    const entries: Entry<Write>[] = [];
-    for await (const entry of this.db.scan<Write>(place.agent, place.writes, { at, fresh: at })) {
-      entries.push(entry);
-    }
-    const writes = entries.map(({ key, value }) => {
-      const write = value as Write;
-      return { write, order: writesSortKey(write.path, write.task, Number(key.slice(key.lastIndexOf("/") + 1))) };
-    });
-    writes.sort((one, other) => compareWritesSortKeys(one.order, other.order));
-    const { codec } = this;
-    const found: CheckpointPendingWrite[] = [];
-    const whole = new Set<string>();
-    for (const { task, channel, value, more } of writes.map(({ write }) => write)) {
-      if (whole.has(task)) {
-        // The task was run again and wrote less, which fitted into one commit; the first run counts.
+    const before = options.before === undefined ? "" : getCheckpointId(options.before);
+    const query = { agent: thread?.agent, namespace, id: checkpoint_id || "", before, filter, limit };
+    let left = limit;
+    for await (const [place, { value, readTs }] of candidates(this.db, this.index, query)) {
+      const record = value as CheckpointRecord;
+      const metadata = (await this.codec.load(record.metadata)) as Record<string, unknown>;
+      if (!Object.entries(filter ?? {}).every(([field, wanted]) => metadata[field] === wanted)) {
         continue;
       }
-      if (more !== undefined) {
-        whole.add(task);
+      if (limit === 1) {
+        // A replayed subgraph finds its starting checkpoint this way.
+        const head = await this.db.get<Head>(place.agent, place.head, asOf(readTs));
+        yield this.loadForRun(config, { place, record, head });
+      } else {
+        yield (await this.reader(readTs).load(place, record)).tuple;
       }
-      const written: Written[] = [[channel, value], ...(more ?? [])];
-      for (const [name, stored] of written) {
-        found.push([task, name, await codec.load(stored)]);
-      }
-    }
-    return found;
-  }
-
-  /** Before version 4 of the format, what was sent stood with the parent. */
-  private async migrate(checkpoint: Checkpoint, parent: Place, at: number): Promise<void> {
-    const sent = (await this.pending(parent, at)).filter(([, channel]) => channel === TASKS);
-    const versions = Object.values(checkpoint.channel_versions);
-    checkpoint.channel_values[TASKS] = sent.map(([, , value]) => value);
-    checkpoint.channel_versions[TASKS] = versions.length > 0 ? maxChannelVersion(...versions) : this.getNextVersion(undefined);
-  }
-
-  /** The checkpoints that match, newest first; without a thread those of all threads. */
-  async *list(config: RunnableConfig, options: CheckpointListOptions = {}): AsyncGenerator<CheckpointTuple> {
-    const { thread_id, checkpoint_ns, checkpoint_id } = config.configurable ?? {};
-    const before = options.before === undefined ? "" : getCheckpointId(options.before);
-    const filter = Object.entries(options.filter ?? {});
-    let left = options.limit ?? Number.POSITIVE_INFINITY;
-    for await (const agent of thread_id === undefined ? this.db.agents() : [agentOf(String(thread_id))]) {
-      const prefix = checkpoint_ns === undefined ? "c/" : new Place(agent, checkpoint_ns, "").checkpoint;
-      const found: [Place, Entry<Record>][] = [];
-      for await (const entry of this.db.scan<Record>(agent, prefix)) {
-        found.push([Place.ofKey(agent, entry.key), entry]);
-      }
-      found.sort(([one], [other]) => (one.id < other.id ? 1 : -1));
-      for (const [place, { value, readTs }] of found) {
-        if ((checkpoint_id && place.id !== checkpoint_id) || (before && place.id >= before)) {
-          continue;
-        }
-        const record = value as Record;
-        const metadata = (await this.codec.load(record.metadata)) as { [name: string]: unknown };
-        if (!filter.every(([name, wanted]) => metadata[name] === wanted)) {
-          continue;
-        }
-        if (left-- <= 0) {
-          return;
-        }
-        if (options.limit === 1) {
-          // So a subgraph that is replayed finds the checkpoint that it goes on from.
-          const head = await this.db.get<Head>(agent, place.head, { at: readTs, fresh: readTs });
-          this.note(config, place, { head: head.version, since: readTs });
-        }
-        yield this.tuple(place, record, readTs);
+      if (--left <= 0) {
+        return;
       }
     }
   }
 
-  /** Stores a checkpoint whose parent `config` names. Of the channels only those are stored that have a new version. */
+  /** Returns the last snapshot of each delta channel and the writes since then. It does not count as a read of the thread. */
+  override async getDeltaChannelHistory({
+    config,
+    channels,
+  }: HistoryOptions): Promise<{ [channel: string]: DeltaChannelHistory }> {
+    const place = Place.require(config);
+    const head = await this.db.get<Head>(place.agent, place.head);
+    const found = await this.find(place, head);
+    return deltaHistory(this.reader(head.readTs), place.at(found?.record.parent ?? ""), channels);
+  }
+
+  /**
+   * Atomically stores a checkpoint as a child of the one that the config selects, with the channels in `newVersions`.
+   *
+   * @throws ThreadTakenOver if another run has stored a checkpoint since this run read or wrote the parent.
+   * @throws ThreadDeleted if the thread has been deleted since then.
+   */
   async put(
     config: RunnableConfig,
     checkpoint: Checkpoint,
@@ -266,132 +167,227 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     newVersions: ChannelVersions,
   ): Promise<RunnableConfig> {
     const parent = Place.require(config);
-    const place = parent.at(checkpoint.id);
-    const { codec } = this;
-    const { channel_values, ...rest } = checkpoint;
-    const record: Record = {
-      parent: parent.id,
-      checkpoint: await codec.dump({ ...rest, channel_values: {} }),
-      metadata: await codec.dump(metadata),
-    };
-    const operations: Operation[] = [
-      put(place.agent, place.head, { id: place.id }),
-      put(place.agent, place.checkpoint, record),
-    ];
-    for (const [channel, version] of Object.entries(newVersions)) {
-      if (channel in channel_values) {
-        operations.push(put(place.agent, place.value(channel, version), await codec.dump(channel_values[channel])));
-      }
-    }
-    // A copy is a fork on purpose. It names the parent of the checkpoint that was read, which is never the newest.
-    const seen = this.singleWriter && metadata.source !== "fork" ? this.seenBy(config, parent) : undefined;
-    const require = this.notDeleted(config, parent);
-    if (seen !== undefined) {
-      require.push(versionIs(place.agent, place.head, seen.head));
-    }
-    try {
-      const { versions, commitTs } = await this.db.commit(operations, { require });
-      this.note(config, place, { head: versions[0] as number, since: commitTs });
-    } catch (error) {
-      throw error instanceof Conflict ? await this.overtaken(place, error) : error;
-    }
-    return place.config;
+    await track(parent, this.storeCheckpoint(config, parent, checkpoint, metadata, newVersions));
+    return parent.at(checkpoint.id).config;
   }
 
-  /** That the thread was not deleted since the run that goes on from a checkpoint has read it. */
-  private notDeleted(config: RunnableConfig, from: Place): Condition[] {
-    const since = this.seenBy(config, from)?.since ?? this.begun.get(from.agent);
-    return since === undefined ? [] : [unchanged(from.agent, DELETED, since)];
+  /**
+   * Atomically stores the writes of a task. If the same write is stored twice, the first one wins.
+   *
+   * @throws ThreadTakenOver or ThreadDeleted synchronously if an earlier write of this run was rejected. LangGraph awaits its
+   * background writes only at the end of a run, so a rejected promise would let the remaining nodes execute.
+   */
+  putWrites(config: RunnableConfig, writes: PendingWrite[], taskId: string, taskPath = ""): Promise<void> {
+    const failure = this.runs.failure(config);
+    if (failure !== undefined) {
+      throw failure;
+    }
+    const place = Place.of(config);
+    const stored = this.storeWrites(config, writes, taskId, taskPath);
+    return place === undefined ? stored : track(place, stored);
   }
 
-  private async overtaken(place: Place, conflict: Conflict): Promise<Error> {
-    const thread = threadOf(place.agent);
-    const isDeleted = conflict.details.key === DELETED;
-    const head = isDeleted ? undefined : (await this.db.get<Head>(place.agent, place.head)).value;
-    return head === undefined ? new ThreadDeleted(thread, conflict) : new ThreadTakenOver(thread, head.id, conflict);
-  }
-
-  /** Stores what a task wrote, before its step is over. Of the same write done twice the first counts. */
-  async putWrites(config: RunnableConfig, writes: PendingWrite[], taskId: string, taskPath = ""): Promise<void> {
-    const place = Place.require(config);
-    if (place.id === "") {
-      throw new Error('the configuration of the writes lacks "checkpoint_id"');
-    }
-    const { codec } = this;
-    const special: Operation[] = [];
-    const usual: KeyedWrite[] = [];
-    for (const [position, [channel, value]] of writes.entries()) {
-      const write: Write = { task: taskId, path: taskPath, channel, value: await codec.dump(value) };
-      const index = WRITES_IDX_MAP[channel];
-      if (index === undefined) {
-        usual.push([place.write(taskId, position), write]);
-      } else {
-        special.push(put(place.agent, place.write(taskId, index), write));
-      }
-    }
-    const require = this.notDeleted(config, place);
-    const store = (once: readonly KeyedWrite[]): Promise<unknown> =>
-      this.db.commit([...special, ...once.map(([key, write]) => putIfAbsent(place.agent, key, write))], { require });
-    try {
-      await store(usual).catch((error: unknown) => store([asOne(usual, error)]));
-    } catch (error) {
-      throw error instanceof Conflict ? new ThreadDeleted(threadOf(place.agent), error) : error;
-    }
-  }
-
-  /** Deletes a thread; whatever a run that is under way stores later is refused. */
+  /** Deletes a thread. Runs that are still executing it fail with `ThreadDeleted`. */
   async deleteThread(threadId: string): Promise<void> {
     const agent = agentOf(threadId);
     const mark = put(agent, DELETED, true);
+    let deletion: Commit;
     try {
-      await this.db.commit([removeAll(agent), mark]);
+      deletion = await this.db.commit([removeAll(agent), mark]);
     } catch (error) {
       if (!(error instanceof LimitExceeded)) {
         throw error;
       }
-      // Without its heads there is no thread, whatever becomes of the rest.
-      const { commitTs } = await this.db.commit([removeAll(agent, "h/"), mark]);
-      await this.deleteInParts(agent, commitTs);
+      // Without its heads the thread cannot be resumed, even if the cleanup is interrupted.
+      deletion = await this.db.commit([removeAll(agent, HEADS), mark]);
+      await this.deleteInBatches(agent, deletion.commitTs);
+    }
+    await this.index.remove(agent, deletion.commitTs);
+  }
+
+  /** Indexes all stored threads for listings across threads. Needed only if version 0.1 wrote after the first such listing. */
+  reindex(): Promise<void> {
+    return this.index.backfill();
+  }
+
+  private get codec(): Codec {
+    return new Codec(this.serde);
+  }
+
+  private reader(at: number): Reader {
+    return new Reader(this.db, this.codec, at);
+  }
+
+  private async find(selected: Place, head: Entry<Head>): Promise<Found | undefined> {
+    if (head.value === undefined) {
+      return undefined;
+    }
+    const place = selected.at(selected.id || head.value.id);
+    const { value: record } = await this.db.get<CheckpointRecord>(place.agent, place.checkpoint, asOf(head.readTs));
+    return record && { place, record, head };
+  }
+
+  /** Loads a checkpoint that the caller may continue from. */
+  private async loadForRun(config: RunnableConfig, { place, record, head }: Found): Promise<CheckpointTuple> {
+    const { tuple, lists } = await this.reader(head.readTs).load(place, record);
+    this.runs.record(config, place, { head: head.version, since: head.readTs, lists });
+    return tuple;
+  }
+
+  private async storeCheckpoint(
+    config: RunnableConfig,
+    parent: Place,
+    { channel_values: values, ...checkpoint }: Checkpoint,
+    metadata: CheckpointMetadata,
+    newVersions: ChannelVersions,
+  ): Promise<void> {
+    const { codec } = this;
+    const place = parent.at(checkpoint.id);
+    const seen = this.runs.seenBy(config, parent);
+    const require = this.notDeleted(config, parent);
+    const record: CheckpointRecord = {
+      parent: parent.id,
+      checkpoint: await codec.dump({ ...checkpoint, channel_values: {} }),
+      metadata: await codec.dump({ ...this.copiedFields(config), ...metadata }),
+    };
+    const terms = await termsOf((await codec.load(record.metadata)) as object);
+    const newTerms = terms.filter((term) => !seen?.terms?.includes(term));
+    const operations = [put(place.agent, place.checkpoint, record), ...(await indexing(place, newTerms))];
+    const lists = new Map(seen?.lists);
+    const segments = new Map<string, Operation>();
+    for (const [channel, version] of Object.entries(newVersions).filter(([name]) => Object.hasOwn(values, name))) {
+      const { value, added } = await split(await codec.dump(values[channel]), lists.get(channel));
+      operations.push(put(place.agent, place.value(channel, version), value));
+      for (const [digest, content] of added) {
+        segments.set(digest, put(place.agent, segmentKey(digest), content));
+      }
+      if (value.segments !== undefined) {
+        lists.set(channel, value.segments);
+      }
+    }
+    if (parent.id === "") {
+      await this.index.initialize();
+    }
+    // A fork starts from an old checkpoint on purpose.
+    const expected = metadata.source === "fork" ? undefined : seen?.head;
+    const all = [...operations, ...segments.values()];
+    const stored = await this.inTurn(place, () => this.advance(config, place, all, require, expected));
+    this.runs.record(config, place, { ...stored, lists, terms });
+  }
+
+  private copiedFields({ metadata, configurable }: RunnableConfig): object {
+    const fields = this.metadataFields.map((field) => [field, metadata?.[field] ?? configurable?.[field]]);
+    return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
+  }
+
+  private async inTurn<T>(place: Place, work: () => Promise<T>): Promise<T> {
+    const { name } = place.at("");
+    const turn = (this.queues.get(name) ?? Promise.resolve()).then(work, work);
+    this.queues.set(name, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.queues.get(name) === turn) {
+        this.queues.delete(name);
+      }
     }
   }
 
-  /** Deletes what there was at a commit. What a run writes that begins the thread anew meanwhile stays. */
-  private async deleteInParts(agent: string, at: number): Promise<void> {
-    let some: Operation[] = [];
-    for await (const key of this.db.keys(agent, "", { at, fresh: at })) {
-      if (key !== DELETED) {
-        some.push(remove(agent, key));
-      }
-      if (some.length === DELETES_MAX) {
-        await this.db.commit(some);
-        some = [];
+  /** Commits a checkpoint together with the head. `expected` is the head's version when the caller last saw the parent. */
+  private async advance(
+    config: RunnableConfig,
+    place: Place,
+    operations: readonly Operation[],
+    notDeleted: readonly Condition[],
+    expected: number | undefined,
+  ): Promise<Seen> {
+    const writer = this.runs.writer(config, place);
+    const readHead = (): Promise<Entry<Head>> => this.db.get<Head>(place.agent, place.head);
+    // Calls outside a run may import checkpoints in any order, so they keep the highest ID as the latest.
+    const isImport = config.metadata === undefined;
+    let head = isImport && expected === undefined ? await readHead() : undefined;
+    for (;;) {
+      const version = head?.version ?? (this.singleWriter ? expected : undefined);
+      const id = head?.value !== undefined && head.value.id > place.id ? head.value.id : place.id;
+      const require = version === undefined ? notDeleted : [...notDeleted, versionIs(place.agent, place.head, version)];
+      try {
+        const commit = await this.db.commit([put(place.agent, place.head, { id, writer }), ...operations], { require });
+        return { head: isImport && id !== place.id ? undefined : commit.versions[0], since: commit.commitTs };
+      } catch (error) {
+        if (!(error instanceof Conflict)) {
+          throw error;
+        }
+        head = await readHead();
+        if (error.details.key === DELETED || head.value === undefined) {
+          throw this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error));
+        }
+        if (expected !== undefined && head.value.writer !== writer) {
+          throw this.runs.fail(config, new ThreadTakenOver(threadOf(place.agent), head.value.id, error));
+        }
       }
     }
-    if (some.length > 0) {
-      await this.db.commit(some);
+  }
+
+  /** Returns the condition that the thread has not been deleted since the caller read it. */
+  private notDeleted(config: RunnableConfig, place: Place): Condition[] {
+    const since = this.runs.since(config, place);
+    return since === undefined ? [] : [unchanged(place.agent, DELETED, since)];
+  }
+
+  private async storeWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path: string): Promise<void> {
+    const place = Place.require(config);
+    if (place.id === "") {
+      throw new Error('the config has no "checkpoint_id"; pass the config that put() returned');
+    }
+    const { codec } = this;
+    const require = this.notDeleted(config, place);
+    const special = new Map<number, Operation>();
+    const regular: KeyedWrite[] = [];
+    for (const [position, [channel, value]] of writes.entries()) {
+      const write: Write = { task, path, channel, value: await codec.dump(value) };
+      const index = Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : undefined;
+      if (index === undefined) {
+        regular.push([place.write(task, position), write]);
+      } else {
+        special.set(index, put(place.agent, place.write(task, index), write));
+      }
+    }
+    const store = (once: readonly KeyedWrite[]): Promise<unknown> =>
+      this.db.commit([...special.values(), ...once.map(([key, write]) => putIfAbsent(place.agent, key, write))], { require });
+    try {
+      await store(regular).catch((error: unknown) => store([bundle(regular, error)]));
+    } catch (error) {
+      throw error instanceof Conflict ? this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error)) : error;
+    }
+  }
+
+  /** Deletes the keys that existed at a commit. If the thread is started again meanwhile, the new run's keys stay. */
+  private async deleteInBatches(agent: string, at: number): Promise<void> {
+    const keys = (await collect(this.db.keys(agent, "", asOf(at)))).filter((key) => key !== DELETED);
+    for (const some of chunks(keys, DELETES_PER_COMMIT)) {
+      await this.db.transact(async (tx) => {
+        // The new run may have written a list segment with the same content, and therefore the same key.
+        for (const { key, commitTs, version } of await this.db.getMany(agent, some)) {
+          if (commitTs < at) {
+            tx.require(versionIs(agent, key, version));
+            tx.add(remove(agent, key));
+          }
+        }
+      });
     }
   }
 }
 
 /**
- * All writes in the value of the first, which may be larger than a commit; throws a refusal that this does not help against.
+ * Packs all writes into one value after they were rejected as too many for one commit. Rethrows any other error.
  *
- * Several commits would not do: a run that finds a part of what a task wrote takes it for the whole.
+ * Several commits would be unsafe, because a resumed run treats a task with any stored write as finished.
  */
-function asOne([first, ...others]: readonly KeyedWrite[], refusal: unknown): KeyedWrite {
-  const isTooMuch = refusal instanceof LimitExceeded && !VALUE_LIMITS.includes(refusal.details.limit ?? "");
-  if (!isTooMuch || first === undefined || others.length === 0) {
-    throw refusal;
+function bundle([first, ...others]: readonly KeyedWrite[], error: unknown): KeyedWrite {
+  const isTooMany = error instanceof LimitExceeded && !VALUE_LIMITS.includes(error.details.limit ?? "");
+  if (!(isTooMany || error instanceof Unsupported) || first === undefined || others.length === 0) {
+    throw error;
   }
   const [key, write] = first;
   return [key, { ...write, more: others.map(([, { channel, value }]): Written => [channel, value]) }];
-}
-
-/** A map keeps the order in which its keys were set, so the oldest is forgotten. */
-function remember<T>(known: Map<string, T>, name: string, what: T): void {
-  known.delete(name);
-  known.set(name, what);
-  if (known.size > SEEN_MAX) {
-    known.delete(known.keys().next().value as string);
-  }
 }

@@ -1,11 +1,11 @@
-/** The store: what agents remember beyond one thread. */
+/** The store, which holds long-term memory across threads. */
 
 import {
   BaseStore,
   type GetOperation,
+  type IndexConfig,
   type Item,
   type ListNamespacesOperation,
-  type MatchCondition,
   type Operation,
   type OperationResults,
   type PutOperation,
@@ -13,176 +13,178 @@ import {
   type SearchOperation,
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
-import { type Entry, put, remove, Statehouse, type StatehouseOptions, type Operation as Write } from "statehouse-client";
-import { HALF_A_PAIR, textOf } from "./codec.js";
+import { LimitExceeded, type ScanOptions, type Statehouse, type StatehouseOptions, versionIs } from "statehouse-client";
+import { type ConnectionOptions, connect } from "./connect.js";
+import { fits, matches } from "./filters.js";
+import { AGENT, contentOf, itemOf, keyOf, namespaceOf, prefixOf, type StoredItem } from "./items.js";
+import { embed, score } from "./vectors.js";
 
-/** What a store is opened with: what the client takes. Items live in the namespace `langgraph-js-store` unless another is given. */
-export type StatehouseStoreOptions = StatehouseOptions;
+/** The options of a store. `namespace` defaults to `langgraph-js-store`, also with an existing client. */
+export type StatehouseStoreOptions = StatehouseOptions & Pick<ConnectionOptions, "client"> & SearchOptions;
 
-interface Kept {
-  readonly value?: unknown;
-  /** Instead of a value that has half of a surrogate pair: its JSON text. */
-  readonly text?: string;
-  readonly created: string;
+/** The options of semantic search. */
+export interface SearchOptions {
+  /** Enables semantic search, as in LangGraph's stores. Without it, `query` is ignored. */
+  index?: IndexConfig | undefined;
+  /** The most items that one semantic search ranks; more fail with `LimitExceeded`. Defaults to 10,000. */
+  searchItemsMax?: number | undefined;
 }
 
-/** Items are the keys of one agent, so that a prefix of namespaces is a prefix of keys. */
-const AGENT = "items";
+/** The new content of a key, or `undefined` to delete it. */
+type Change = readonly [key: string, item: Omit<StoredItem, "created"> | undefined];
 
-const part = (label: string): string => encodeURIComponent(label);
-const prefixOf = (namespace: readonly string[]): string => namespace.map((label) => `${part(label)}/`).join("");
-const keyOf = (namespace: readonly string[], key: string): string => `${prefixOf(namespace)}=${part(key)}`;
+/** A batch that exceeds either limit is split into several commits. */
+const COMMIT_ITEMS_MAX = 10_000;
+const COMMIT_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Keeps items in Statehouse. There is no text search: a `query` is refused. */
+/** Stores LangGraph items in Statehouse. Filters and semantic search are evaluated in this process. */
 export class StatehouseStore extends BaseStore {
+  readonly indexConfig: IndexConfig | undefined;
   private readonly db: Statehouse;
+  private readonly searchItemsMax: number;
 
-  constructor(options: StatehouseStoreOptions = {}) {
+  constructor({ index, searchItemsMax = 10_000, ...options }: StatehouseStoreOptions = {}) {
     super();
-    this.db = new Statehouse({ ...options, namespace: options.namespace ?? "langgraph-js-store" });
+    this.indexConfig = index;
+    this.searchItemsMax = searchItemsMax;
+    this.db = connect(options, "langgraph-js-store");
   }
 
-  /** All reads see the state before the writes; of several writes to one key the last counts. All writes are one commit. */
+  /**
+   * Executes operations. Reads see the state before the batch, and the last write to a key wins.
+   *
+   * The writes are atomic up to 10,000 items and 32 MiB.
+   */
   async batch<Op extends Operation[]>(operations: Op): Promise<OperationResults<Op>> {
-    const results = await Promise.all(operations.map((one) => this.read(one)));
-    const writes = new Map<string, PutOperation>();
+    const puts = new Map<string, PutOperation>();
     for (const one of operations) {
       if ("value" in one) {
-        validateNamespace(one.namespace);
-        writes.set(keyOf(one.namespace, one.key), one);
+        validateNamespace(one.namespace, { allowReservedRoot: true });
+        puts.set(keyOf(one.namespace, one.key), one);
       }
     }
-    if (writes.size > 0) {
-      await this.write(writes);
+    const [changes, results] = await Promise.all([this.prepare(puts), Promise.all(operations.map((one) => this.read(one)))]);
+    for (const some of commits(changes)) {
+      await this.write(some);
     }
     return results as OperationResults<Op>;
   }
 
-  private read(one: Operation): Promise<unknown> {
+  private async read(one: Operation): Promise<unknown> {
     if ("namespacePrefix" in one) {
       return this.find(one);
     }
     if ("value" in one) {
-      return Promise.resolve(undefined);
+      return undefined;
     }
-    return "key" in one ? this.one(one) : this.namespaces(one);
+    return "key" in one ? this.item(one) : this.namespaces(one);
   }
 
-  private async one({ namespace, key }: GetOperation): Promise<Item | null> {
-    const entry = await this.db.get<Kept>(AGENT, keyOf(namespace, key));
-    return entry.exists ? item(entry) : null;
+  private async item({ namespace, key }: GetOperation): Promise<Item | null> {
+    const entry = await this.db.get<StoredItem>(AGENT, keyOf(namespace, key));
+    return entry.exists ? itemOf(entry) : null;
   }
 
-  /** The newest come first. */
-  private async find(asked: SearchOperation): Promise<SearchItem[]> {
-    if (asked.query !== undefined) {
-      throw new Error("Statehouse has no text search; leave out `query`, or filter by fields");
+  /** Returns the best matches of a query, or else the most recently written items. */
+  private async find(search: SearchOperation): Promise<SearchItem[]> {
+    const { query, filter, offset = 0, limit = 10 } = search;
+    if (query && this.indexConfig !== undefined) {
+      const ranked = await this.rank(search, await this.indexConfig.embeddings.embedQuery(query));
+      return ranked.slice(offset, offset + limit);
     }
-    const filter = Object.entries(asked.filter ?? {});
-    const found: Entry<Kept>[] = [];
-    for await (const entry of this.db.scan<Kept>(AGENT, prefixOf(asked.namespacePrefix))) {
-      if (filter.every(([field, wanted]) => matches(fieldOf(entry.value as Kept, field), wanted))) {
-        found.push(entry);
+    const isPaged = Object.keys(filter ?? {}).length === 0 && offset >= 0 && limit >= 0 && Number.isSafeInteger(offset + limit);
+    const found: Item[] = [];
+    for await (const [item] of this.matching(search, { order: "newest", limit: isPaged ? offset + limit : undefined })) {
+      if (found.push(item) === offset + limit) {
+        break;
       }
     }
-    found.sort((one, other) => other.commitTs - one.commitTs);
-    const offset = asked.offset ?? 0;
-    return found.slice(offset, offset + (asked.limit ?? 10)).map(item);
+    return found.slice(offset, offset + limit);
+  }
+
+  /** Sorts the matching items by similarity. Items without vectors come last. */
+  private async rank(search: SearchOperation, query: readonly number[]): Promise<SearchItem[]> {
+    const scored: (Item & { score: number })[] = [];
+    const unscored: Item[] = [];
+    for await (const [item, { vectors }] of this.matching(search, {})) {
+      if (scored.length + unscored.length >= this.searchItemsMax) {
+        const remedy = "narrow the namespace or the filter, or raise searchItemsMax";
+        throw new LimitExceeded(`the search matches more than ${this.searchItemsMax} items; ${remedy}`, "LIMIT_EXCEEDED");
+      }
+      const best = score(query, vectors);
+      if (best === undefined) {
+        unscored.push(item);
+      } else {
+        scored.push({ ...item, score: best });
+      }
+    }
+    return [...scored.sort((one, other) => other.score - one.score), ...unscored];
+  }
+
+  private async *matching({ namespacePrefix, filter }: SearchOperation, scan: ScanOptions): AsyncGenerator<[Item, StoredItem]> {
+    const conditions = Object.entries(filter ?? {});
+    for await (const entry of this.db.scan<StoredItem>(AGENT, prefixOf(namespacePrefix), scan)) {
+      const item = await itemOf(entry);
+      if (conditions.every(([field, condition]) => matches(item.value[field], condition))) {
+        yield [item, entry.value as StoredItem];
+      }
+    }
   }
 
   private async namespaces({ matchConditions = [], maxDepth, limit, offset }: ListNamespacesOperation): Promise<string[][]> {
+    const prefix = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
+    const literal = prefix.includes("*") ? prefix.slice(0, prefix.indexOf("*")) : prefix;
     const found = new Map<string, string[]>();
-    for await (const key of this.db.keys(AGENT)) {
+    for await (const key of this.db.keys(AGENT, prefixOf(literal))) {
       const namespace = namespaceOf(key);
       if (matchConditions.every((condition) => fits(namespace, condition))) {
         const shown = namespace.slice(0, maxDepth);
         found.set(prefixOf(shown), shown);
       }
     }
-    return [...found.values()].slice(offset ?? 0, (offset ?? 0) + (limit ?? found.size));
+    const sorted = [...found.values()].sort((one, other) => one.join(":").localeCompare(other.join(":")));
+    return sorted.slice(offset ?? 0, (offset ?? 0) + (limit ?? found.size));
   }
 
-  private async write(writes: ReadonlyMap<string, PutOperation>): Promise<void> {
-    const keys = [...writes.keys()];
+  private async prepare(puts: ReadonlyMap<string, PutOperation>): Promise<Change[]> {
+    const operations = [...puts.values()];
+    const contents = await Promise.all(operations.map(({ value }) => (value === null ? undefined : contentOf(value))));
+    const vectors = this.indexConfig === undefined ? [] : await embed(this.indexConfig, operations);
+    return [...puts.keys()].map((key, at) => [key, contents[at] && { ...contents[at], vectors: vectors[at] }]);
+  }
+
+  /** Reads the items first, because an overwrite keeps the creation time. */
+  private async write(changes: readonly Change[]): Promise<void> {
+    const keys = changes.map(([key]) => key);
     await this.db.transact(async (tx) => {
-      for (const key of keys) {
-        const { value } = writes.get(key) as PutOperation;
-        const before = await tx.get<Kept>(AGENT, key);
-        const operation: Write | undefined =
-          value === null
-            ? before.exists
-              ? remove(AGENT, key)
-              : undefined
-            : put(AGENT, key, { ...stored(value), created: before.value?.created ?? new Date().toISOString() });
-        if (operation !== undefined) {
-          tx.add(operation);
+      const now = new Date().toISOString();
+      for (const [at, before] of (await this.db.getMany<StoredItem>(AGENT, keys)).entries()) {
+        const [key, item] = changes[at] as Change;
+        tx.require(versionIs(AGENT, key, before.version));
+        if (item !== undefined) {
+          tx.put(AGENT, key, { ...item, created: before.value?.created ?? now });
+        } else if (before.exists) {
+          tx.delete(AGENT, key);
         }
       }
     });
   }
 }
 
-/** How a value is kept. An item without one would fail each search that finds it. */
-function stored(value: unknown): Pick<Kept, "value" | "text"> {
-  const text = textOf(value);
-  if (text === undefined) {
-    throw new TypeError("an item needs a value, such as { food: 'soup' }; null deletes it");
+/** Groups changes into commits. */
+function* commits(changes: readonly Change[]): Generator<Change[]> {
+  let some: Change[] = [];
+  let bytes = 0;
+  for (const change of changes) {
+    const size = new TextEncoder().encode(JSON.stringify(change)).length;
+    if (some.length === COMMIT_ITEMS_MAX || (some.length > 0 && bytes + size > COMMIT_BYTES_MAX)) {
+      yield some;
+      [some, bytes] = [[], 0];
+    }
+    some.push(change);
+    bytes += size;
   }
-  return HALF_A_PAIR.test(text) ? { text } : { value };
-}
-
-function fieldOf({ value, text }: Kept, field: string): unknown {
-  return (text === undefined ? value : JSON.parse(text))[field];
-}
-
-function namespaceOf(key: string): string[] {
-  return key.split("/").slice(0, -1).map(decodeURIComponent);
-}
-
-function item({ key, value, time }: Entry<Kept>): Item {
-  const kept = value as Kept;
-  return {
-    namespace: namespaceOf(key),
-    key: decodeURIComponent(key.slice(key.lastIndexOf("/=") + 2)),
-    value: JSON.parse(kept.text ?? (textOf(kept.value) as string)),
-    createdAt: new Date(kept.created),
-    updatedAt: time,
-  };
-}
-
-/** A condition is a value, or an object of comparisons such as `{ $gte: 4 }`. */
-function matches(value: unknown, wanted: unknown): boolean {
-  const comparisons = typeof wanted === "object" && wanted !== null ? Object.entries(wanted) : [];
-  if (comparisons.length === 0 || !comparisons.every(([name]) => name.startsWith("$"))) {
-    return textOf(value) === textOf(wanted);
+  if (some.length > 0) {
+    yield some;
   }
-  return comparisons.every(([name, limit]) => compares(name, value as number, limit as number));
-}
-
-function compares(name: string, value: number, limit: number): boolean {
-  switch (name) {
-    case "$eq":
-      return matches(value, limit);
-    case "$ne":
-      return !matches(value, limit);
-    case "$gt":
-      return value > limit;
-    case "$gte":
-      return value >= limit;
-    case "$lt":
-      return value < limit;
-    case "$lte":
-      return value <= limit;
-    default:
-      throw new Error(`${name} is no comparison; $eq, $ne, $gt, $gte, $lt and $lte are`);
-  }
-}
-
-function fits(namespace: readonly string[], { matchType, path }: MatchCondition): boolean {
-  const start = matchType === "prefix" ? 0 : namespace.length - path.length;
-  return (
-    start >= 0 &&
-    path.length <= namespace.length &&
-    path.every((label, index) => label === "*" || label === namespace[start + index])
-  );
 }

@@ -31,6 +31,15 @@ test("a released thread resumes", async () => {
   }
 });
 
+test("released threads appear in listings across threads", async () => {
+  expect(NODES).not.toEqual([]);
+  for (const addresses of NODES) {
+    const saver = new StatehouseSaver({ addresses, namespace: "langgraph-js", timeoutMs: 60_000 });
+    const { value } = await saver.list({}, { filter: { source: "input" } }).next();
+    expect(value?.config.configurable?.thread_id).toBe("trip/1");
+  }
+});
+
 test("released items are found and replaced", async () => {
   expect(NODES).not.toEqual([]);
   for (const addresses of NODES) {

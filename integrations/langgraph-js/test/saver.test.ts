@@ -1,4 +1,4 @@
-/** What LangGraph's own cases do not ask: two writers, deleted threads, forks, and whole graphs. */
+/** Cases that LangGraph's conformance kit lacks: two writers, deleted threads, forks, and whole graphs. */
 
 import { Annotation, START, StateGraph } from "@langchain/langgraph";
 import { type CheckpointTuple, emptyCheckpoint, type PendingWrite, uuid6 } from "@langchain/langgraph-checkpoint";
@@ -22,7 +22,7 @@ const graphOn = (checkpointer: StatehouseSaver) =>
     .addEdge("first", "second")
     .compile({ checkpointer });
 
-test("of two runs of one thread the second to store a step is refused", async () => {
+test("the second of two runs to store a step is rejected", async () => {
   const opened = options();
   const [one, other] = [new StatehouseSaver(opened), new StatehouseSaver(opened)];
   const begun = await one.put(thread, { ...emptyCheckpoint(), id: uuid6(0) }, metadata, {});
@@ -33,7 +33,7 @@ test("of two runs of one thread the second to store a step is refused", async ()
   expect((await one.getTuple(thread))?.config).toEqual(won);
 });
 
-test("a run that was overtaken is refused, also when its checkpoint has been read again", async () => {
+test("an overtaken run is rejected even if its checkpoint has been read again", async () => {
   const opened = options();
   const [saver, other] = [new StatehouseSaver(opened), new StatehouseSaver(opened)];
   const graph = new StateGraph(State)
@@ -52,7 +52,7 @@ test("a run that was overtaken is refused, also when its checkpoint has been rea
   await expect(run).rejects.toThrow(ThreadTakenOver);
 });
 
-test("a run that rebuilds a value from earlier checkpoints does not go on from them", async () => {
+test("reading delta history does not count as reading the thread", async () => {
   const opened = options();
   const [one, other] = [new StatehouseSaver(opened), new StatehouseSaver(opened)];
   const begun = await one.put(thread, { ...emptyCheckpoint(), id: uuid6(0) }, metadata, {});
@@ -63,30 +63,27 @@ test("a run that rebuilds a value from earlier checkpoints does not go on from t
   await expect(one.put(run, { ...emptyCheckpoint(), id: uuid6(2) }, metadata, {})).rejects.toThrow(ThreadTakenOver);
 });
 
-test.each([true, false])(
-  "a thread that was deleted stays so for the runs of before; singleWriter: %s",
-  async (singleWriter) => {
-    const opened = { ...options(), singleWriter };
-    const [saver, other] = [new StatehouseSaver(opened), new StatehouseSaver(opened)];
-    const store = (by: StatehouseSaver, after: object) => by.put(after, { ...emptyCheckpoint(), id: uuid6(0) }, metadata, {});
-    // One run has stored a checkpoint, and one has only begun.
-    expect(await other.getTuple(thread)).toBeUndefined();
-    const begun = await store(saver, thread);
-    await saver.deleteThread("@t/1");
-    expect(await saver.getTuple(thread)).toBeUndefined();
-    const isRefused = async (): Promise<void> => {
-      await expect(store(saver, begun)).rejects.toThrow(ThreadDeleted);
-      await expect(saver.putWrites(begun, [["log", "late"]], "task")).rejects.toThrow(ThreadDeleted);
-      await expect(store(other, thread)).rejects.toThrow(ThreadDeleted);
-    };
-    await isRefused();
-    const anew = await store(saver, thread);
-    await isRefused();
-    expect((await saver.getTuple(thread))?.config).toEqual(anew);
-  },
-);
+test.each([true, false])("runs that started before a deletion cannot write; singleWriter: %s", async (singleWriter) => {
+  const opened = { ...options(), singleWriter };
+  const [saver, other] = [new StatehouseSaver(opened), new StatehouseSaver(opened)];
+  const store = (by: StatehouseSaver, after: object) => by.put(after, { ...emptyCheckpoint(), id: uuid6(0) }, metadata, {});
+  // One run has stored a checkpoint, and one has only begun.
+  expect(await other.getTuple(thread)).toBeUndefined();
+  const begun = await store(saver, thread);
+  await saver.deleteThread("@t/1");
+  expect(await saver.getTuple(thread)).toBeUndefined();
+  const isRefused = async (): Promise<void> => {
+    await expect(store(saver, begun)).rejects.toThrow(ThreadDeleted);
+    await expect(saver.putWrites(begun, [["log", "late"]], "task")).rejects.toThrow(ThreadDeleted);
+    await expect(store(other, thread)).rejects.toThrow(ThreadDeleted);
+  };
+  await isRefused();
+  const anew = await store(saver, thread);
+  await isRefused();
+  expect((await saver.getTuple(thread))?.config).toEqual(anew);
+});
 
-test("a thread that takes several commits to delete may be begun anew meanwhile", async () => {
+test("a thread that takes several commits to delete can be restarted meanwhile", async () => {
   const saver = new StatehouseSaver(options());
   await graphOn(saver).invoke({ log: ["old"] }, thread);
   const { db } = saver as unknown as { db: Statehouse };
@@ -100,7 +97,7 @@ test("a thread that takes several commits to delete may be begun anew meanwhile"
   expect((await graphOn(saver).getState(thread)).values.log?.[0]).toBe("new");
 });
 
-test("a task may write more than a commit takes", async () => {
+test("a task can make many or large writes", async () => {
   const saver = new StatehouseSaver(options());
   const begun = await saver.put(thread, { ...emptyCheckpoint(), id: uuid6(0) }, metadata, {});
   const written: { [task: string]: PendingWrite[] } = {
@@ -115,7 +112,7 @@ test("a task may write more than a commit takes", async () => {
   }
 });
 
-test("a subgraph that is replayed goes on from the checkpoint that it lists", async () => {
+test("a replayed subgraph continues from the checkpoint that it lists", async () => {
   const saver = new StatehouseSaver(options());
   const store = (after: object, number: number) => saver.put(after, { ...emptyCheckpoint(), id: uuid6(number) }, metadata, {});
   const first = await store(thread, 0);
@@ -148,7 +145,7 @@ test("a thread may be named by a number", async () => {
   expect((await saver.list(numbered).next()).value?.config).toEqual(begun);
 });
 
-test("a namespace that is undefined is one that is not given", async () => {
+test("an undefined namespace selects the default", async () => {
   const asked: string[] = [];
   const answer = async (_: string, { body }: RequestInit): Promise<Response> => {
     asked.push(JSON.parse(String(body)).namespace);
@@ -159,7 +156,7 @@ test("a namespace that is undefined is one that is not given", async () => {
   expect(asked).toEqual(["langgraph-js", "langgraph-js-store"]);
 });
 
-test("a graph goes on in another process, and a fork leaves the run that it came from as it was", async () => {
+test("a graph resumes in another process, and a fork leaves its origin unchanged", async () => {
   const opened = options();
   await graphOn(new StatehouseSaver(opened)).invoke({ log: ["begin"] }, thread);
   const graph = graphOn(new StatehouseSaver(opened));

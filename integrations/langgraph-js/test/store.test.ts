@@ -1,8 +1,10 @@
-/** The store does what the one in memory does. */
+/** The store's order, limits, values and semantic search. */
 
+import { Annotation, START, StateGraph } from "@langchain/langgraph";
+import { LimitExceeded } from "statehouse-client";
 import { expect, test } from "vitest";
 import { StatehouseStore } from "../src/index.js";
-import { options } from "./common.js";
+import { embeddings, metered, options } from "./common.js";
 
 test("items are put, found, listed and deleted", async () => {
   const store = new StatehouseStore(options());
@@ -21,7 +23,12 @@ test("items are put, found, listed and deleted", async () => {
   expect(await keys({ stars: { $gte: 4 } })).toEqual(["taste/food"]);
   expect(await keys({ food: "fish" })).toEqual(["taste"]);
   expect(await store.search(["use"])).toEqual([]);
-  await expect(store.search(["users"], { query: "soup" })).rejects.toThrow("no text search");
+  expect(await keys({ food: { $in: ["soup", "rice"] } })).toEqual(["taste/food"]);
+  expect(await keys({ food: { $nin: ["soup"] } })).toEqual(["count", "taste"]);
+  expect(await keys({ food: { $gt: "rice" } })).toEqual(["taste/food"]);
+  for (const query of ["", "soup"]) {
+    expect(await store.search(["users"], { query })).toEqual(await store.search(["users"]));
+  }
 
   expect(await store.listNamespaces()).toEqual([["users"], ["users", "ada"], ["users", "bob"]]);
   expect(await store.listNamespaces({ prefix: ["users", "*"], suffix: ["bob"] })).toEqual([["users", "bob"]]);
@@ -53,4 +60,44 @@ test("a batch reads the state before its writes", async () => {
   const [before, , after] = await store.batch([key, { ...key, value: { n: 1 } }, key]);
   expect([before, after]).toEqual([null, null]);
   expect((await store.get(["a"], "k"))?.value).toEqual({ n: 1 });
+});
+
+test.each([
+  [1001, 1],
+  [45, 100_000],
+])("a node puts %i items of %i characters at once", async (count, length) => {
+  const store = new StatehouseStore(options());
+  const value = { text: "x".repeat(length) };
+  await new StateGraph(Annotation.Root({ n: Annotation<number> }))
+    .addNode("ingest", async (_, config) => {
+      await Promise.all(Array.from({ length: count }, (_, n) => config.store?.put(["docs"], `k${n}`, value)));
+      return {};
+    })
+    .addEdge(START, "ingest")
+    .compile({ store })
+    .invoke({ n: 1 });
+  expect((await store.search(["docs"], { limit: 2000 })).map((one) => one.value)).toEqual(Array(count).fill(value));
+});
+
+test("a page of a search does not read the whole namespace", async () => {
+  const { opened, cost } = metered();
+  const store = new StatehouseStore(opened);
+  await store.batch(Array.from({ length: 200 }, (_, n) => ({ namespace: ["a"], key: `k${n}`, value: { n } })));
+  const [page, all] = [
+    await cost(() => store.search(["a"], { limit: 5 })),
+    await cost(() => store.search(["a"], { limit: 200 })),
+  ];
+  expect(page.received).toBeLessThan(all.received / 20);
+});
+
+test("a query ranks up to searchItemsMax items, and those without vectors last", async () => {
+  const store = new StatehouseStore({ ...options(), index: { dims: 5, embeddings, fields: ["text"] }, searchItemsMax: 3 });
+  await store.put(["a"], "hidden", { text: "soup" }, false);
+  await store.put(["a"], "fish", { text: "fish" });
+  await store.put(["a"], "soup", { text: "soup" });
+  const found = await store.search(["a"], { query: "sour" });
+  expect(found.map(({ key, score }) => `${key} ${score}`)).toEqual(["soup 1", "fish 0", "hidden undefined"]);
+  await store.put(["a"], "rice", { text: "rice" });
+  await expect(store.search(["a"], { query: "sour" })).rejects.toThrow(LimitExceeded);
+  expect(await store.search(["a"], { query: "sour", filter: { text: "rice" } })).toHaveLength(1);
 });

@@ -1,0 +1,40 @@
+/**
+ * Tracks the writes that this process has in flight.
+ *
+ * LangGraph stores checkpoints in the background. A caller that leaves a stream and resumes at once would otherwise read an old
+ * checkpoint and then conflict with its own earlier run.
+ */
+
+import type { Place } from "./places.js";
+
+/** Bounds the wait of a read while a busy run keeps writing. */
+const WAIT_MS_MAX = 5000;
+
+/** Shared by all savers, because an application may create one for each request. */
+const writes = new Map<string, Set<Promise<unknown>>>();
+
+/** Registers a write to a checkpoint namespace until it has completed. */
+export function track<T>(place: Place, write: Promise<T>): Promise<T> {
+  const { name } = place.at("");
+  const pending = writes.get(name) ?? new Set();
+  // The timer lets LangGraph start the write that it has queued behind this one.
+  const done: Promise<unknown> = Promise.allSettled([write])
+    .then(() => new Promise((resolve) => setTimeout(resolve)))
+    .then(() => pending.delete(done) && pending.size === 0 && writes.delete(name));
+  writes.set(name, pending.add(done));
+  return write;
+}
+
+/** Waits until no write to the checkpoint namespace is in flight. */
+export async function settled(place: Place): Promise<void> {
+  const { name } = place.at("");
+  const deadline = performance.now() + WAIT_MS_MAX;
+  for (let pending = writes.get(name); pending !== undefined && performance.now() < deadline; pending = writes.get(name)) {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const timeout = new Promise((resolve) => {
+      timer = setTimeout(resolve, deadline - performance.now());
+    });
+    await Promise.race([Promise.all(pending), timeout]);
+    clearTimeout(timer);
+  }
+}
