@@ -94,8 +94,14 @@ class Node:
         wait_until(lambda: self._responds("readyz"), f"{self.name} to become ready")
 
     def await_listening(self) -> None:
-        """Waits until the process is up, which for a joining node is before it is a member."""
-        wait_until(lambda: self._responds("healthz"), f"{self.name} to start")
+        """Waits until the Raft port is open, which for a joining node is before it is a member."""
+
+        def accepts() -> bool:
+            self.require_running()
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", int(self.raft.rpartition(":")[2]))) == 0
+
+        wait_until(accepts, f"{self.name} to start")
 
     def stop(self, *, kill: bool) -> None:
         """Ends the process with SIGKILL or SIGTERM."""
