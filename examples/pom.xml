@@ -12,6 +12,11 @@
   <name>Statehouse examples</name>
   <description>Small agents that survive their own death and that of the leader.</description>
 
+  <properties>
+    <!-- The examples have no tests of their own; cluster-tests runs them. -->
+    <maven.test.skip>true</maven.test.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.statehouse</groupId>

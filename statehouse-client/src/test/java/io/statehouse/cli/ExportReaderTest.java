@@ -98,7 +98,7 @@ class ExportReaderTest {
                     }
                 })
                 .isInstanceOfAny(UsageError.class, UnreadableTextException.class)
-                .hasMessageContaining(words.equals("nested deeper") ? "line 2 is not one JSON value" : words);
+                .hasMessageContaining(words);
     }
 
     @Test

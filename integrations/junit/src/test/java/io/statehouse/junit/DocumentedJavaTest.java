@@ -53,7 +53,9 @@ class DocumentedJavaTest {
         String head = "package block" + number + ";\n" + IMPORTS;
         return code.contains("class ")
                 ? head + code
-                : head + "class Block { StatehouseClient client; void run() throws Exception {\n" + code + "}}\n";
+                : head
+                        + "class Block { StatehouseClient client, db; AgentClient agents; void run() throws Exception {\n"
+                        + code + "}}\n";
     }
 
     private static String complaints(Path directory, List<String> sources) {
