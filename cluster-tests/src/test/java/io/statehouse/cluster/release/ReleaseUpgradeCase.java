@@ -62,8 +62,10 @@ class ReleaseUpgradeCase {
             Await.until("the feature level rises", TIMEOUT, () -> featureLevel(cluster) == FeatureLevel.LATEST);
             writers.forEach(Writer::awaitProgress);
 
+            List<Integer> acknowledged = List.of(oldClient.stop(), newClient.stop());
+            cluster.nodes().forEach(node -> assertIntact(cluster, node));
             for (Writer writer : writers) {
-                int rounds = writer.stop();
+                int rounds = acknowledged.get(writers.indexOf(writer));
                 cluster.nodes().forEach(node -> assertHasEachWriteOnce(cluster, node, writer.name, rounds));
             }
             var get = released.command(
@@ -103,6 +105,11 @@ class ReleaseUpgradeCase {
                                 .once(writer, Json.of(round), () -> Json.of("ran again")))
                         .isEqualTo(Json.of("done"));
             }
+        }
+    }
+
+    private static void assertIntact(ProcessCluster cluster, NodeProcess node) {
+        try (StatehouseClient client = cluster.clientOf(node)) {
             assertThat(client.withTimeout(TIMEOUT)
                             .admin()
                             .verify(node.api(), 0, (done, all) -> {})

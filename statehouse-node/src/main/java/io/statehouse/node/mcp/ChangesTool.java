@@ -74,7 +74,7 @@ record ChangesTool(HistoryService history) {
     /** Where a list of changes goes on: with a commit, of which so many changes were told before. */
     record Place(CommitTs commit, int told) {
         private static Place of(MethodCall ask, Params params) {
-            CommitTs since = ask.look(ToolParams.point(params, "since"), StateView::at);
+            CommitTs since = ask.look(ToolParams.point(ask, params, "since"), StateView::at);
             int told = ToolParams.told(params, "since");
             return told == ToolParams.ALL ? new Place(since.next(), 0) : new Place(since, told);
         }

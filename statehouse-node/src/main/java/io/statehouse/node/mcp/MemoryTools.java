@@ -87,7 +87,7 @@ final class MemoryTools {
                 params.limit(KEYS_USUAL, KEYS_MAX),
                 ShownValue.ANSWER_BYTES_MAX);
         return ask.look(
-                ToolParams.point(params, "at"),
+                ToolParams.point(ask, params, "at"),
                 view -> name == null ? several(ask, view, agent, request) : one(ask, view, agent.key(name)));
     }
 

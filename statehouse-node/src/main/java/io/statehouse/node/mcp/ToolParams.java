@@ -101,9 +101,11 @@ final class ToolParams {
     }
 
     /** The moment that a time or a commit number names; the present when it is left out. */
-    static ReadPoint point(Params params, String name) {
+    static ReadPoint point(MethodCall ask, Params params, String name) {
         String text = text(params, name);
-        return text == null ? ReadPoint.NOW : new ReadPoint(ReadPoint.NOW.freshness(), moment(name, text));
+        return text == null
+                ? ReadPoint.NOW
+                : new ReadPoint(ReadPoint.NOW.freshness(), moment(name, text, Instant.ofEpochMilli(ask.clockMillis())));
     }
 
     /** How many changes of the commit that is named were told before. */
@@ -112,14 +114,13 @@ final class ToolParams {
         return commit.matches() && commit.group(2) != null ? Integer.parseInt(commit.group(2)) : ALL;
     }
 
-    private static ReadPoint.Moment moment(String name, String text) {
+    private static ReadPoint.Moment moment(String name, String text, Instant now) {
         Matcher commit = COMMIT.matcher(text);
         if (commit.matches()) {
             return new ReadPoint.Moment.AtCommit(new CommitTs(Long.parseLong(commit.group(1))));
         }
         try {
-            return new ReadPoint.Moment.AtWall(
-                    TypedTime.parse(text, Instant.now()).toEpochMilli());
+            return new ReadPoint.Moment.AtWall(TypedTime.parse(text, now).toEpochMilli());
         } catch (AmbiguousAmountException e) {
             throw Refusals.invalid(name, String.valueOf(e.getMessage()));
         } catch (DateTimeException | ArithmeticException e) {

@@ -40,7 +40,6 @@ import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.Reply;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -87,7 +86,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final RemovalDetector removal;
     final LeadershipTransfer transfer;
     final PeerLink link;
-    final long forwardingKey = new SecureRandom().nextLong();
+    final long forwardingKey;
 
     private final RaftOptions options;
     private final UUID clusterId;
@@ -110,6 +109,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
 
     RunningMember(RaftOptions options, Surroundings surroundings, DiskGuard guard) throws IOException {
         this.options = options;
+        this.forwardingKey = surroundings.random().nextLong();
         Halt halt = surroundings.halt();
         this.guard = guard;
         this.clusterId = Objects.requireNonNull(guard.identity().clusterId(), "the guard knows the cluster");

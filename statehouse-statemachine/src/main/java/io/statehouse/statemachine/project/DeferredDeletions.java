@@ -4,7 +4,6 @@ import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
-import io.statehouse.statemachine.command.Sizes;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.Table;
@@ -58,7 +57,7 @@ public final class DeferredDeletions {
             return false;
         }
         if (inUnitBytes < IN_UNIT_BYTES_MAX) {
-            inUnitBytes += ROWS_PER_KEY * (BYTES_PER_ROW + Sizes.of(key));
+            inUnitBytes += ROWS_PER_KEY * (BYTES_PER_ROW + KeyCodec.ofKey(key).length);
             return false;
         }
         deferred.add(key);
