@@ -67,6 +67,7 @@ final class ClientFaults {
     private static final Duration REST = Duration.ofSeconds(2);
     private static final int KEY_BYTES_MAX = 1 << 10;
     private static final int OPERATIONS_MAX = 1_000;
+    private static final int BULK_OPERATIONS_MAX = 50_000;
     private static final int WAY_TOO_LARGE_BYTES = 6 << 20;
     private static final Set<String> TOO_BUSY = Set.of("UNAVAILABLE", "OVERLOADED");
     private static final Agent AGENT = new Agent(Agent.DEFAULT_NAMESPACE, "huge");
@@ -195,7 +196,8 @@ final class ClientFaults {
                     ask(scene, client, "key at its limit", FITS, put("k".repeat(KEY_BYTES_MAX), 10));
                     ask(scene, client, "key above its limit", TOO_LARGE, put("k".repeat(KEY_BYTES_MAX + 1), 10));
                     ask(scene, client, "operations at their limit", FITS, puts(OPERATIONS_MAX));
-                    ask(scene, client, "operations above their limit", TOO_LARGE, puts(OPERATIONS_MAX + 1));
+                    ask(scene, client, "operations in a bulk commit", FITS, puts(OPERATIONS_MAX + 1));
+                    ask(scene, client, "operations above the bulk limit", TOO_LARGE, puts(BULK_OPERATIONS_MAX + 1));
                     scene.rest(REST);
                 } while (!scene.isOver());
             }
