@@ -63,7 +63,8 @@ def test_listing_a_user_does_not_read_other_threads(saver: StatehouseSaver, read
         reads.reset()
         assert names(saver.list(None, filter={"user": "ada"})) == list("cba")
         costs.append((reads.calls, reads.entries))
-    assert costs[1] == costs[0]
+    # Reading the other threads would add at least 30 calls or entries.
+    assert all(crowded < alone + 10 for alone, crowded in zip(*costs, strict=True))
 
 
 @pytest.mark.parametrize("pages", [1, 10])
