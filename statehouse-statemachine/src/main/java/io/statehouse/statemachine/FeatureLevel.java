@@ -79,8 +79,11 @@ public final class FeatureLevel {
     /** Delete events on a timeline for inherited values that expire. */
     public static final int INHERITED_EXPIRY = 10;
 
+    /** Erasure, and events with a nonce, whose hashes cannot confirm a guess of an erased value. */
+    public static final int ERASURE = 11;
+
     /** The highest level that this release supports. */
-    public static final int LATEST = 10;
+    public static final int LATEST = 11;
 
     private FeatureLevel() {}
 }
