@@ -1,4 +1,4 @@
-/** The calls of the contract, over the Connect protocol. Only those that change nothing stand here. */
+/** The client for the node's API, over the Connect protocol. */
 import { readAnswer } from "./json.js";
 import { place } from "./place.js";
 import { signal } from "./signal.js";
@@ -10,7 +10,7 @@ const ENVELOPE_BYTES = 5;
 const END = 2;
 const PAUSE_MAX_MS = 30_000;
 
-/** All that the page asks. */
+/** The RPCs that the dashboard calls. */
 export const CALLS = /** @type {const} */ ({
     activity: "ActivityService/GetActivity",
     commit: "ActivityService/GetCommit",
@@ -36,10 +36,10 @@ export const CALLS = /** @type {const} */ ({
 
 /** @typedef {keyof typeof CALLS} Call */
 
-/** Why there is no answer. */
+/** A failed request. */
 export class Problem extends Error {
     /**
-     * @param {string} kind as ErrorCode has it, UNREACHABLE when the node did not answer
+     * @param {string} kind an ErrorCode, or UNREACHABLE if the node did not respond
      * @param {string} message
      * @param {Record<string, string>} [details]
      * @param {string} [trace]
@@ -52,20 +52,20 @@ export class Problem extends Error {
     }
 }
 
-/** Since when this node does not answer; 0 = it does. */
+/** When this node stopped responding; 0 while it responds. */
 export const silentSince = signal(0);
 
-/** Whether reads are answered by this node alone, because there is no leader. */
+/** Whether there is no leader, so that reads are served from this node's local state. */
 export const isAlone = signal(false);
 
-/** Whether a call was refused because it showed no token that is known. */
+/** Whether a request was rejected for a missing or invalid token. */
 export const isSignedOut = signal(false);
 
-/** Calls that name a timeline with their options. Of the others, some do so with each key, some by themselves, and most are about none. */
+/** RPCs that take the timeline in their read options. The others take it per key, as a field, or not at all. */
 const ON_ONE_TIMELINE = new Set(["activity", "agents", "keys", "replay", "scan", "state", "version", "versions"]);
 
 /**
- * The request as JSON, about the timeline that is looked at where it names no other.
+ * Serializes a request, adding the selected timeline unless the request names one.
  *
  * @param {Call} name
  * @param {any} request
@@ -85,10 +85,10 @@ function written(name, request) {
     return JSON.stringify(timeline ? placed : request);
 }
 
-/** How long a call may wait, such as for a leader. */
+/** The server-side deadline of a unary call. */
 const TIMEOUT_MS = 5_000;
 
-/** A node that is there has answered by then, or marked in a watch how far it has looked. */
+/** A live node responds, or sends a progress mark on a watch, within this time. */
 const SILENCE_MS = 3 * TIMEOUT_MS;
 
 const hex = (/** @type {number} */ bytes) =>
@@ -99,7 +99,7 @@ const hex = (/** @type {number} */ bytes) =>
  * @param {string} type
  * @param {BodyInit} body
  * @param {AbortSignal} [signal]
- * @param {string} [shown] another token than that of this tab
+ * @param {string} [shown] overrides this tab's token
  */
 async function send(name, type, body, signal, shown = token.value) {
     const trace = hex(16);
@@ -114,7 +114,7 @@ async function send(name, type, body, signal, shown = token.value) {
     if (type === "application/json") {
         headers["Connect-Timeout-Ms"] = String(TIMEOUT_MS);
     }
-    // A machine without power or network refuses nothing. A replay may look for long before it has something to say.
+    // A dead machine does not reset the connection, so time out. Replays are exempt: they may scan for long before the first event.
     const silence = new AbortController();
     const timer = setTimeout(() => name !== "replay" && silence.abort(), SILENCE_MS);
     try {
@@ -133,7 +133,7 @@ async function send(name, type, body, signal, shown = token.value) {
 }
 
 /**
- * @param {any} error as the protocol writes it
+ * @param {any} error a Connect error
  * @param {string} trace
  */
 function problem(error, trace) {
@@ -146,12 +146,12 @@ function problem(error, trace) {
 }
 
 /**
- * Calls, and answers fields by the names that JSON gives them; values stay text.
+ * Makes a unary call. Fields have their JSON names, and stored values remain text.
  *
  * @param {Call} name
  * @param {object} request
  * @param {AbortSignal} [signal]
- * @param {string} [shown] another token than that of this tab
+ * @param {string} [shown] overrides this tab's token
  * @returns {Promise<any>}
  */
 export async function call(name, request, signal, shown) {
@@ -169,11 +169,11 @@ export async function call(name, request, signal, shown) {
     return answer;
 }
 
-/** Calls that tell how fresh their answer must be. */
+/** RPCs that accept a consistency level. */
 const FRESH = new Set([...ON_ONE_TIMELINE, "commit", "diff", "explain", "namespaces"]);
 
 /**
- * Asks, and without a leader once more for what this node has by itself.
+ * Sends a request, and falls back to a local read if there is no leader.
  *
  * @template T
  * @param {(options: object) => Promise<T>} ask
@@ -194,7 +194,7 @@ async function withoutLeaderToo(ask) {
 }
 
 /**
- * The same for a read: without a leader this node answers by what it has, and says so.
+ * Makes a read call, falling back to this node's local state if there is no leader.
  *
  * @param {Call} name
  * @param {any} request
@@ -207,7 +207,7 @@ export const read = (name, request, signal) =>
         : call(name, request, signal);
 
 /**
- * What was asked about the past; null where there is nothing of it, or no more.
+ * Resolves to null if the requested history does not exist or was erased.
  *
  * @template T
  * @param {Promise<T>} answer
@@ -222,7 +222,7 @@ export const orNothing = answer =>
     });
 
 /**
- * A listing in pages. A caller that wants more of the same goes on where it ended.
+ * Creates a paged listing. Asking for more pages of the same request continues after the last page.
  *
  * @template T
  * @param {Call} name
@@ -244,9 +244,9 @@ export function listing(name, itemsOf) {
 }
 
 /**
- * Commits of the past, of each value only how it begins.
+ * Replays past commits, with only the start of each value.
  *
- * @param {object} request as ReplayRequest has it
+ * @param {object} request a ReplayRequest
  * @param {AbortSignal} [signal]
  * @returns {Promise<any[]>}
  */
@@ -260,7 +260,7 @@ export const commits = (request, signal) =>
     });
 
 /**
- * The messages of a stream, until it ends or the signal ends it.
+ * Yields the messages of a server stream until it ends or is aborted.
  *
  * @param {Call} name
  * @param {object} request
@@ -292,7 +292,7 @@ export async function* stream(name, request, signal) {
 
 /**
  * @param {ReadableStream<Uint8Array>} stream
- * @param {boolean} hasMarks whether a long silence means that the node is lost
+ * @param {boolean} hasMarks whether the server sends progress marks, so that silence means a lost connection
  * @param {AbortSignal} [signal]
  */
 async function* envelopes(stream, hasMarks, signal) {
@@ -338,14 +338,14 @@ function joined(first, second) {
 }
 
 /**
- * How long to wait before a try: 1, 2, 4 … 30 s.
+ * Returns the backoff before a retry: 1, 2, 4 … 30 s.
  *
- * @param {number} tries those before it
+ * @param {number} tries the number of earlier retries
  */
 export const pauseBefore = tries => Math.min(PAUSE_MAX_MS, 1_000 * 2 ** tries);
 
 /**
- * Asks the agent layer, which reads what agents have written in forms that it knows.
+ * Calls a read-only method of the agent layer.
  *
  * @param {string} namespace
  * @param {string} method

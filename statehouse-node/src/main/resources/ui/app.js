@@ -1,4 +1,4 @@
-/** The page: it begins with who asks, and shows what the address names. Pages that are not looked at are not loaded. */
+/** The entry point: identifies the caller, then shows the page that the URL names. Pages load on demand. */
 import { Problem, call, isAlone, isSignedOut } from "./api.js";
 import { Agents } from "./pages/agents.js";
 import { Frame } from "./parts/frame.js";
@@ -24,13 +24,13 @@ const PAGES = {
     signin: async () => (await import("./pages/signin.js")).SignIn,
 };
 
-/** An upgraded node has other files than those that this page names, and a silent one answers with none. */
+/** A page's module fails to load if the node is down, or if an upgrade changed the asset URLs. */
 const LOST = { problem: new Problem("FAULT", "This part could not be loaded. The node does not answer, or was upgraded after the page was opened."), retryAt: 0, retry: () => location.reload() };
 
 const Lost = () => html`<${Frame} title="Statehouse"><${Trouble} answer=${LOST} /><//>`;
 
 /**
- * Who asks. Where the address names no namespace, the page begins with one that is granted.
+ * Fetches the caller's identity. If the URL names no namespace, selects one that the token can read.
  *
  * @param {AbortSignal} signal
  */
@@ -51,7 +51,7 @@ function App() {
     useEffect(() => {
         if (who.data) {
             caller.value = who.data;
-            // An older release does not tell it.
+            // Older releases do not report log time.
             aheadMs.value = Number(who.data.logTimeMs) ? Number(who.data.logTimeMs) - Date.now() : 0;
             isSignedOut.value = false;
         }

@@ -1,11 +1,11 @@
-/** What was clicked, as it is typed: every word is one word for the shell, whatever agents are called. */
+/** Builds shell commands, quoting every argument. */
 
-/** Other shells than bash take a word that begins with = for the path of a program. */
+/** zsh expands a word that starts with = to the path of a program. */
 const PLAIN = /^(?!=)[A-Za-z0-9_./:=@%+,-]+$/;
 const NEEDS_ESCAPES = /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/;
 
 /**
- * One word for bash; what cannot be seen, or steers a terminal, is written as an escape.
+ * Quotes one word for bash, escaping invisible and control characters.
  *
  * @param {string} text
  */
@@ -25,7 +25,7 @@ export function quoted(text) {
 /** @typedef {[verb: string, names?: (string | undefined)[], options?: Record<string, string | number | boolean | undefined>]} Command */
 
 /**
- * A command with its names and options; what is undefined or empty is left out.
+ * Builds the words of a command, omitting undefined and empty arguments.
  *
  * @param {Command[0]} verb
  * @param {Command[1]} [names]
@@ -48,7 +48,7 @@ export function command(verb, names = [], options = {}) {
 }
 
 /**
- * A value that begins with a hyphen would be taken for an option.
+ * Formats an option. A value that starts with a hyphen is joined with =, or it would be parsed as another option.
  *
  * @param {string} name
  * @param {string | number | boolean | undefined} value
@@ -59,7 +59,7 @@ function option(name, value) {
 }
 
 /**
- * As it is copied.
+ * Joins words into a command line.
  *
  * @param {Word[]} words
  */

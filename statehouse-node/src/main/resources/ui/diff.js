@@ -1,24 +1,24 @@
-/** The server's patch laid over the value before it: what stayed, went, came and was replaced, in one tree. */
+/** Applies the server's JSON Patch to the earlier value, producing one tree of unchanged, added, removed and replaced nodes. */
 import { brief, scalar } from "./json.js";
 
 /** @typedef {import("./json.js").Value} Value */
 /** @typedef {"same" | "added" | "removed" | "replaced"} State */
 
 /**
- * A part of a value.
+ * A node of the diff tree.
  *
  * @typedef {object} Mark
  * @property {State} state
- * @property {Value} value what it is; of what was removed, what it was
- * @property {Value} [was] of what was replaced
- * @property {Child[] | null} children set when something within has changed
+ * @property {Value} value the new value, or the old one if it was removed
+ * @property {Value} [was] the old value, if it was replaced
+ * @property {Child[] | null} children set if a descendant changed
  */
 
 /**
- * A member or an item.
+ * An object member or an array element.
  *
  * @typedef {object} Child
- * @property {string | null} name null = an item
+ * @property {string | null} name null for an array element
  * @property {Mark} mark
  */
 
@@ -32,9 +32,9 @@ import { brief, scalar } from "./json.js";
 const mark = (value, state = "same") => ({ state, value, children: null });
 
 /**
- * Lays a patch of adds, removes and replaces over a value.
+ * Builds the diff tree for a patch of add, remove and replace operations.
  *
- * @param {Value | undefined} before undefined = there was none
+ * @param {Value | undefined} before undefined if the key had no value
  * @param {Value} patch
  * @returns {Mark}
  */
@@ -54,14 +54,14 @@ export function lay(before, patch) {
 }
 
 /**
- * A value in which nothing has changed.
+ * Returns the tree of an unchanged value.
  *
  * @param {Value} value
  */
 export const whole = value => mark(value);
 
 /**
- * A value that is not there any more.
+ * Returns the tree of a deleted value.
  *
  * @param {Value} value
  */
@@ -133,7 +133,7 @@ function children(part) {
 }
 
 /**
- * Where among the children something is, or belongs: what was removed is passed over.
+ * Returns the index at which a child is, or would be inserted, skipping removed children.
  *
  * @param {Mark} part
  * @param {string} name
@@ -154,7 +154,7 @@ function place(part, name) {
 }
 
 /**
- * How many parts of each kind there are.
+ * Counts the added, removed and replaced nodes.
  *
  * @param {Mark} part
  */
@@ -172,27 +172,27 @@ export function count(part) {
 }
 
 /**
- * A line of what is shown.
+ * A rendered line.
  *
  * @typedef {object} Row
  * @property {State | "fold"} state
  * @property {number} depth
- * @property {string} label the name of a member with its colon, or nothing
+ * @property {string} label the member name and colon, or empty
  * @property {string} text
- * @property {string} [was] what stood there before
- * @property {string} [end] a comma, or nothing
+ * @property {string} [was] the replaced text
+ * @property {string} [end] a comma, or empty
  */
 
 /** @typedef {{ label: string, depth: number, end: string, state: State, textMax: number }} Place */
 
-/** So many parts that have not changed are shown one by one; more are folded. */
+/** Longer runs of unchanged children are folded. */
 const UNFOLDED = { members: 3, items: 1 };
 
-/** A text that is longer is cut, with how much is missing, unless all is asked for. */
+/** Longer strings are truncated by default. */
 const TEXT_MAX = 2_000;
 
 /**
- * The lines of a marked value; parts that have not changed are folded where something has.
+ * Renders a diff tree as lines, optionally folding unchanged parts.
  *
  * @param {Mark} root
  * @param {boolean} isFolded
@@ -276,7 +276,7 @@ function leaf(value, textMax) {
 }
 
 /**
- * The lines of a whole value.
+ * Appends the lines of an entire value.
  *
  * @param {Row[]} out
  * @param {Value} value

@@ -1,21 +1,21 @@
-/** What a transaction knew: what it had read and what became of that since, and who has read its result. */
+/** Loads a transaction's provenance: what it read, how that changed later, and who read its writes. */
 import { orNothing, read } from "./api.js";
 
 /**
- * Something that was read.
+ * A version that the transaction read.
  *
  * @typedef {object} Source
- * @property {any} ref as VersionRef has it
- * @property {string} [start] how the value begins
- * @property {string} [valueBytes] how long it is
+ * @property {any} ref a VersionRef
+ * @property {string} [start] the start of the value
+ * @property {string} [valueBytes] the size of the value
  * @property {boolean} exists
- * @property {boolean} isErased retention has let its value go
- * @property {any} made the commit that made it, as GetCommitResponse has it; null = it is gone
- * @property {any} next what replaced it, as NextVersion has it; null = nothing did
+ * @property {boolean} isErased whether retention has erased the value
+ * @property {any} made the GetCommitResponse of the commit that wrote it; null if erased
+ * @property {any} next the NextVersion that superseded it, or null
  */
 
 /**
- * A commit that read the result.
+ * A later commit that read the transaction's writes.
  *
  * @typedef {{ txnId: string, commitTs: number, ref: any, commit: any }} Reader
  */
@@ -25,7 +25,7 @@ import { orNothing, read } from "./api.js";
 const READERS = 20;
 
 /**
- * Asks for all of it; of more sources than are wanted only the first are looked into.
+ * Loads the provenance, with details for at most `most` sources and readers.
  *
  * @param {{ txnId: string } | { version: any }} subject
  * @param {number} most
@@ -49,7 +49,7 @@ export async function explained(subject, most, signal) {
 }
 
 /**
- * A transaction that had read two of the versions is one.
+ * Deduplicates transactions that read several of the versions.
  *
  * @param {any[]} readers
  * @returns {any[]}
@@ -57,7 +57,7 @@ export async function explained(subject, most, signal) {
 const unique = readers => [...new Map(readers.map(reader => [reader.txnId, reader])).values()];
 
 /**
- * @param {any} found as ExplainedRead has it
+ * @param {any} found an ExplainedRead
  * @param {AbortSignal} signal
  * @returns {Promise<Source>}
  */
@@ -67,7 +67,7 @@ async function source(found, signal) {
 }
 
 /**
- * @param {any} reader as DownstreamRead has it
+ * @param {any} reader a DownstreamRead
  * @param {AbortSignal} signal
  * @returns {Promise<Reader>}
  */
@@ -77,7 +77,7 @@ async function withCommit(reader, signal) {
 }
 
 /**
- * The commit that made a version, or of a transaction; null when there is none.
+ * Returns the commit of a version or a transaction, or null.
  *
  * @param {{ txnId: string } | { version: any }} subject
  * @param {AbortSignal} signal
@@ -86,13 +86,13 @@ async function withCommit(reader, signal) {
 export const commitOf = (subject, signal) => orNothing(read("commit", subject, signal));
 
 /**
- * When a source was replaced, seen from the decision, which may have done so itself; 0 = it was not.
+ * Returns the milliseconds from the transaction until another commit superseded the source (negative if earlier), or 0 if none did.
  *
  * @param {Source} source
  * @param {any} event
  */
 export function lateness(source, event) {
     const commits = source.next ? Number(source.next.commitTs) - Number(event.commitTs) : 0;
-    // Two commits may have the same time.
+    // Two commits may have the same wall time.
     return commits === 0 ? 0 : Number(source.next.wallTimeMs) - Number(event.wallTimeMs) || Math.sign(commits);
 }

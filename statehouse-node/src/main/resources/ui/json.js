@@ -1,9 +1,9 @@
-/** JSON as it was written: every digit stays, and so does the order of members. */
+/** A lossless JSON parser that preserves every digit and the order of members. */
 import { printable } from "./printable.js";
 
 export { printable };
 
-/** A number that would not come back as it was written. */
+/** A number that a double cannot represent as written. */
 export class Digits {
     /** @param {string} text */
     constructor(text) {
@@ -20,7 +20,7 @@ export class Digits {
 const NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const SPACE = /[ \t\r\n]*/y;
 
-/** Fields of answers that hold a stored value: its text is kept, and parsed when it is shown. */
+/** Response fields that hold a stored value. They remain text until they are displayed. */
 const VALUES = new Set(["json", "jsonPatch", "result", "payload", "output", "tool_input", "context", "input", "arguments"]);
 
 class Reader {
@@ -150,7 +150,7 @@ class Reader {
         this.at = end + 1;
     }
 
-    /** The text of a value, which is not looked into. */
+    /** Skips a value and returns its source text. */
     raw() {
         this.skip(SPACE);
         const start = this.at;
@@ -211,7 +211,7 @@ class Reader {
 }
 
 /**
- * Reads a stored value; objects become maps, whose members keep their order.
+ * Parses a stored value. Objects become maps, which preserve member order.
  *
  * @param {string} text
  * @returns {Value}
@@ -221,7 +221,7 @@ export function readValue(text) {
 }
 
 /**
- * Reads an answer of the node; values in it stay text.
+ * Parses a response of the node, leaving stored values as text.
  *
  * @param {string} text
  * @returns {any}
@@ -231,7 +231,7 @@ export function readAnswer(text) {
 }
 
 /**
- * A value that is none of objects and arrays, as JSON.
+ * Formats a scalar as JSON.
  *
  * @param {Value} value
  */
@@ -240,7 +240,7 @@ export function scalar(value) {
 }
 
 /**
- * A value in one line, cut when it is longer.
+ * Formats a value on one line, truncated to `most` characters.
  *
  * @param {Value} value
  * @param {number} [most]
@@ -280,7 +280,7 @@ export function brief(value, most = 80) {
 }
 
 /**
- * The same of a value of which the node has answered the beginning.
+ * Like `brief`, for a value of which the node returned only the start.
  *
  * @param {{ start?: string, valueBytes?: string }} value
  * @param {number} [most]
@@ -293,7 +293,7 @@ export function briefStart({ start, valueBytes }, most = 80) {
 }
 
 /**
- * Whether a value has no more bytes than those that are there.
+ * Whether `start` is the entire value.
  *
  * @param {string} start
  * @param {number} bytes

@@ -1,13 +1,13 @@
-/** How timelines came of each other, as it is drawn: a row for each, with lines between a parent and what was made from it. */
+/** Lays out the tree of timelines: one row each, with lines from parents to their forks. */
 
 export const ROW_PX = 32;
 const MIDDLE = ROW_PX / 2;
 
 /**
- * Main and all that came of it, each with the place of its fork in percent of the width. Below a timeline stand those that were made from it,
- * the last one first, so that no line crosses another.
+ * Returns main and its descendants, each with its fork position in percent of the width. Children follow their parent, newest
+ * first, so that no lines cross.
  *
- * @param {any[]} all as TimelineInfo has them
+ * @param {any[]} all TimelineInfo messages
  * @returns {any[]}
  */
 export function lineage(all) {
@@ -23,7 +23,7 @@ export function lineage(all) {
 }
 
 /**
- * What is drawn in a row: its own line, and those that lead from a parent above it to a timeline below.
+ * Returns the SVG path of a row: its own line, and the connectors that pass through it.
  *
  * @param {any[]} rows
  * @param {number} index

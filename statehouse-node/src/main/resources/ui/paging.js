@@ -1,14 +1,14 @@
-/** Lists that come in pieces: pages that hold nothing to show, and rows that are let go. */
+/** Helpers for paged lists. */
 
-/** So many pages are read for one that holds something; after that the reader decides whether to go on. */
+/** The most pages that are read in search of a non-empty one. */
 export const PAGES_MAX = 10;
 
 /**
- * The first page that holds something; where none does, the last one that was read.
+ * Returns the first non-empty page, or else the last page read.
  *
  * @template T
  * @param {(from: string | undefined) => Promise<{ items: T[], next?: string | null }>} read
- * @param {string | undefined} from where the first page begins
+ * @param {string | undefined} from the cursor of the first page
  */
 export async function filledPage(read, from) {
     let page = await read(from);
@@ -19,7 +19,7 @@ export async function filledPage(read, from) {
 }
 
 /**
- * With which item a page begins that has an item on it; they are counted from 1.
+ * Returns the number of the first item on the page that contains `item`. Numbers start at 1.
  *
  * @param {number} item
  * @param {number} size
@@ -27,10 +27,10 @@ export async function filledPage(read, from) {
 export const firstOnPage = (item, size) => item - ((item - 1) % size);
 
 /**
- * At least so many of the newest rows, and all that a commit has there or none.
+ * Keeps at least `least` of the newest rows, without splitting a commit.
  *
  * @template {{ at: string }} Row
- * @param {Row[]} rows the oldest first
+ * @param {Row[]} rows oldest first
  * @param {number} least
  */
 export function newestRows(rows, least) {

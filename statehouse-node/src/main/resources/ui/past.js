@@ -1,9 +1,9 @@
-/** Questions about an agent's past. Of a value no more is asked for than is shown. */
+/** Historical reads of an agent. They fetch no more of a value than is displayed. */
 import { commits, listing, orNothing, read } from "./api.js";
 import { isWhole, readValue } from "./json.js";
 import { gone, lay, whole } from "./diff.js";
 
-/** A larger value is neither read nor compared here: its beginning is shown, and the command that gets it. */
+/** A larger value is not fetched or diffed; the page shows its start and a download command. */
 export const READ_BYTES_MAX = 256 << 10;
 
 const SHOWN_BYTES = 16 << 10;
@@ -14,13 +14,13 @@ const START = { format: "VALUE_FORMAT_START" };
 /** @typedef {{ ns: string, agent: string }} Who */
 
 /**
- * What a commit, or all of them between two moments, made of a key.
+ * The net change to a key by one commit or a range of commits.
  *
- * @typedef {{ before: number, after: number, isDeleted: boolean }} Change versions, 0 = it held nothing
+ * @typedef {{ before: number, after: number, isDeleted: boolean }} Change versions; 0 if the key had no value
  */
 
 /**
- * The last commit of an agent, as of a moment when there is one; null = there is none, and no key.
+ * Returns the agent's last commit at or before `at`, or null if it has no commits and no keys.
  *
  * @param {Who} who
  * @param {number | undefined} at
@@ -33,7 +33,7 @@ export async function lastCommit({ ns, agent }, at, signal) {
     /** @type {Map<string, Change>} */
     const changes = new Map();
     if (events.length === 0) {
-        // Retention lets commits go, but never the newest version of a key.
+        // Retention erases commits, but never the latest version of a key.
         const options = at === undefined ? {} : { commitTs: String(at) };
         const { keys, readTs } = await read("keys", { namespace: ns, agentId: agent, pageSize: 1, options }, signal);
         return keys.length > 0 ? { commitTs: at ?? Number(readTs), changes } : null;
@@ -46,7 +46,7 @@ export async function lastCommit({ ns, agent }, at, signal) {
 }
 
 /**
- * What differs between two moments.
+ * Returns the keys that differ between two commits.
  *
  * @param {Who} who
  * @param {number} from
@@ -67,7 +67,7 @@ export async function changesBetween({ ns, agent }, from, at, signal) {
 const keysOf = listing("scan", answer => answer.entries.map((/** @type {any} */ { key, version }) => ({ name: key, version: Number(version) })));
 
 /**
- * The keys at a moment with their versions, and no value.
+ * Lists the keys and their versions at a commit, without values.
  *
  * @param {Who} who
  * @param {number} at
@@ -78,14 +78,14 @@ export const keysAt = ({ ns, agent }, at, { prefix, pages }, signal) =>
     keysOf({ namespace: ns, agentId: agent, prefix, pageSize: KEYS_PAGE, list: { startBytes: 0 }, options: { commitTs: String(at) } }, pages, signal);
 
 /**
- * What a key held.
+ * The state of a key.
  *
  * @typedef {object} Held
  * @property {boolean} exists
  * @property {number} version
  * @property {number} commitTs
- * @property {number} bytes how long its JSON text is
- * @property {string} [json] the value; absent where it is too large to be read
+ * @property {number} bytes the size of its JSON text
+ * @property {string} [json] the value; absent if it is too large to fetch
  */
 
 /**
@@ -105,7 +105,7 @@ async function held(name, request, signal) {
 }
 
 /**
- * The same of a version that retention may have let go; null = it is gone.
+ * Reads a version, or returns null if retention has erased it.
  *
  * @param {object} key
  * @param {number} version
@@ -114,22 +114,22 @@ async function held(name, request, signal) {
 const versionOf = (key, version, signal) => orNothing(held("version", { ...key, version: String(version) }, signal));
 
 /**
- * A key at a moment, and what it is compared with: the value at the other moment, or, when that is the same, the version before.
+ * A key at a commit, compared with its state at the other commit or, if it is unchanged, with its previous version.
  *
  * @typedef {object} KeyThen
  * @property {string} name
  * @property {Held} state
- * @property {Held | null} before null = there was nothing, or it is gone
- * @property {number} beforeVersion 0 = there was nothing
- * @property {import("./diff.js").Mark | null} mark what has changed; null = one of the two is too large
- * @property {boolean} isOfMoments whether it changed between the two moments
+ * @property {Held | null} before null if there was no value or it was erased
+ * @property {number} beforeVersion 0 if there was no value
+ * @property {import("./diff.js").Mark | null} mark the diff; null if either side is too large
+ * @property {boolean} isOfMoments whether the key changed between the two commits
  */
 
 /**
  * @param {Who} who
  * @param {string} key
  * @param {number} at
- * @param {Change | undefined} change undefined = it did not change between the two moments
+ * @param {Change | undefined} change undefined if the key did not change between the two commits
  * @param {AbortSignal} signal
  * @returns {Promise<KeyThen>}
  */
@@ -146,7 +146,7 @@ export async function keyAt({ ns, agent }, key, at, change, signal) {
  * @param {object} name
  * @param {{ state: Held, before: Held | null, beforeVersion: number }} found
  * @param {AbortSignal} signal
- * @param {object} [other] what the name of the earlier one has otherwise
+ * @param {object} [other] overrides for the address of the earlier version
  * @returns {Promise<import("./diff.js").Mark | null>}
  */
 async function markOf(name, { state, before, beforeVersion }, signal, other = {}) {
@@ -158,7 +158,7 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
         return was === undefined ? null : gone(was);
     }
     if (was === undefined) {
-        // What was there before may have been let go.
+        // The earlier version may have been erased.
         const isNew = beforeVersion < 1 || before !== null;
         return { ...whole(readValue(state.json)), state: isNew ? "added" : "same" };
     }
@@ -168,11 +168,11 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
 }
 
 /**
- * What a key holds on a timeline, marked with what is otherwise on its parent; null = it is too large to be compared here.
+ * Diffs a key on a timeline against its parent. The mark is null if either value is too large.
  *
  * @param {string} namespace
  * @param {{ agentId: string, key: string }} key
- * @param {any} timeline as TimelineInfo has it
+ * @param {any} timeline a TimelineInfo
  * @param {AbortSignal} signal
  */
 export async function onBoth(namespace, { agentId, key, parentKey }, { number, parent }, signal) {
@@ -182,7 +182,7 @@ export async function onBoth(namespace, { agentId, key, parentKey }, { number, p
 }
 
 /**
- * How a large value begins.
+ * Returns the start of a large value.
  *
  * @param {Who} who
  * @param {string} key
@@ -191,7 +191,7 @@ export async function onBoth(namespace, { agentId, key, parentKey }, { number, p
  * @returns {Promise<string>}
  */
 export async function beginning({ ns, agent }, key, at, signal) {
-    // Of all keys that begin so, the key itself is the first.
+    // The key itself sorts first among the keys with this prefix.
     const list = { limit: "1", startBytes: SHOWN_BYTES };
     const { entries } = await read("scan", { namespace: ns, agentId: agent, prefix: key, list, options: { commitTs: String(at) } }, signal);
     return entries[0]?.key === key ? entries[0].start : "";

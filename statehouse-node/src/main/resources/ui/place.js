@@ -1,7 +1,7 @@
-/** Where the reader is: every choice stands in the address, so that a link shows the same and "back" goes back. */
+/** The router. All view state is in the URL, so links and the back button work. */
 import { signal } from "./signal.js";
 
-/** This file is ui/files/HASH/place.js, below any path prefix of a reverse proxy. */
+/** This file is at ui/files/HASH/, under any path prefix of a reverse proxy. */
 const ROOT = new URL("../../", import.meta.url).pathname;
 
 /** @typedef {{ page: string, query: Record<string, string> }} Place */
@@ -19,7 +19,7 @@ addEventListener("popstate", () => {
 });
 
 /**
- * The address of a page; what is undefined or empty is left out. Within a namespace it stays on the timeline that is looked at.
+ * Returns the URL of a page, omitting undefined and empty parameters. Links within a namespace keep the selected timeline.
  *
  * @param {string} page
  * @param {Record<string, string | number | undefined>} [query]
@@ -32,7 +32,7 @@ export function href(page, query = {}) {
 }
 
 /**
- * Goes there. A step of its own can be taken back.
+ * Navigates to a URL, adding a history entry unless `isStep` is false.
  *
  * @param {string} address
  * @param {boolean} [isStep]
@@ -50,7 +50,7 @@ export function go(address, isStep = true) {
 }
 
 /**
- * Changes some choices of this page and keeps the others; undefined takes one away.
+ * Changes some query parameters and keeps the others; undefined removes one.
  *
  * @param {Record<string, string | number | undefined>} changes
  * @param {boolean} [isStep]
@@ -58,7 +58,7 @@ export function go(address, isStep = true) {
 export const choose = (changes, isStep = true) =>
     go(href(place.value.page, { ...place.value.query, ...changes }), isStep);
 
-/** Links within the page do not load it anew. */
+/** Handles internal links without reloading the page. */
 document.addEventListener("click", event => {
     const link = /** @type {Element} */ (event.target).closest?.("a");
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;

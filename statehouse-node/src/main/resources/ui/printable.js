@@ -1,6 +1,6 @@
-// Which characters cannot be seen where they stand, or do something to what is around them: the rules of statehousectl.
+// Escapes invisible and misleading characters, by the same rules as statehousectl.
 
-/** More marks on one letter than any language has run into the lines around it. */
+/** No language needs more combining marks on one letter, and more would overlap adjacent lines. */
 const MARKS_MAX = 6;
 
 const ALWAYS = /^[\p{Cc}\p{Zl}\p{Zp}\p{Cs}\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0]$/u;
@@ -15,9 +15,9 @@ const WIDE = /^[\p{Ideographic}\u3001-\u30ff\uac00-\ud7a3\uff01-\uff60]$/u;
 const VARIANT = /^[\ufe00-\ufe0f\u{e0100}-\u{e01ef}\u180b-\u180f]$/u;
 const TAG = /^[\u{e0020}-\u{e007f}]$/u;
 const DRAWN_INTO_LETTER = /^[\p{M}\u1160-\u11ff]$/u;
-/** Signs of numbers and verses that are format characters and are drawn. */
+/** Number and verse signs, which are format characters but visible. */
 const SEEN_FORMAT = /^[\u0600-\u0605\u06dd\u0890\u0891\u08e2\u{110bd}\u{110cd}]$/u;
-/** In these scripts, whether two letters are joined is part of how a word is written. */
+/** Scripts in which joiners are part of the spelling. */
 const JOINING =
     /^[\p{sc=Arab}\p{sc=Syrc}\p{sc=Nkoo}\p{sc=Mong}\p{sc=Deva}\p{sc=Beng}\p{sc=Guru}\p{sc=Gujr}\p{sc=Orya}\p{sc=Taml}\p{sc=Telu}\p{sc=Knda}\p{sc=Mlym}\p{sc=Sinh}\p{sc=Khmr}\p{sc=Mymr}\p{sc=Tibt}]$/u;
 
@@ -43,7 +43,7 @@ function isJoinerInPlace(c, before, after) {
 }
 
 /**
- * The flags of Scotland and its like are a black flag and the invisible letters of a region.
+ * Subdivision flags, such as Scotland's, are a black flag followed by invisible tag characters.
  *
  * @param {string[]} text
  * @param {number} at
@@ -57,7 +57,7 @@ function isTagOfFlag(text, at) {
 }
 
 /**
- * A form of an emoji, of a Chinese character or of a Mongolian letter.
+ * Whether a variation selector follows an emoji, a Chinese character or a Mongolian letter.
  *
  * @param {string} c
  * @param {string} before
@@ -90,7 +90,7 @@ function isHiddenMark(text, at) {
 }
 
 /**
- * @param {string[]} text its characters
+ * @param {string[]} text code points
  * @param {number} at
  */
 function isHidden(text, at) {
@@ -117,7 +117,7 @@ function isHidden(text, at) {
 const escaped = text => text.replace(/[^]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /**
- * Text with all of it visible: what hides, steers, reorders or looks like something else is shown as JSON's escape.
+ * Replaces invisible, control, bidirectional and confusable characters with JSON escapes.
  *
  * @param {string} text
  */
@@ -132,7 +132,7 @@ export function printable(text) {
         while (end < all.length && DRAWN_INTO_LETTER.test(all[end] ?? "")) {
             end++;
         }
-        // An accent of its own looks like the letter that has it.
+        // A decomposed accent looks the same as the precomposed letter.
         const letter = all.slice(from, end).join("");
         const isDecomposed = end > from + 1 && letter.normalize("NFC").length < letter.length;
         for (let at = from; at < end; at++) {

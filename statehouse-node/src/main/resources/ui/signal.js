@@ -1,12 +1,12 @@
-/** Values that parts of the page share: a part that has read one is drawn again when that changes. */
+/** Shared reactive values. A component that reads one re-renders when it changes. */
 import { options } from "./vendor/preact.js";
 
 /**
  * @template T
- * @typedef {{ value: T, peek(): T }} Signal peek reads it for once
+ * @typedef {{ value: T, peek(): T }} Signal peek reads without subscribing
  */
 
-/** The part that is being drawn. */
+/** The component that is rendering. */
 let drawn = /** @type {any} */ (null);
 
 /** @type {Record<string, (node: any) => void>} */

@@ -1,4 +1,4 @@
-/** Times, lengths of time and amounts in words; times say their zone. */
+/** Formats and parses times, durations and amounts. */
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -26,7 +26,7 @@ function parts(ms, zone, options) {
 }
 
 /**
- * What the zone is called.
+ * Returns the abbreviation of the time zone.
  *
  * @param {Zone} zone
  * @param {number} ms
@@ -37,11 +37,11 @@ export const zoneName = (zone, ms) => (zone === "UTC" ? "UTC" : parts(ms, zone, 
 const CLOCK = { hour: "2-digit", minute: "2-digit", second: "2-digit", fractionalSecondDigits: 3 };
 
 /**
- * Such as 14:03:22.418.
+ * Formats a time of day, such as 14:03:22.418.
  *
  * @param {number} ms
  * @param {Zone} zone
- * @param {boolean} [isExact] with milliseconds
+ * @param {boolean} [isExact] whether to include milliseconds
  */
 export function clock(ms, zone, isExact = true) {
     const { hour, minute, second, fractionalSecond } = parts(ms, zone, CLOCK);
@@ -49,7 +49,7 @@ export function clock(ms, zone, isExact = true) {
 }
 
 /**
- * Such as 2026-12-17.
+ * Formats a date, such as 2026-12-17.
  *
  * @param {number} ms
  * @param {Zone} zone
@@ -60,7 +60,7 @@ export function date(ms, zone) {
 }
 
 /**
- * A moment as people say it: the day of the week within the last six days, else the date.
+ * Formats a time with its weekday if it is within the last six days, and otherwise with its date.
  *
  * @param {number} ms
  * @param {Zone} zone
@@ -73,7 +73,7 @@ export function moment(ms, zone, now) {
 }
 
 /**
- * A time in a list: of another day than today it has the date.
+ * Formats a time for a list, with the date unless it is today.
  *
  * @param {number} ms
  * @param {Zone} zone
@@ -90,7 +90,7 @@ const UNITS = /** @type {const} */ ([
 ]);
 
 /**
- * A length of time in its two largest units: "2 h 14 min", "41 s", "178 ms".
+ * Formats a duration in its two largest units: "2 h 14 min", "41 s", "178 ms".
  *
  * @param {number} ms
  */
@@ -110,9 +110,9 @@ export function lasting(ms) {
 }
 
 /**
- * How many commits some spans have together; about, where one has too many to be counted.
+ * Formats the total number of commits, prefixed with ~ if it is an estimate.
  *
- * @param {any[]} spans as ActivitySpan has them
+ * @param {any[]} spans ActivitySpan messages
  */
 export function commitsOf(spans) {
     const total = spans.reduce((sum, span) => sum + Number(span.commits), 0);
@@ -120,7 +120,7 @@ export function commitsOf(spans) {
 }
 
 /**
- * A number of things, such as 1 session and 2 sessions.
+ * Formats a count with its noun, such as "1 session" or "2 sessions".
  *
  * @param {number} number
  * @param {string} thing
@@ -130,7 +130,7 @@ export const many = (number, thing, hasMore = false) =>
     `${number.toLocaleString("en")}${hasMore ? "+" : ""} ${thing}${number === 1 && !hasMore ? "" : "s"}`;
 
 /**
- * An exact number in groups of three digits, each as it was written.
+ * Adds thousands separators to an exact number without rounding it.
  *
  * @param {{ toString(): string }} number
  */
@@ -143,7 +143,7 @@ const BYTES = /** @type {const} */ ([
 ]);
 
 /**
- * A number of bytes, such as 1.0 MiB.
+ * Formats a size, such as 1.0 MiB.
  *
  * @param {number} number
  */
@@ -156,12 +156,12 @@ const WEEKDAYS = ["sunday", "monday", "tuesday", "wednesday", "thursday", "frida
 const MOMENT = /^(?:(\d{4}-\d\d-\d\d)|([a-z]{3,}))?(?:(?:^|[ T]+)(\d{1,2}:\d\d(?::\d\d(?:\.\d{1,3})?)?))?(?: ?([a-z]\S*))?$/i;
 
 /**
- * The time that a user has typed, as this page writes times: 2026-12-17 14:03, Thursday 14:03:22.418 CET or 14:03, the last one there was.
+ * Parses a time such as 2026-12-17 14:03, Thursday 14:03:22.418 CET or 14:03. Without a date, returns the latest occurrence.
  *
  * @param {string} text
- * @param {Zone} chosen holds where the text names none
+ * @param {Zone} chosen the default time zone
  * @param {number} now
- * @returns {number | undefined} undefined = it is no time
+ * @returns {number | undefined} undefined if the text is not a time
  */
 export function typedMoment(text, chosen, now) {
     const [, day, name, time, own = ""] = MOMENT.exec(text.trim()) ?? [];
@@ -171,7 +171,7 @@ export function typedMoment(text, chosen, now) {
     }
     const zone = /^(UTC|GMT|Z)$/i.test(own) ? "UTC" : own ? "local" : chosen;
     const at = (/** @type {string} */ on) => Date.parse(`${on}T${time?.indexOf(":") === 1 ? "0" : ""}${time ?? "00:00"}${zone === "UTC" ? "Z" : ""}`);
-    // A zone other than UTC is known by how this page calls it at that time.
+    // A zone other than UTC is accepted only if it is the local zone's abbreviation at that time.
     const known = (/** @type {number} */ ms) => (ms && (!own || zone === "UTC" || zoneName(zone, ms)?.toLowerCase() === own.toLowerCase()) ? ms : undefined);
     if (day) {
         return known(at(day));
@@ -187,20 +187,20 @@ export function typedMoment(text, chosen, now) {
 }
 
 /**
- * How long ago something was.
+ * Formats a relative time.
  *
  * @param {number} ms
  * @param {number} now
- * @param {boolean} [isRough] in one unit
+ * @param {boolean} [isRough] whether to use a single unit
  */
 export function ago(ms, now, isRough = false) {
-    // Whole seconds: it is written anew each second.
+    // Whole seconds suffice, because the text is refreshed once a second.
     const length = lasting(now - ms).replace(/\.\d /, " ");
     return now - ms < SECOND ? "just now" : `${isRough ? length.split(" ").slice(0, 2).join(" ") : length} ago`;
 }
 
 /**
- * Round lengths of time within a longer one, from 0 on.
+ * Returns round offsets from 0 up to `length`, for an axis.
  *
  * @param {number} length
  * @param {number} most
@@ -211,12 +211,12 @@ export function marks(length, most) {
 }
 
 /**
- * So much time until now, or around a moment that is not in it. It stays until one more bar is due, and for moments that are near.
+ * Returns a window that ends now, or that surrounds an earlier time. The bounds are rounded, so they rarely change.
  *
  * @param {number} length
  * @param {number} bars
  * @param {number} now
- * @param {number} [ms] the moment
+ * @param {number} [ms] the time that the window must contain
  */
 export function windowFor(length, bars, now, ms = now) {
     const step = length / bars;
@@ -227,7 +227,7 @@ export function windowFor(length, bars, now, ms = now) {
 }
 
 /**
- * Since the start of something: 4:46.930.
+ * Formats an elapsed time, such as 4:46.930.
  *
  * @param {number} ms
  */
@@ -248,7 +248,7 @@ const STEPS = [
 ];
 
 /**
- * Round times on an axis, with what stands below them.
+ * Returns the ticks of a time axis with their labels.
  *
  * @param {number} start
  * @param {number} end

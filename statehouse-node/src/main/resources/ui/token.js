@@ -1,20 +1,20 @@
-/** The caller's token: kept for this tab, shared with other tabs of this node, forgotten by all of them at once. */
+/** The caller's token. It is stored per tab and shared with the dashboard's other tabs; signing out affects all of them. */
 import { signal } from "./signal.js";
 
 /** Includes the dashboard's path: clusters behind one reverse proxy share an origin, and must not share tokens. */
 const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
 const ANSWER_MS = 120;
 
-/** Empty = none is shown. */
+/** Empty if the caller has none. */
 export const token = signal(sessionStorage.getItem(KEY) ?? "");
 
-/** What the node says of the caller: GetCallerResponse. */
+/** The GetCallerResponse for this token. */
 export const caller = signal(/** @type {any} */ (null));
 
 /**
- * The namespaces that a token names; empty = all are granted.
+ * Returns the namespaces that a token names, or an empty list if it covers all of them.
  *
- * @param {any} token as TokenInfo has it
+ * @param {any} token a TokenInfo
  * @returns {string[]}
  */
 export function namespacesOf(token) {
@@ -22,7 +22,7 @@ export function namespacesOf(token) {
     return names.includes("*") ? [] : names;
 }
 
-/** How far log time, by which leases end, is ahead of the clock of this browser. */
+/** How far log time, which drives expiry, is ahead of the browser's clock. */
 export const aheadMs = signal(0);
 
 const tabs = new BroadcastChannel(KEY);
@@ -47,7 +47,7 @@ function keep(text) {
     }
 }
 
-/** Whether the other tabs had time to tell their token: a new tab asks them before it asks a person. */
+/** Whether other tabs have had time to share their token. A new tab waits for them before it shows the sign-in form. */
 export const hasAskedTabs = signal(token.value !== "");
 
 if (!hasAskedTabs.value) {

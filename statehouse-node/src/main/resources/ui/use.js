@@ -1,4 +1,4 @@
-/** What parts of the page have in common: answers that load, the time, their own width, keys. */
+/** Shared hooks: data loading, the clock, element size and keyboard shortcuts. */
 import { Problem, isAlone, pauseBefore, query, read } from "./api.js";
 import { place } from "./place.js";
 import { signal } from "./signal.js";
@@ -6,33 +6,33 @@ import { token } from "./token.js";
 import { useEffect, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
 
 /**
- * What is known of an answer. The last one stays while the next is on its way.
+ * The state of a request. The previous data stays available while the next request is in flight.
  *
  * @typedef {object} Answer
- * @property {any} data undefined = none yet
+ * @property {any} data undefined until the first response
  * @property {Problem | null} problem
  * @property {boolean} isLoading
- * @property {boolean} isCurrent whether data answers what is asked now
- * @property {boolean} isStale whether something else is asked by now than what is known
- * @property {number} retryAt when it is tried again; 0 = it is not
+ * @property {boolean} isCurrent whether the data belongs to the current request
+ * @property {boolean} isStale whether the request has changed since the last response
+ * @property {number} retryAt the time of the next retry; 0 if there is none
  * @property {() => void} retry
  */
 
-/** Problems that pass: the same is asked again. */
+/** Transient errors, which are retried. */
 export const TEMPORARY = new Set(["UNREACHABLE", "OVERLOADED", "NOT_READY", "NOT_LEADER"]);
 
-/** Problems that stay: the same question would only be refused again. */
+/** Permanent errors, which are not retried. */
 export const REFUSED = /DENIED|UNAUTHENTICATED|INVALID|LIMIT/;
 
-/** A question that cannot be put yet: the last answer stays until then. */
+/** A request key that postpones the request and keeps the previous data. */
 export const WAIT = "…";
 
 /**
- * Asks for something as soon as it is wanted, and again when the question changes, the timeline, or time has passed.
+ * Loads data, and reloads it when the key, the timeline or the token changes, or periodically.
  *
- * @param {string} question names it; empty = nothing is asked
+ * @param {string} question identifies the request; empty to load nothing
  * @param {(signal: AbortSignal) => Promise<any>} ask
- * @param {number} [everyMs] 0 = once
+ * @param {number} [everyMs] the polling interval; 0 to load once
  * @returns {Answer}
  */
 export function useAnswer(question, ask, everyMs = 0) {
@@ -71,7 +71,7 @@ export function useAnswer(question, ask, everyMs = 0) {
                 }
                 const told = problem instanceof Problem ? problem : new Problem("FAULT", String(problem?.message ?? problem));
                 const pause = Number(told.details.retry_after_ms) || pauseBefore(failures.current++);
-                // What is asked all the time goes on after other failures too: else a page that is left open would stay as it was.
+                // Polling continues after unexpected errors too, or a page that is left open would go stale.
                 const isTried = TEMPORARY.has(told.kind) || (everyMs > 0 && !REFUSED.test(told.kind));
                 setState(before => ({
                     key: told.kind === "UNREACHABLE" ? before.key : key,
@@ -95,21 +95,21 @@ export function useAnswer(question, ask, everyMs = 0) {
 }
 
 /**
- * The answer of a call of the contract.
+ * Loads the response of a read RPC.
  *
  * @param {import("./api.js").Call} name
- * @param {object | null} request null = not yet
+ * @param {object | null} request null to load nothing
  * @param {number} [everyMs]
  */
 export const useCall = (name, request, everyMs) =>
     useAnswer(request ? name + JSON.stringify(request) : "", signal => read(name, request, signal), everyMs);
 
 /**
- * The answer of the agent layer.
+ * Loads the result of an agent-layer query.
  *
  * @param {string} namespace
  * @param {string} method
- * @param {object | null} params null = not yet
+ * @param {object | null} params null to load nothing
  * @param {number} [everyMs]
  */
 export const useQuery = (namespace, method, params, everyMs) =>
@@ -120,10 +120,10 @@ export const useQuery = (namespace, method, params, everyMs) =>
     );
 
 /**
- * How much was committed when; counted again when a commit is known that came later.
+ * Loads a commit histogram, and reloads it when a later commit is known.
  *
- * @param {object | null} request null = not yet
- * @param {number} newest the newest commit that is known
+ * @param {object | null} request null to load nothing
+ * @param {number} newest the latest known commit
  */
 export function useActivity(request, newest) {
     const [seen, setSeen] = useState(0);
@@ -137,7 +137,7 @@ export function useActivity(request, newest) {
     return answer;
 }
 
-/** The time, every second. */
+/** The current time, updated every second. */
 export const now = signal(Date.now());
 setInterval(() => {
     if (!document.hidden) {
@@ -146,7 +146,7 @@ setInterval(() => {
 }, 1_000);
 
 /**
- * How large an element is drawn.
+ * Tracks the size of an element.
  *
  * @returns {[{ current: any }, { width: number, height: number }]}
  */
@@ -167,14 +167,14 @@ export function useSize() {
     return [ref, size];
 }
 
-/** Keys that a part of the page answers, with what they do; those that came last are asked first. */
+/** Keyboard shortcuts with their descriptions. The most recently bound ones take precedence. */
 /** @typedef {Record<string, { does: string, run: (event: KeyboardEvent) => void }>} Keys */
 
 /** @type {import("./signal.js").Signal<Keys[]>} */
 export const bound = signal([]);
 
 /**
- * Answers keys while the part is shown.
+ * Binds keyboard shortcuts while the component is mounted.
  *
  * @param {Keys} keys
  */

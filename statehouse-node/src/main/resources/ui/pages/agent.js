@@ -1,4 +1,4 @@
-/** One agent: what it held at a moment, what had changed, and what it knew. */
+/** The page of one agent: its keys at a commit, their changes, and their provenance. */
 import { commitOf } from "../explain.js";
 import { printable } from "../json.js";
 import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../past.js";
@@ -15,7 +15,7 @@ import { Empty, Loading, Trouble, hasAnswer } from "../parts/states.js";
 
 const LIVE_MS = 5_000;
 
-/** More keys are found by how they begin. */
+/** Further keys must be found by prefix. */
 const PAGES_MAX = 25;
 
 /** @type {Map<string, import("../past.js").Change>} */
@@ -27,11 +27,11 @@ const NO_KEYS = { items: [], hasMore: false };
 /** @typedef {import("../past.js").Who} Who */
 
 /**
- * What the page is about: two moments, of which the second may be now.
+ * Loads the selected commit and its changes, compared with an earlier commit if one is selected.
  *
  * @param {Who} who
  * @param {Record<string, string>} query
- * @param {{ at?: number, from?: number } | null} preview where the rail is dragged to
+ * @param {{ at?: number, from?: number } | null} preview the position of the time bar during a drag
  */
 function usePast(who, query, preview) {
     const at = preview?.at ?? (query.at ? Number(query.at) : undefined);
@@ -46,7 +46,7 @@ function usePast(who, query, preview) {
 }
 
 /**
- * The newest commit that was seen: the rail is drawn anew when there is another.
+ * Returns the latest commit seen, which triggers a refresh of the time bar.
  *
  * @param {number | undefined} at
  * @param {import("../use.js").Answer} last
@@ -72,7 +72,7 @@ export function Agent({ query }) {
     const name = query.key ?? (rows.find(row => row.sign) ?? rows[0])?.name ?? "";
     const question = isKnown && (query.key || keys.data) ? JSON.stringify([who, shownAt, from, name]) : WAIT;
     const key = useAnswer(name && question, signal => keyAt(who, name, shownAt, changes.get(name), signal));
-    // While another key is on its way, this is still about the one before.
+    // While another key loads, this still describes the previous one.
     const shown = { name: key.data?.name ?? "", version: key.data?.state.version ?? 0 };
     useStepsOfKey(who, shown);
 
@@ -103,7 +103,7 @@ export function Agent({ query }) {
         </div><//>`;
 }
 
-/** @param {{ text: string }} props a number and what it counts */
+/** @param {{ text: string }} props a number followed by its unit */
 function Count({ text }) {
     const [number, ...what] = text.split(" ");
     return html`<span><b class="number">${number}</b> ${what.join(" ")}</span>`;
@@ -118,7 +118,7 @@ function Facts({ who, keys, newest, last, at }) {
 }
 
 /**
- * Shift and an arrow go to the version of the key before or after.
+ * Binds Shift and the arrow keys to the key's previous and next version.
  *
  * @param {Who} who
  * @param {{ name: string, version: number }} shown
@@ -142,7 +142,7 @@ const Nothing = ({ who }) =>
     html`<${Empty}>Nothing was ever written to an agent of this name in ${printable(who.ns)}. <a class="button" href=${href("agents", { ns: who.ns })}>All agents</a><//>`;
 
 /**
- * What shows the same at the shell.
+ * Returns the shell command that shows the same data.
  *
  * @param {Who} who
  * @param {string} key
@@ -160,7 +160,7 @@ function wordsOf({ agent }, key, view, { prefix, at, from, key: found }) {
     if (found && !(view === "diff" && found.mark) && found.state.bytes > READ_BYTES_MAX) {
         return wordsOfWhole(agent, key, found.state.version);
     }
-    // A version that was let go cannot be compared at the shell either.
+    // An erased version cannot be diffed in the shell either.
     if (view === "value" || !found?.mark || !found.before) {
         return ["get", [agent, key], { at }];
     }

@@ -1,4 +1,4 @@
-/** Who is here, and who did something last. */
+/** The list of a namespace's agents and its recent writes. */
 import { commits, listing } from "../api.js";
 import { printable } from "../json.js";
 import { choose, href } from "../place.js";
@@ -15,21 +15,21 @@ const SPANS = 48;
 const SPARK_PX = 160;
 const LATEST = 6;
 
-/** Among so many commits the latest agents are looked for. */
+/** The number of recent commits that are searched for recently updated agents. */
 const LOOKED_AT = 40;
 
 const LIVE_MS = 10_000;
 
-/** Counting the commits of each agent that is seen costs the node more. */
+/** Counting each visible agent's commits is expensive, so it is refreshed less often. */
 const COUNTED_MS = 30_000;
 
-/** Agents of the agent layer: its documents. */
+/** Whether an agent is a system agent, which holds the agent layer's data. */
 const isKept = (/** @type {string} */ id) => id.startsWith("@");
 
 const agentsOf = listing("agents", answer => answer.agentIds);
 
 /**
- * Those that were written to last; each once.
+ * Returns the most recently updated agents.
  *
  * @param {string} namespace
  * @param {AbortSignal} signal
@@ -48,7 +48,7 @@ async function latestOf(namespace, signal) {
     return [...latest.values()].slice(0, LATEST);
 }
 
-/** @param {{ ns: string, id: string, index: number, time: object | null }} props time = from when until when, the same for all */
+/** @param {{ ns: string, id: string, index: number, time: object | null }} props time = the time range, shared by all rows */
 function Row({ ns, id, index, time }) {
     const answer = useCall("activity", time && { namespace: ns, agentId: id, spans: SPANS, ...time });
     const spans = answer.data?.spans ?? [];

@@ -1,4 +1,4 @@
-/** What agents want to do and wait to be allowed, and what became of it. Deciding is a command. */
+/** The queue of approval requests. */
 import { query as ask } from "../api.js";
 import { printable } from "../json.js";
 import { filledPage } from "../paging.js";
@@ -18,7 +18,7 @@ const LIVE_MS = 3_000;
 const CHIPS = { pending: "past", approved: "plus", refused: "minus", used: "accent", expired: "" };
 
 /**
- * The requests from one on. What was decided or has expired leaves its name behind, so a page may hold nothing else.
+ * Lists requests after a cursor, skipping pages that hold only decided or expired ones.
  *
  * @param {string} ns
  * @param {string} status
@@ -32,13 +32,13 @@ const listed = (ns, status, after, signal) =>
     }, after);
 
 /**
- * The command that decides. It names the digest, so that nothing else is approved than what was seen.
+ * Returns the command that decides. Its digest binds the decision to the arguments shown.
  *
  * @param {any} approval
  * @param {"approve" | "refuse"} decision
  */
 function deciding({ id, digest }, decision) {
-    // Without tokens the node cannot tell who decides.
+    // Without tokens, the node cannot identify the approver.
     const by = caller.value?.asksForTokens === false ? ' --by "$USER"' : "";
     return shell(`approval decide${by}`, [id], { [decision]: true, digest });
 }

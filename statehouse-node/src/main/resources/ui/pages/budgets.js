@@ -1,4 +1,4 @@
-/** What agents may spend, what they have spent, and on what. */
+/** Budgets and spending. */
 import { printable } from "../json.js";
 import { choose, href, place } from "../place.js";
 import { digits } from "../time.js";
@@ -11,20 +11,20 @@ import { Empty, Shown } from "../parts/states.js";
 const PAGE = 100;
 const LIVE_MS = 5_000;
 
-/** Sums of many charges cost the node more than what is left of a budget. */
+/** Aggregating usage is more expensive than reading balances. */
 const USAGE_MS = 60_000;
 const UNITS = /** @type {const} */ (["money", "tokens", "calls"]);
 const GROUPS = { agent: "Agent", model: "Model", tool: "Tool", day: "Day" };
 
-/** So many are told of unless others are chosen. */
+/** The default period of the usage table. */
 const DAYS = 30;
 const DAY_MS = 24 * 3_600_000;
 const ROWS_MAX = 200;
 
-/** @param {any} amount an exact number, if there is one */
+/** @param {any} amount an exact number, if any */
 const isSome = amount => amount !== undefined && amount !== null && Number(amount) !== 0;
 
-/** Where a budget's spender is looked at. */
+/** The pages that budget subjects link to. */
 const PAGES = { agent: (/** @type {string} */ ns, /** @type {string} */ agent) => href("agent", { ns, agent }), session: (/** @type {string} */ ns, /** @type {string} */ id) => href("session", { ns, id }) };
 
 /** @param {{ ns: string, subject: string }} props */
@@ -47,7 +47,7 @@ function Amount({ budget, unit }) {
 }
 
 /**
- * The command that sets the limits again, to be changed where it is typed.
+ * Returns the command that sets the current limits, for the user to edit.
  *
  * @param {any} budget
  */

@@ -1,4 +1,4 @@
-/** Whether the cluster is well, and what to do where it is not. */
+/** Cluster health, with remedies. */
 import { printable } from "../json.js";
 import { isReached } from "../links.js";
 import { date, lasting, many } from "../time.js";
@@ -11,13 +11,13 @@ import { Shown, grantsOf } from "../parts/states.js";
 const LIVE_MS = 3_000;
 const GIB = 2 ** 30;
 
-/** A clock that is further off is named. */
+/** A larger clock offset is reported. */
 const CLOCK_MS = 1_000;
 
-/** How the report of a member begins, or ends, that cannot be reached. */
+/** Matches the problem text of an unreachable member. */
 const LOST = /^cannot reach |^no answer within |: UNAVAILABLE\b/;
 
-/** @param {any} member as MemberReport has it */
+/** @param {any} member a MemberReport */
 function advice(member) {
     if (isOlder(member)) {
         return "answers; its release is too old to tell more here";
@@ -40,7 +40,7 @@ function Row({ member, lag, here, isLinked }) {
         <td>${isOperator() && status?.role === "MEMBER_ROLE_FOLLOWER" && html`<${CopyButton} text=${shell("cluster transfer", [member.nodeId])}>Copy the command that makes it lead<//>`}</td></tr>`;
 }
 
-/** Whether the caller is an operator of all namespaces; others need not ask. */
+/** Whether the caller is an operator of all namespaces. */
 const isOperator = () =>
     !caller.value?.asksForTokens ||
     caller.value.token?.grants.some((/** @type {any} */ grant) => grant.namespace === "*" && /OPERATOR|ADMIN/.test(grant.role));
@@ -60,7 +60,7 @@ function Own() {
     }}<//></section>`;
 }
 
-/** What the caller may see, and for how long. */
+/** Shows the caller's grants and their expiry. */
 function Caller() {
     const { asksForTokens, token } = caller.value ?? {};
     if (asksForTokens === false) {

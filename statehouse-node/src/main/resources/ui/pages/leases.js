@@ -1,4 +1,4 @@
-/** Who holds what, and who waits for it. */
+/** Leases, their holders and their queues. */
 import { query as ask, read } from "../api.js";
 import { printable } from "../json.js";
 import { href } from "../place.js";

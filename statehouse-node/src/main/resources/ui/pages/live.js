@@ -1,4 +1,4 @@
-/** What is committed as it happens, of a namespace or of one agent, and what was before. */
+/** A live feed of the commits to a namespace or an agent, with earlier commits on demand. */
 import { Problem, commits, pauseBefore, stream } from "../api.js";
 import { briefStart, printable } from "../json.js";
 import { filledPage, newestRows } from "../paging.js";
@@ -12,21 +12,21 @@ import { Empty, Loading, Trouble } from "../parts/states.js";
 
 const ROW_PX = 25;
 
-/** About so many rows are kept; the oldest go. */
+/** The approximate number of rows kept; the oldest are dropped. */
 const ROWS_MAX = 2_000;
 
-/** Rows are drawn together, however fast they come. */
+/** Incoming rows are rendered in batches at this interval. */
 const DRAW_MS = 150;
 
-/** How many commits of before are asked for at a time. */
+/** The page size for earlier commits. */
 const BEFORE = 100;
 
 /**
- * What is known of the commits beside their rows.
+ * The state of the feed.
  *
  * @typedef {object} State
- * @property {number} mark the last commit that the node has told of
- * @property {number} before the newest commit that was not looked at; 0 = there is none before
+ * @property {number} mark the last commit that the node reported
+ * @property {number} before the newest commit that was not examined; 0 if there is none
  * @property {Problem | null} problem
  * @property {number} retryAt
  * @property {string} skipped
@@ -36,12 +36,12 @@ const BEFORE = 100;
 const UNHEARD = { mark: 0, before: 0, problem: null, retryAt: 0, skipped: "" };
 
 /**
- * The rows of the last commits, and without an end of those that follow until the signal ends it; a lost connection is taken up where it broke.
+ * Loads the latest commits, then follows new ones until aborted, unless `until` is set. Resumes after a lost connection.
  *
- * @param {{ request: any, hasKept: boolean, until: string | undefined, next: string | undefined }} what next = where to go on
+ * @param {{ request: any, hasKept: boolean, until: string | undefined, next: string | undefined }} what next = the commit to resume at
  * @param {AbortSignal} signal
  * @param {(rows: any[]) => void} add
- * @param {(state: Partial<State>, next?: string) => void} onState also where to go on
+ * @param {(state: Partial<State>, next?: string) => void} onState also receives the commit to resume at
  */
 async function follow({ request, hasKept, until, next }, signal, add, onState) {
     for (let tries = 0; !signal.aborted; ) {
@@ -86,11 +86,11 @@ async function follow({ request, hasKept, until, next }, signal, add, onState) {
 }
 
 /**
- * The rows of the last commits until a moment, the oldest first. Where much was written that is not shown, it looks further back.
+ * Returns the rows of the last commits up to `until`, oldest first, skipping pages without a visible row.
  *
  * @param {any} request
  * @param {boolean} hasKept
- * @param {string | undefined} until without an end they are the newest
+ * @param {string | undefined} until undefined for the latest commit
  * @param {AbortSignal} signal
  */
 async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
@@ -101,7 +101,7 @@ async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
         signal.throwIfAborted();
         newest ||= Number(events[0]?.commitTs ?? 0);
         const end = Number(events.at(-1)?.commitTs ?? 0) - 1;
-        // The parts of a large commit are in order already.
+        // The parts of a large commit are already in order.
         const inOrder = events.toSorted((one, other) => Number(one.commitTs) - Number(other.commitTs));
         return { items: inOrder.flatMap(event => rowsOf(event, hasKept)), next: events.length >= BEFORE && end > 0 ? String(end) : null };
     }, until);
@@ -109,7 +109,7 @@ async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
 }
 
 /**
- * What a commit wrote, a row each, with no more than is shown. Documents of the agent layer are left out unless they are wanted.
+ * Returns one row per write of a commit. System agents are omitted unless requested.
  *
  * @param {any} event
  * @param {boolean} hasKept
@@ -131,7 +131,7 @@ function rowsOf(event, hasKept) {
                 version: operation.version,
             };
         });
-    // A part of a text may hold all of it in memory; a clone does not.
+    // A substring can keep the whole response in memory; a clone does not.
     return structuredClone(rows);
 }
 
@@ -146,10 +146,10 @@ function Row({ row, ns }) {
 }
 
 /**
- * Why there are no rows.
+ * Explains an empty feed.
  *
  * @param {string | undefined} until
- * @param {number} before the newest commit that was not looked at
+ * @param {number} before the newest commit that was not examined
  */
 function nothing(until, before) {
     if (before > 0) {
@@ -221,7 +221,7 @@ export function Live({ query }) {
             document.removeEventListener("visibilitychange", look);
         };
     }, [ns, query.timeline, agent, prefix, kind, query.kept, until]);
-    // Of many rows the oldest may have gone since the page was opened.
+    // The oldest rows may have been dropped since the page was opened.
     const earlier = rows.length < ROWS_MAX ? state.before : Number(rows[0].at) - 1;
     const pause = () => setPaused(!isPaused);
     useKeys({ " ": { does: "pause and go on", run: pause } });

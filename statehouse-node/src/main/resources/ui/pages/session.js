@@ -1,4 +1,4 @@
-/** A session, step by step: its goals and what was done for each, its events, and what they took. */
+/** The raw events of a session, with its goals, tool executions and cost. */
 import { query as ask, read as look } from "../api.js";
 import { brief, printable, readValue } from "../json.js";
 import { firstOnPage } from "../paging.js";
@@ -14,17 +14,17 @@ import { Box } from "../parts/value.js";
 
 const ROW_PX = 25;
 
-/** Events on a page; most sessions have no more. */
+/** Events per page; most sessions fit on one. */
 const PAGE = 10_000;
 const LIVE_MS = 3_000;
 
-/** Silence that is said. */
+/** Longer pauses between events are shown. */
 const GAP_MS = 60_000;
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /**
- * Which types belong together, in the order of the filter.
+ * Groups of event types, in the order of the filter.
  *
  * @satisfies {Record<string, { title: string, types: string[] }>}
  */
@@ -39,21 +39,21 @@ const KINDS = {
 
 /** @typedef {keyof typeof KINDS} Kind */
 
-/** What a type is called where people read it. */
+/** Returns the display name of an event type. */
 const titleOf = (/** @type {string} */ type) => type.replace(/^llm_request$/, "model asked").replace(/^llm_response$/, "model answer").replaceAll("_", " ");
 
 /** @param {string} type */
 const kindOf = type => /** @type {Kind} */ (Object.keys(KINDS).find(kind => /** @type {string[]} */ (KINDS[/** @type {Kind} */ (kind)].types).includes(type)) ?? "custom");
 
-/** The page that was read last. */
+/** The most recently read page. */
 let known = { page: "", events: /** @type {any[]} */ ([]) };
 
 /**
- * A page of a session's events. They only become more, so those that are known are not read again.
+ * Reads a page of events. Events are append-only, so only new ones are fetched.
  *
  * @param {string} ns
  * @param {string} id
- * @param {number} first the number of the first one
+ * @param {number} first the sequence number of the page's first event
  * @param {AbortSignal} signal
  */
 async function eventsOf(ns, id, first, signal) {
@@ -71,7 +71,7 @@ async function eventsOf(ns, id, first, signal) {
 }
 
 /**
- * What an event says in a line: the field that people look for, or all of it.
+ * Summarizes an event on one line, using its main text field if it has one.
  *
  * @param {any} event
  */
@@ -89,7 +89,7 @@ function summary(event) {
 }
 
 /**
- * Events and the silences between them.
+ * Inserts a row for each long pause.
  *
  * @param {any[]} events
  */
@@ -120,7 +120,7 @@ const EventRow = ({ event, start, isChosen }) => {
         <span class="many number">${tokens ? tokens.toLocaleString("en") : ""}</span></button>`;
 };
 
-/** @param {any} props count = how many events there are, begun = when the session was */
+/** @param {any} props count = the number of events, begun = the session's creation time */
 function Events({ data, query, count, begun }) {
     const { first } = data;
     const start = first > 1 ? begun : (data.events[0]?.ms ?? 0);
@@ -180,7 +180,7 @@ function Goals({ goals, chosen }) {
             ${goals.map(({ goal, executions }) => html`<div class="goal"><span class="cut">${printable(goal.title)}</span><span class=${`chip ${STATES[/** @type {keyof typeof STATES} */ (goal.status)]}`}>${goal.status.replace("_", " ")}</span></div>${runs(executions)}`)}</div></section>`;
 }
 
-/** What each state of an effect means. */
+/** Explanations of the statuses of a tool call. */
 const EFFECTS = {
     running: "A worker has claimed it and shows signs of life.",
     ambiguous: "Its worker ended without saying whether the effect happened, so it is not repeated until an operator has checked and records the outcome.",
@@ -188,7 +188,7 @@ const EFFECTS = {
     failed: "It failed; whether it is tried again is for those who ask.",
 };
 
-/** What an operator may have found out about an ambiguous one. */
+/** The outcomes that an operator can record for an ambiguous call. */
 const FOUND = { succeeded: "It happened", failed: "It did not" };
 
 /** @param {{ ns: string, name: string }} props */
@@ -203,7 +203,7 @@ function Effect({ ns, name }) {
 }
 
 /**
- * The way from an event to what its agent held then: the session's label says which agent that is.
+ * Links an event to its agent's state at that commit. The session's `agent` label names the agent.
  *
  * @param {{ ns: string, event: any, agent: string | undefined }} props
  */
@@ -216,13 +216,13 @@ function MomentOf({ ns, event, agent }) {
         : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>This event as it was committed</a>`;
 }
 
-/** @param {any} event only these count in the totals of the node */
+/** @param {any} event only these types count toward the node's totals */
 const isMetered = event => event.type === "llm_request" || event.type === "llm_response";
 
 /**
- * The tokens and the cost of a session up to and including an event.
+ * Returns the session's tokens and cost up to and including an event.
  *
- * @param {any[]} events from the session's first
+ * @param {any[]} events starting with the session's first event
  * @param {any} event
  */
 function spentUntil(events, event) {
@@ -250,7 +250,7 @@ const RunDetail = ({ ns, execution }) => html`<section class="card panel detail"
         ${execution.error ? html`<div><h3>Error</h3><pre class="box">${printable(execution.error)}</pre></div>` : html`<div><h3>Output</h3><${Box} text=${execution.output} name="output" /></div>`}</div></section>`;
 
 /**
- * The session of events that has this id, or belongs to the session of goals that has it: the store gives both kinds UUIDs.
+ * Resolves an id to an event session: either its own id, or that of the goal session it belongs to. Both kinds may be UUIDs.
  *
  * @param {string} ns
  * @param {string} id
@@ -265,7 +265,7 @@ async function eventSession(ns, id, signal) {
 }
 
 /**
- * What a session has come to, with its labels.
+ * Loads a session's totals and labels.
  *
  * @param {string} ns
  * @param {string} id
@@ -285,7 +285,7 @@ export function Session({ query }) {
     const owner = about.data?.labels?.session_id ?? id;
     const audit = useQuery(ns, "session.audit", UUID.test(owner) ? { id: owner } : null, LIVE_MS);
     const count = Number(about.data?.event_count ?? -1);
-    // The newest events, or those around the one that is chosen.
+    // Show the page of the selected event, or else the last page.
     const first = firstOnPage(Math.min(Number(query.event) || count, count), PAGE);
     const read = useAnswer(count >= 0 ? JSON.stringify([ns, own.data, count, first]) : "", signal => eventsOf(ns, own.data, first, signal));
     const { data } = read;
@@ -297,7 +297,7 @@ export function Session({ query }) {
     const calls = (data?.events ?? []).filter(isMetered).filter((/** @type {any} */ one) => one.metadata.tokens_in || one.metadata.tokens_out).map((/** @type {any} */ one) => ({ ms: one.ms, tokensIn: Number(one.metadata.tokens_in ?? 0), tokensOut: Number(one.metadata.tokens_out ?? 0), cost: Number(one.metadata.cost_usd ?? 0) }));
     const head = html`<h1 class="cut"><span class="faint">${printable(ns)} /</span> ${printable(about.data?.name || own.data || id)}</h1>${audit.data && html`<span class="chip accent">${audit.data.session.status}</span>`}
         <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${many(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${many(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${many(Number(about.data.errors), "error")}</span>`}`}</div>`;
-    // Events may belong to no session of goals.
+    // An event session need not belong to a goal session.
     const trouble = [own, about, read, ...(own.data === "" ? [audit] : [])].find(answer => answer.problem);
     return html`<${Frame} title=${`Session ${own.data || id}`} head=${head} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
         <div class=${`session ${goals.length > 0 ? "with-goals" : ""}`}>

@@ -1,4 +1,4 @@
-/** What runs, what failed, what it costs: sessions of goals and sessions of events, joined where a label says so. */
+/** The list of goal sessions and event sessions, joined by label. */
 import { query as ask } from "../api.js";
 import { printable } from "../json.js";
 import { choose, href } from "../place.js";
@@ -14,20 +14,20 @@ const LIVE_MS = 10_000;
 
 const PAGE = 100;
 
-/** As many as the agent layer lists at once. */
+/** The agent layer's limit for one listing. */
 const LISTED_MAX = 1_000;
 
 const CHIPS = { active: "accent", paused: "past", completed: "plus", failed: "minus", abandoned: "" };
 
 /**
- * The label by which a session of events says to which session of goals it belongs.
+ * Returns the id of the goal session that an event session belongs to.
  *
  * @param {any} events
  */
 const ownerOf = events => events.labels?.session_id;
 
 /**
- * One list of both kinds, the newest first.
+ * Merges both kinds of session, newest first.
  *
  * @param {any[]} goals
  * @param {any[]} events
@@ -42,7 +42,7 @@ function joined(goals, events) {
     return rows.sort((one, other) => other.ms - one.ms);
 }
 
-/** @param {any} session of events, if there is one */
+/** @param {any} session an event session, if any */
 const aboutOf = session => session && { own: session.id, events: session.event_count, name: session.name || session.id, agent: session.labels?.agent };
 
 /** @param {any} session */
@@ -51,7 +51,7 @@ const rowOf = session => ({ id: session.id, name: session.id, ms: Date.parse(ses
 /** @param {{ ns: string, row: any, index: number }} props */
 function Row({ ns, row, index }) {
     const { own, events, status } = row;
-    // They are others when there are more events.
+    // The totals change whenever the event count does.
     const totals = useAnswer(Number(events) ? JSON.stringify([ns, own, events]) : "", signal => ask(ns, "events.totals", { id: own }, signal)).data;
     const cost = totals?.tokens?.cost_usd;
     return html`<a class="row-agent" role="listitem" data-index=${index} href=${href("session", { ns, id: row.id })}>
@@ -76,7 +76,7 @@ export function Sessions({ query }) {
     const limit = Math.min(LISTED_MAX, pages * PAGE);
     const goals = useQuery(ns, "list_sessions", { limit }, LIVE_MS);
     const events = useQuery(ns, "events.list_sessions", { limit }, LIVE_MS);
-    // The node looks for them among all, not only among those that are shown.
+    // The node filters all sessions, not only those shown.
     const chosen = useQuery(ns, "list_sessions", status ? { status, limit } : null, LIVE_MS);
     const isFull = (/** @type {import("../use.js").Answer[]} */ ...answers) => answers.some(answer => answer.data?.length >= limit);
     const all = joined(goals.data ?? [], events.data ?? []);

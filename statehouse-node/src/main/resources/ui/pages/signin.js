@@ -1,10 +1,10 @@
-/** Asks for a token, and says how one is made. */
+/** The sign-in form. */
 import { Problem, call } from "../api.js";
 import { signIn } from "../token.js";
 import { html, useState } from "../vendor/preact.js";
 import { Frame, ToType, shell } from "../parts/frame.js";
 
-/** Whether what is typed here can be read on its way. */
+/** Whether the token would cross the network unencrypted. */
 const isOpenWire = () => location.protocol === "http:" && !/^(localhost|127\.|\[::1\])/.test(location.host);
 
 export function SignIn() {

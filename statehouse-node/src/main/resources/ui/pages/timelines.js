@@ -1,4 +1,4 @@
-/** The timelines of a namespace: which was made from which, and what one has changed that its parent does not hold alike. */
+/** The tree of a namespace's timelines, and each one's differences from its parent. */
 import { printable } from "../json.js";
 import { ROW_PX, lineage, pathOf } from "../lineage.js";
 import { onBoth } from "../past.js";
@@ -25,10 +25,10 @@ function Row({ ns, rows, index, isChosen }) {
         <span class="soft number">${number > 0 && `${parentName} up to ${Number(forkTs).toLocaleString("en")}`}</span></a>`;
 }
 
-/** What each sign says, to those who do not see it. */
+/** Screen reader labels of the signs. */
 const SAID = { "!": "changed on both", "−": "deleted", "+": "new", "~": "changed" };
 
-/** @param {{ ns: string, query: Record<string, string>, change: any, isChosen: boolean }} props change as TimelineDifference has it */
+/** @param {{ ns: string, query: Record<string, string>, change: any, isChosen: boolean }} props change = a TimelineDifference */
 function Key({ ns, query, change, isChosen }) {
     const { agentId, key, conflict, deleted, appended, version, parentVersion } = change;
     const sign = conflict ? "!" : deleted ? "−" : parentVersion === "0" ? "+" : "~";

@@ -1,4 +1,4 @@
-/** A transaction: what became of it, what it wrote, what it knew, and what came of it. */
+/** The page of one transaction: its outcome, writes and provenance. */
 import { briefStart, printable } from "../json.js";
 import { href } from "../place.js";
 import { ago, many, moment } from "../time.js";

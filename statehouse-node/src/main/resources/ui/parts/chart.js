@@ -1,4 +1,4 @@
-/** Tokens of each call and what they cost together, over the time of a session. */
+/** A chart of tokens per model call and cumulative cost over a session. */
 import { marks, since } from "../time.js";
 import { useSize } from "../use.js";
 import { html } from "../vendor/preact.js";
@@ -10,7 +10,7 @@ const TICKS = 7;
 /** @typedef {{ ms: number, tokensIn: number, tokensOut: number, cost: number }} ModelCall */
 
 /**
- * @param {{ calls: ModelCall[], start: number, end: number, chosen: number | undefined }} props chosen = the time of the chosen event
+ * @param {{ calls: ModelCall[], start: number, end: number, chosen: number | undefined }} props chosen = the time of the selected event
  */
 export function Chart({ calls, start, end, chosen }) {
     const [ref, { width }] = useSize();

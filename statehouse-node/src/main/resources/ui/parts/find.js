@@ -1,4 +1,4 @@
-/** Finds by the beginning of a name, by whole ids, and moments by their time. There is no search inside values. */
+/** The search box: names by prefix, ids exactly, and points in history by time. Values are not searched. */
 import { read } from "../api.js";
 import { printable } from "../json.js";
 import { go, href, place } from "../place.js";
@@ -10,7 +10,7 @@ import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 const EACH_MAX = 6;
 
 /**
- * The moments that a text may name: a commit by its number, or a time. Without an agent they lead to all that was committed until then.
+ * Interprets text as a commit number or a time. Without an agent, the result links to the commits up to that point.
  *
  * @param {string} text
  * @param {string} ns
@@ -43,7 +43,7 @@ async function find(text, ns, agent, signal) {
         agent ? read("keys", { namespace: ns, agentId: agent, prefix: text, pageSize: EACH_MAX }, signal) : { keys: [] },
         moments(text, ns, agent, signal),
     ]).catch(problem => {
-        // An id can be looked up where nothing may be listed.
+        // An id can be opened even if the token may not list anything.
         if (!problem.kind || TEMPORARY.has(problem.kind)) {
             throw problem;
         }
@@ -75,7 +75,7 @@ export function Find() {
         input.current.blur();
         go(item.to);
     };
-    // What is listed may still be about what was typed before.
+    // The suggestions may still belong to earlier input.
     useEffect(() => {
         if (isEntered && answer.isCurrent) {
             open(found[chosen] ?? found[0]);

@@ -1,4 +1,4 @@
-/** What every page has: where one can go, how the cluster is, the command for what is seen, and the keys. */
+/** The layout of every page: navigation, cluster health, the equivalent shell command and keyboard help. */
 import { isAlone, silentSince } from "../api.js";
 import { command, typed } from "../command.js";
 import { isReached } from "../links.js";
@@ -25,24 +25,24 @@ const PAGES = [
 
 const MEMBERS_MS = 5_000;
 
-/** In which zone times are written. */
+/** The time zone for display. */
 export const zone = signal(/** @type {import("../time.js").Zone} */ (localStorage.getItem("zone") === "local" ? "local" : "UTC"));
 
 const theme = signal(localStorage.getItem("theme") ?? "");
 
-/** What the members said last, as ListMembersResponse has it; links lead there when this node is silent. */
+/** The latest ListMembersResponse; it provides links to other members when this node stops responding. */
 const known = signal(/** @type {{ members: any[], nodeId: string }} */ ({ members: [], nodeId: "" }));
 
-/** Pages that show what a timeline holds. */
+/** Pages that show the data of a timeline. */
 const ON_TIMELINES = /^(agents?|sessions?|live)$/;
 
-/** The timelines of the namespace beside main, as ListTimelinesResponse has them. */
+/** The namespace's timelines other than main, as TimelineInfo messages. */
 const timelines = signal(/** @type {any[]} */ ([]));
 
-/** Text that could not be copied for want of a clipboard. */
+/** Text that could not be copied because the clipboard is unavailable. */
 const toCopy = signal("");
 
-/** The namespace that is looked at, kept when one goes to another page. */
+/** Returns the selected namespace. */
 export const namespaceOf = (/** @type {Record<string, string>} */ query) => query.ns || "default";
 
 /** @param {string} name */
@@ -60,7 +60,7 @@ function switchZone() {
 }
 
 /**
- * Copies; where a browser has no clipboard for pages, the text is shown selected.
+ * Copies text. If the clipboard is unavailable, shows the text selected instead.
  *
  * @param {string} text
  * @returns {Promise<boolean>}
@@ -89,7 +89,7 @@ export function CopyButton({ text, children = "Copy" }) {
 }
 
 /**
- * A command to begin with.
+ * A code block with a copy button.
  *
  * @param {{ text: string }} props
  */
@@ -118,20 +118,20 @@ function Health() {
 }
 
 /**
- * Whether a member answers, but its release is too old to tell of itself.
+ * Whether a member responds but runs a release that cannot report its status.
  *
- * @param {any} member as MemberReport has it
+ * @param {any} member a MemberReport
  */
 export const isOlder = member => !member.status && /\bUNIMPLEMENTED\b/.test(member.problem);
 
-/** @param {any} member as MemberReport has it */
+/** @param {any} member a MemberReport */
 export const isWell = member => !member.problem || isOlder(member);
 
 /**
- * The leader by its own word, else by that of others: one of an older release does not tell.
+ * Returns the leader's id from its own report, or from another member's if the leader runs an older release.
  *
- * @param {any[]} all as MemberReport has them
- * @returns {string} empty = none is known
+ * @param {any[]} all MemberReport messages
+ * @returns {string} empty if no leader is known
  */
 export function leaderOf(all) {
     const said = all.find(member => member.status?.role === "MEMBER_ROLE_LEADER");
@@ -155,7 +155,7 @@ function Banners() {
         : null;
 }
 
-/** Chooses a timeline, where there are others than main. */
+/** The timeline selector, shown if there are timelines other than main. */
 function OnTimeline() {
     const { ns, timeline } = place.value.query;
     const answer = useCall("timelines", { namespace: ns || "default" });
@@ -170,7 +170,7 @@ function OnTimeline() {
         <select value=${timeline ?? ""} onChange=${(/** @type {any} */ event) => pick(event.currentTarget.value)}>${numbers.map((number, at) => html`<option value=${number} selected=${number === (timeline ?? "")}>${at ? all[at - 1].name : "main"}</option>`)}</select></label>`;
 }
 
-/** Where a command is to run. It says all that it knows, because variables of the shell may name another cluster, namespace or timeline. */
+/** Returns the options that pin a command to this cluster, namespace and timeline, overriding the shell's environment. */
 function here() {
     const { page, query } = place.value;
     const number = ON_TIMELINES.test(page) ? Number(query.timeline ?? 0) : 0;
@@ -179,9 +179,9 @@ function here() {
     const own = status?.members.find((/** @type {any} */ member) => member.nodeId === status.nodeId)?.apiAddress;
     return {
         namespace: namespaceOf(query),
-        // No timeline is called "?": while its name is not known, the command finds none, and not another one.
+        // "?" is not a valid name: until the name is loaded, the command fails instead of using another timeline.
         timeline: number ? (timelines.value.find(one => one.number === number)?.name ?? "?") : "main",
-        // Behind published ports no member's own address leads anywhere; the shell's is then the better one.
+        // Behind published ports the member's own address is unreachable, so the shell's default is used.
         address: isReached(own, addresses, location.host) ? own : undefined,
     };
 }
@@ -189,7 +189,7 @@ function here() {
 /** @param {Command} asked */
 const wordsOf = ([verb, names, options]) => command(verb, names, { ...options, ...here() });
 
-/** A whole command, as it is typed. */
+/** Returns a complete command line. */
 export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${typed(wordsOf(asked))}`;
 
 /** @param {{ asked: Command }} props */
@@ -231,13 +231,13 @@ function Help({ close = () => {} }) {
 }
 
 /**
- * A page: its title, what it is about, and what can be typed instead.
+ * Wraps a page in the layout.
  *
  * @param {object} props
  * @param {string} props.title
  * @param {any} [props.head]
  * @param {Command} [props.words]
- * @param {any} [props.link] the address that shows the same next month; without it there is none to copy
+ * @param {any} [props.link] the permalink of this view, if it has one
  * @param {any} props.children
  */
 export function Frame({ title, head, words, link, children }) {
@@ -277,7 +277,7 @@ export function Frame({ title, head, words, link, children }) {
 }
 
 /**
- * Chooses a namespace; only those that are granted are named.
+ * The namespace selector, which lists the namespaces that the token can read.
  *
  * @param {{ value: string }} props
  */
@@ -290,7 +290,7 @@ export function Namespaces({ value }) {
 }
 
 /**
- * How long ago something was, in one unit: lists are looked over.
+ * Shows a relative time in a single unit.
  *
  * @param {{ ms: number }} props
  */

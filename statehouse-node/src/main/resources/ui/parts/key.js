@@ -1,4 +1,4 @@
-/** What a key held at a moment, what had changed in it, and its versions. */
+/** The panel of one key: its value, its diff and its versions. */
 import { count } from "../diff.js";
 import { briefStart, printable } from "../json.js";
 import { READ_BYTES_MAX, beginning } from "../past.js";
@@ -14,7 +14,7 @@ import { Beginning, Lines, Value } from "./value.js";
 /** @typedef {import("../past.js").Who} Who */
 /** @typedef {import("../past.js").KeyThen} KeyThen */
 
-/** Versions on a page. */
+/** Versions per page. */
 const PAGE = 50;
 
 const VIEWS = { diff: "Difference", value: "Value", versions: "Versions" };
@@ -35,7 +35,7 @@ function versionsOf({ state, beforeVersion }) {
  * @param {object} props
  * @param {Who} props.who
  * @param {string} props.name
- * @param {import("../use.js").Answer} props.answer of keyAt
+ * @param {import("../use.js").Answer} props.answer the result of keyAt
  * @param {string} props.view
  * @param {number} props.at
  */
@@ -70,7 +70,7 @@ function Content({ found, who, name, isDiff, at }) {
 }
 
 /**
- * How a value begins that is too large to be read here, and how to get all of it.
+ * Shows the start of an oversized value and the command that downloads it.
  *
  * @param {{ who: Who, name: string, state: import("../past.js").Held, at: number }} props
  */
@@ -82,7 +82,7 @@ function Large({ who, name, state, at }) {
 }
 
 /**
- * The command that writes a version into a file.
+ * Returns the command that saves a version to a file.
  *
  * @param {string} agent
  * @param {string} key
@@ -95,13 +95,13 @@ export function wordsOfWhole(agent, key, version) {
 }
 
 /**
- * All versions until a moment, the newest first, with who made each, and the command that restores it.
+ * Lists the versions up to a commit, newest first, each with its author and a restore command.
  *
  * @param {{ who: Who, name: string, at: number }} props
  */
 function Versions({ who, name, at }) {
     const [token, setToken] = useState("");
-    // Put back, an approval that was used could be used again, and so could the token of a lease.
+    // Restoring a system key could make a used approval or a lease token valid again.
     const isKept = who.agent.startsWith("@");
     const answer = useCall("versions", { namespace: who.ns, agentId: who.agent, key: name, pageSize: PAGE, values: true, pageToken: token, options: { format: "VALUE_FORMAT_START", commitTs: String(at) } });
     return html`<${Shown} answer=${answer}>${(/** @type {any} */ data) => html`<div class="scroll"><table class="versions"><tbody>${data.versions.map((/** @type {any} */ version, /** @type {number} */ index) => html`<tr aria-current=${Number(version.commitTs) === at ? "true" : undefined}>

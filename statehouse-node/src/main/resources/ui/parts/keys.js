@@ -1,4 +1,4 @@
-/** The keys of an agent at a moment: what changed has its sign, and what is gone stands among the others. */
+/** The list of an agent's keys at a commit, with changed and deleted keys marked. */
 import { printable } from "../json.js";
 import { choose, href } from "../place.js";
 import { useKeys } from "../use.js";
@@ -8,14 +8,14 @@ import { Empty } from "./states.js";
 
 const ROW_PX = 26;
 
-/** What each sign says, to those who do not see it. */
+/** Screen reader labels of the signs. */
 const SAID = { "": "", "+": "new", "~": "changed", "−": "deleted" };
 
 /** @typedef {{ name: string, sign: "" | "+" | "~" | "−", version: number }} KeyRow */
 
 /**
- * Signs of changes beside the names. Keys that changed and are not listed stand among the others; where there are more to list, before
- * them.
+ * Marks the listed keys with their changes, and adds changed keys that are not listed: in key order if the listing is
+ * complete, and otherwise at the top.
  *
  * @param {{ items: { name: string, version: number }[], hasMore: boolean }} listed
  * @param {Map<string, import("../past.js").Change>} changes
@@ -48,9 +48,9 @@ const Row = ({ row: { name, sign, version }, isChosen }) => html`<a role="listit
  * @param {KeyRow[]} props.rows
  * @param {string} props.chosen
  * @param {string} props.filter
- * @param {() => void} props.onFilter it becomes another one
- * @param {string} props.changed how many have changed; empty = it is not known yet
- * @param {() => void} props.onEnd the last row is near
+ * @param {() => void} props.onFilter called when the filter changes
+ * @param {string} props.changed the number of changed keys; empty until it is known
+ * @param {() => void} props.onEnd called when the last row is almost visible
  */
 export function Keys({ rows, chosen, filter, onFilter, changed, onEnd }) {
     const [isOnlyChanged, setOnlyChanged] = useState(false);

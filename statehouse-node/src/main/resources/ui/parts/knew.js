@@ -1,4 +1,4 @@
-/** What a transaction knew when it decided, and who went by its result: sources, decision, readers, and lines between them. */
+/** The provenance graph of a transaction: the versions that it read, and the transactions that read its writes. */
 import { explained, lateness } from "../explain.js";
 import { briefStart, printable } from "../json.js";
 import { href } from "../place.js";
@@ -11,7 +11,7 @@ import { Shown } from "./states.js";
 const NODE_PX = 44;
 const GAP_PX = 6;
 
-/** Narrower pages have the parts below each other, without lines. */
+/** Below this width the columns are stacked, without connectors. */
 const LINES_MIN_PX = 700;
 const SELF_PX = 230;
 const READERS_PX = 262;
@@ -22,7 +22,7 @@ const PAD_PX = 14;
 /** @typedef {import("../explain.js").Explained} Explained */
 
 /**
- * Where a version is looked at: as of the decision that read it, or of the commit that replaced it.
+ * Returns the URL of a key at a commit, optionally compared with an earlier one.
  *
  * @param {any} ref
  * @param {number | string} at
@@ -31,7 +31,7 @@ const PAD_PX = 14;
 const keyAt = (ref, at, from) => href("agent", { ns: ref.namespace, agent: ref.agentId, key: ref.key, at, from, timeline: ref.timeline || undefined });
 
 /**
- * How old a source was, and when it changed.
+ * Describes when a source was superseded, or else its age.
  *
  * @param {Source} source
  * @param {any} event
@@ -117,7 +117,7 @@ function Graph({ explained, name, version }) {
 }
 
 /**
- * Which source changed first after the decision.
+ * Warns if sources were superseded, with the time of the nearest change.
  *
  * @param {Explained} explained
  */
@@ -132,7 +132,7 @@ function warning({ sources, event }) {
 }
 
 /**
- * The panel: of the transaction that made a version, or of one by its id.
+ * The provenance panel for a version or a transaction id.
  *
  * @param {{ subject: { txnId: string } | { version: any } | null, name?: string, most?: number, isWhole?: boolean }} props
  */

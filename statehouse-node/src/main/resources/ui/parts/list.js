@@ -1,21 +1,21 @@
-/** Lists: only rows that are seen are drawn. */
+/** Virtualized lists and their controls. */
 import { choose, place } from "../place.js";
 import { useKeys, useSize } from "../use.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
-/** Rows beyond both ends, so that a quick scroll meets no gap. */
+/** Extra rows rendered at both ends, so that fast scrolling shows no gap. */
 const SPARE = 8;
 
 /**
  * @param {object} props
  * @param {number} props.count
- * @param {number} props.height of a row, in pixels
+ * @param {number} props.height the row height in pixels
  * @param {(index: number) => any} props.row
- * @param {number} [props.chosen] is scrolled to
+ * @param {number} [props.chosen] the row to scroll into view
  * @param {string} [props.label]
- * @param {string} [props.kind] class of the list; no line takes the focus, so their list does, to be scrolled by keyboard
- * @param {() => void} [props.onEnd] the last row is near
- * @param {boolean} [props.isAtEnd] stays at the end when rows are added
+ * @param {string} [props.kind] a CSS class; "lines" makes the list focusable, because its rows are not
+ * @param {() => void} [props.onEnd] called when the last row is almost visible
+ * @param {boolean} [props.isAtEnd] keeps the list scrolled to the end as rows are added
  */
 export function List({ count, height, row, chosen = -1, label, kind = "", onEnd, isAtEnd = false }) {
     const [ref, size] = useSize();
@@ -48,9 +48,9 @@ export function List({ count, height, row, chosen = -1, label, kind = "", onEnd,
 }
 
 /**
- * Goes from row to row by keyboard, and answers in which one is; a row says its place in data-index.
+ * Binds j and k to move the focus between rows, which must have `data-index`. Returns the current index.
  *
- * @param {string} name what a row is about
+ * @param {string} name the noun for a row, for the keyboard help
  * @param {number} count
  */
 export function useRows(name, count) {
@@ -58,7 +58,7 @@ export function useRows(name, count) {
     const step = (/** @type {number} */ by) => {
         const next = Math.min(count - 1, Math.max(0, index + by));
         setIndex(next);
-        // The row may have to be drawn first.
+        // The row may not be rendered yet.
         requestAnimationFrame(() => requestAnimationFrame(() => /** @type {any} */ (document.querySelector(`[data-index="${next}"]`))?.focus()));
     };
     useKeys({
@@ -69,9 +69,9 @@ export function useRows(name, count) {
 }
 
 /**
- * Keeps names that begin with a text; the address has it.
+ * A prefix filter, stored in the URL.
  *
- * @param {{ names: string, onType: () => void }} props names = what they are of
+ * @param {{ names: string, onType: () => void }} props names = the plural noun for what is filtered
  */
 export function Prefix({ names, onType }) {
     const input = useRef(/** @type {any} */ (null));
@@ -81,9 +81,9 @@ export function Prefix({ names, onType }) {
 }
 
 /**
- * Leads on in a listing that comes in pages; the address keeps where one is.
+ * Paging buttons. The cursor is stored in the URL.
  *
- * @param {{ next: string | null | undefined }} props where the next page begins, if there is one
+ * @param {{ next: string | null | undefined }} props the cursor of the next page, if any
  */
 export const Pages = ({ next }) =>
     (next || place.value.query.after) &&

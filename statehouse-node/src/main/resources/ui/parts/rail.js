@@ -1,4 +1,4 @@
-/** The time rail: how much an agent committed and when, this moment, and the one it is compared with. */
+/** The time bar: a histogram of an agent's commits, with handles for the selected commit and the one it is compared with. */
 import { read } from "../api.js";
 import { choose, place } from "../place.js";
 import { ago, moment, ticks, windowFor } from "../time.js";
@@ -14,14 +14,14 @@ const BASE = 54;
 const HOUR = 3_600_000;
 const WINDOWS = { hour: HOUR, day: 24 * HOUR, week: 7 * 24 * HOUR };
 
-/** Dragging asks no more often. */
+/** The minimum interval between requests during a drag. */
 const ASK_MS = 250;
 
-/** The time of all commits is drawn no shorter; around a single one there is room. */
+/** The shortest range drawn for several commits; a single commit gets LONE_MS. */
 const WHOLE_MIN_MS = 1_000;
 const LONE_MS = 10_000;
 
-/** A zoomed part is no shorter. */
+/** The shortest range when zooming. */
 const SHORTEST_MS = 20;
 
 /** @typedef {{ start: number, end: number }} Span */
@@ -33,10 +33,10 @@ function windowOf(text) {
 }
 
 /**
- * What part of time is asked for; null = all that there is.
+ * Returns the selected time range, or null for the whole history.
  *
  * @param {string} chosen
- * @param {number | undefined} atMs the moment that is looked at
+ * @param {number | undefined} atMs the time of the selected commit
  * @returns {Span | null}
  */
 function wanted(chosen, atMs) {
@@ -45,11 +45,11 @@ function wanted(chosen, atMs) {
 }
 
 /**
- * The commits of an agent before and after one; null = there is none.
+ * Returns an ActivitySpan with the agent's first and last commit within the bounds, or null.
  *
  * @param {string} namespace
  * @param {string} agentId
- * @param {object} bounds start or end, as GetActivityRequest has them
+ * @param {object} bounds the start or end of a GetActivityRequest
  */
 export async function neighbour(namespace, agentId, bounds) {
     const { spans } = await read("activity", { namespace, agentId, ...bounds });
@@ -57,7 +57,7 @@ export async function neighbour(namespace, agentId, bounds) {
 }
 
 /**
- * The time of a commit; undefined until it is known, and of one that has not happened.
+ * Returns the time of a commit; undefined while loading and for a future commit.
  *
  * @param {string} namespace
  * @param {string} agentId
@@ -74,9 +74,9 @@ export function useTimeOf(namespace, agentId, commitTs) {
  * @typedef {object} RailProps
  * @property {string} ns
  * @property {string} agent
- * @property {number | undefined} at undefined = now
+ * @property {number | undefined} at undefined for the present
  * @property {number | undefined} from
- * @property {number} newest the newest commit that is known: the bars are counted again when there is another
+ * @property {number} newest the latest known commit; the histogram is reloaded when it changes
  * @property {(preview: { at?: number, from?: number } | null) => void} onDrag
  */
 
@@ -86,7 +86,7 @@ export function Rail({ ns, agent, at, from, newest, onDrag }) {
     const chosen = place.value.query.span ?? "all";
     const atMs = useTimeOf(ns, agent, at);
     const fromMs = useTimeOf(ns, agent, from);
-    // Until the time of another moment is known, the bars stay.
+    // Keep the current range until the time of the newly selected commit is known.
     const middle = useRef(atMs);
     middle.current = atMs ?? (at && middle.current);
     const part = wanted(chosen, middle.current);
@@ -95,11 +95,11 @@ export function Rail({ ns, agent, at, from, newest, onDrag }) {
     const request = { namespace: ns, agentId: agent, spans, ...bounds };
     const answer = useActivity(width > 0 ? request : null, newest);
     const isPast = at !== undefined;
-    // From the past first to the present compared with it, then to the present alone.
+    // The first step returns to the present and keeps the comparison; the second clears it.
     const back = () => choose({ at: undefined, from: isPast ? from : undefined });
     const compare = () => choose({ from: at ?? (newest || undefined) });
     const step = async (/** @type {number} */ by) => {
-        // Commits are counted from 1.
+        // Commit numbers start at 1.
         const here = at ?? Number((await neighbour(ns, agent, {}))?.lastCommitTs ?? 1);
         const bounds = by < 0 ? { end: { commitTs: String(here - 1) } } : { start: { commitTs: String(here + 1) } };
         const next = await neighbour(ns, agent, bounds);
@@ -129,9 +129,9 @@ export function Rail({ ns, agent, at, from, newest, onDrag }) {
 }
 
 /**
- * What is drawn: a time for each place, and a commit for each time.
+ * Returns the drawn time range and the conversions between times and x positions.
  *
- * @param {any} data as GetActivityResponse has it
+ * @param {any} data a GetActivityResponse
  * @param {boolean} isAll
  * @param {number} width
  */
@@ -139,7 +139,7 @@ function scale(data, isAll, width) {
     const from = Number(data.startTimeMs);
     const to = Math.max(Number(data.endTimeMs), from);
     const floor = Number(data.floorTs) > 0 ? Number(data.floorTimeMs) : 0;
-    // Where all is shown, what was let go has a place before it.
+    // The whole-history view leaves room on the left for erased history.
     const start = isAll && floor ? from - (to - from) * 0.08 : from;
     const end = isAll ? Math.max(to + (to - start) * 0.01, start + (to === from ? LONE_MS : WHOLE_MIN_MS)) : Math.max(to, from + SHORTEST_MS);
     const x = (/** @type {number} */ ms) => ((ms - start) / (end - start)) * width;
@@ -148,7 +148,7 @@ function scale(data, isAll, width) {
 }
 
 /**
- * The agent's last commit at or before a time.
+ * Returns the agent's last commit at or before a time.
  *
  * @param {any[]} spans
  * @param {number} ms
@@ -170,7 +170,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
     const barWidth = (x(to) - x(first)) / spans;
     const isSparse = data.spans.length < width / 10;
     const thinnest = isSparse ? 3 : 1.4;
-    // A lone bar stands where the handle will.
+    // A sparse bar is drawn at its exact time, where the handle will be.
     const left = (/** @type {any} */ span) => (isSparse ? x((Number(span.firstTimeMs) + Number(span.lastTimeMs)) / 2) - thinnest / 2 : x(first) + span.index * barWidth);
     const placeOf = { at: drag?.name === "at" ? drag.ms : atMs, from: drag?.name === "from" ? drag.ms : fromMs };
     const isIn = (/** @type {any} */ span) => from !== undefined && Number(span.lastCommitTs) > from && Number(span.firstCommitTs) <= (at ?? Infinity);
@@ -197,7 +197,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
             const time = timeOf(event);
             const isAfterBar = data.spans.some((/** @type {any} */ span) => Number(span.firstTimeMs) <= time);
             setDrag(null);
-            // Before the first bar of a part of time, the agent held what it had written before that part.
+            // Left of the first bar of a zoomed range, select the last commit before the range.
             const before = isAll || isAfterBar ? null : await neighbour(ns, agent, { end: { wallTimeMs: String(Math.round(time)) } }).catch(() => null);
             const commit = before?.lastCommitTs ?? commitAt(data.spans, time);
             onDrag(null);

@@ -1,4 +1,4 @@
-/** What is shown where there is nothing to show yet, or not any more: a sentence and a next step. */
+/** Loading, empty and error states. */
 import { isSignedOut, silentSince } from "../api.js";
 import { choose } from "../place.js";
 import { caller, signOut, token } from "../token.js";
@@ -6,17 +6,17 @@ import { now } from "../use.js";
 import { html } from "../vendor/preact.js";
 import { CopyButton } from "./frame.js";
 
-/** Grey lines; they appear when it takes a while. */
+/** A skeleton that appears after a short delay. */
 export const Loading = () => html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`;
 
 /**
- * Nothing is there, and what to do about it.
+ * An empty state.
  *
  * @param {{ children: any }} props
  */
 export const Empty = ({ children }) => html`<div class="empty">${children}</div>`;
 
-/** @param {any} token as TokenInfo has it */
+/** @param {any} token a TokenInfo */
 export const grantsOf = token =>
     token.grants
         .map((/** @type {any} */ grant) => `${role(grant.role)} in ${grant.namespace === "*" ? "all namespaces" : grant.namespace}`)
@@ -24,7 +24,7 @@ export const grantsOf = token =>
 
 const role = (/** @type {string} */ name) => name.replace("ACCESS_ROLE_", "").toLowerCase();
 
-/** These sentences say what to do, and need no trace. */
+/** Errors whose message is self-explanatory and needs no trace id. */
 const EXPLAINED = new Set(["PERMISSION_DENIED", "COMPACTED", "FUTURE_POINT"]);
 
 /** @param {any} problem */
@@ -51,7 +51,7 @@ function sentence(problem) {
 }
 
 /**
- * Why there is no answer, with the step that helps.
+ * Shows an error with the actions that can resolve it.
  *
  * @param {{ answer: import("../use.js").Answer }} props
  */
@@ -62,7 +62,7 @@ export function Trouble({ answer }) {
     }
     const left = Math.max(0, Math.ceil((retryAt - now.value) / 1_000));
     const { kind, details, trace } = problem;
-    // The countdown is no part of the alert: a screen reader would read all of it each second.
+    // The countdown is outside the alert, or a screen reader would announce the alert every second.
     return html`<div class="trouble">
         <p role="alert">${sentence(problem)}</p>
         <div class="steps">
@@ -86,14 +86,14 @@ function signAnew() {
 }
 
 /**
- * Whether there is something to show. What was there stays while the node is silent, unless something else is asked by now.
+ * Whether there is data to show. Data stays visible while the node is unreachable, unless the request has changed.
  *
  * @param {import("../use.js").Answer} answer
  */
 export const hasAnswer = ({ data, problem, isStale }) => data !== undefined && (!problem || (problem.kind === "UNREACHABLE" && !isStale));
 
 /**
- * The answer, or what stands in its place. What is old is greyed.
+ * Renders loaded data, or else the loading or error state. Stale data is dimmed.
  *
  * @param {{ answer: import("../use.js").Answer, children: (data: any) => any }} props
  */

@@ -1,21 +1,21 @@
-/** A value, or what has changed in one, line by line. */
+/** Renders values and diffs line by line. */
 import { rows, whole } from "../diff.js";
 import { printable, readValue } from "../json.js";
 import { html, useMemo } from "../vendor/preact.js";
 import { CopyButton } from "./frame.js";
 import { List } from "./list.js";
 
-/** More of an event's payload is not laid out. */
+/** A larger value is truncated in a box. */
 const SHOWN_CHARS = 16 << 10;
 
 /**
- * Whether a box shows all of a text.
+ * Whether a box shows the text without truncation.
  *
  * @param {string} text
  */
 export const isShownWhole = text => text.length <= SHOWN_CHARS;
 
-/** So many characters of a text without lines make one; none is cut in two. */
+/** Splits unformatted text into lines without breaking a surrogate pair. */
 const LINE = /[^]{1,120}/gu;
 const LINE_PX = 20;
 const SIGNS = { same: "", fold: "⋯", added: "+", removed: "−", replaced: "~" };
@@ -28,7 +28,7 @@ function Line({ row }) {
 }
 
 /**
- * The lines of a marked value.
+ * Renders a diff tree.
  *
  * @param {{ mark: import("../diff.js").Mark, isFolded?: boolean }} props
  */
@@ -38,7 +38,7 @@ export function Lines({ mark, isFolded = false }) {
 }
 
 /**
- * A whole value.
+ * Renders a JSON value.
  *
  * @param {{ text: string }} props
  */
@@ -48,7 +48,7 @@ export function Value({ text }) {
 }
 
 /**
- * Text that may end anywhere, as it is.
+ * Renders the start of a value, which need not be valid JSON.
  *
  * @param {{ text: string }} props
  */
@@ -72,7 +72,7 @@ export function Download({ text, name }) {
 }
 
 /**
- * A short value in a box, such as the input of a tool.
+ * Renders a small value, such as a tool's input, in a box.
  *
  * @param {{ text: string | undefined, name: string }} props
  */
