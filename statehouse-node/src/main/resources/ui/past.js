@@ -1,7 +1,7 @@
 /** Historical reads of an agent. They fetch no more of a value than is displayed. */
 import { commits, listing, orNothing, read } from "./api.js";
-import { isWhole, readValue } from "./json.js";
 import { gone, lay, whole } from "./diff.js";
+import { isWhole, readValue } from "./json.js";
 
 /** A larger value is not fetched or diffed; the page shows its start and a download command. */
 export const READ_BYTES_MAX = 256 << 10;
@@ -171,7 +171,7 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
  * Diffs a key on a timeline against its parent. The mark is null if either value is too large.
  *
  * @param {string} namespace
- * @param {{ agentId: string, key: string }} key
+ * @param {{ agentId: string, key: string, parentKey?: string }} key
  * @param {any} timeline a TimelineInfo
  * @param {AbortSignal} signal
  */

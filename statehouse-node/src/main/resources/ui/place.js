@@ -14,6 +14,9 @@ function here() {
 
 export const place = signal(here());
 
+/** Returns the selected namespace. */
+export const namespaceOf = (/** @type {Record<string, string>} */ query) => query.ns || "default";
+
 addEventListener("popstate", () => {
     place.value = here();
 });

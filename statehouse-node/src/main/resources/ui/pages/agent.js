@@ -1,17 +1,17 @@
 /** The page of one agent: its keys at a commit, their changes, and their provenance. */
 import { commitOf } from "../explain.js";
 import { printable } from "../json.js";
-import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../past.js";
-import { choose, href } from "../place.js";
-import { ago, commitsOf, many } from "../time.js";
-import { WAIT, now, useActivity, useAnswer, useKeys } from "../use.js";
-import { html, useMemo, useRef, useState } from "../vendor/preact.js";
-import { Frame, namespaceOf } from "../parts/frame.js";
+import { Frame } from "../parts/frame.js";
 import { Key, wordsOfWhole } from "../parts/key.js";
 import { Keys, rowsOf } from "../parts/keys.js";
 import { Knew } from "../parts/knew.js";
 import { Rail } from "../parts/rail.js";
 import { Empty, Loading, Trouble, hasAnswer } from "../parts/states.js";
+import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../past.js";
+import { choose, href, namespaceOf } from "../place.js";
+import { ago, commitsOf, many } from "../time.js";
+import { WAIT, now, useActivity, useAnswer, useKeys } from "../use.js";
+import { html, useMemo, useRef, useState } from "../vendor/preact.js";
 
 const LIVE_MS = 5_000;
 

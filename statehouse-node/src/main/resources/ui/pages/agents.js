@@ -1,13 +1,16 @@
 /** The list of a namespace's agents and its recent writes. */
 import { commits, listing } from "../api.js";
 import { printable } from "../json.js";
-import { choose, href } from "../place.js";
+import { Ago, Namespaces } from "../parts/controls.js";
+import { ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { List, Prefix, useRows } from "../parts/list.js";
+import { Empty, Loading, Shown } from "../parts/states.js";
+import { choose, href, namespaceOf } from "../place.js";
+import { shell } from "../shell.js";
 import { commitsOf, many } from "../time.js";
 import { useAnswer, useCall } from "../use.js";
 import { html, useState } from "../vendor/preact.js";
-import { Ago, Frame, Namespaces, ToType, namespaceOf, shell } from "../parts/frame.js";
-import { List, Prefix, useRows } from "../parts/list.js";
-import { Empty, Loading, Shown } from "../parts/states.js";
 
 const PAGE = 500;
 const ROW_PX = 40;

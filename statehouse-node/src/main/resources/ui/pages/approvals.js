@@ -2,15 +2,18 @@
 import { query as ask } from "../api.js";
 import { printable } from "../json.js";
 import { filledPage } from "../paging.js";
-import { choose } from "../place.js";
+import { Ago, Namespaces } from "../parts/controls.js";
+import { CopyButton, ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { Pages } from "../parts/list.js";
+import { Empty, Shown } from "../parts/states.js";
+import { Box, isShownWhole } from "../parts/value.js";
+import { choose, namespaceOf } from "../place.js";
+import { shell } from "../shell.js";
 import { lasting, many } from "../time.js";
 import { aheadMs, caller } from "../token.js";
 import { now, useAnswer } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { Ago, CopyButton, Frame, Namespaces, ToType, namespaceOf, shell } from "../parts/frame.js";
-import { Pages } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
-import { Box, isShownWhole } from "../parts/value.js";
 
 const PAGE = 20;
 const LIVE_MS = 3_000;

@@ -1,12 +1,15 @@
 /** Budgets and spending. */
 import { printable } from "../json.js";
-import { choose, href, place } from "../place.js";
+import { Namespaces } from "../parts/controls.js";
+import { CopyButton, ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { Pages } from "../parts/list.js";
+import { Empty, Shown } from "../parts/states.js";
+import { choose, href, namespaceOf, place } from "../place.js";
+import { shell } from "../shell.js";
 import { digits } from "../time.js";
 import { useQuery } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { CopyButton, Frame, Namespaces, ToType, namespaceOf, shell } from "../parts/frame.js";
-import { Pages } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
 
 const PAGE = 100;
 const LIVE_MS = 5_000;

@@ -1,12 +1,16 @@
 /** Cluster health, with remedies. */
 import { printable } from "../json.js";
 import { isReached } from "../links.js";
+import { isOlder, isWell, leaderOf } from "../members.js";
+import { CopyButton } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { Shown, grantsOf } from "../parts/states.js";
+import { zone } from "../preferences.js";
+import { shell } from "../shell.js";
 import { date, lasting, many } from "../time.js";
 import { caller } from "../token.js";
 import { useCall } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { CopyButton, Frame, shell, isOlder, isWell, leaderOf, zone } from "../parts/frame.js";
-import { Shown, grantsOf } from "../parts/states.js";
 
 const LIVE_MS = 3_000;
 const GIB = 2 ** 30;

@@ -1,13 +1,14 @@
 /** Leases, their holders and their queues. */
 import { query as ask, read } from "../api.js";
 import { printable } from "../json.js";
-import { href } from "../place.js";
+import { Namespaces } from "../parts/controls.js";
+import { Frame } from "../parts/frame.js";
+import { Empty, Shown } from "../parts/states.js";
+import { href, namespaceOf } from "../place.js";
 import { lasting } from "../time.js";
 import { aheadMs } from "../token.js";
 import { now, useAnswer } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { Frame, Namespaces, namespaceOf } from "../parts/frame.js";
-import { Empty, Shown } from "../parts/states.js";
 
 const AGENT = "@leases";
 const HELD = "held/";

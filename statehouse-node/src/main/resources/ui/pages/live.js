@@ -2,13 +2,15 @@
 import { Problem, commits, pauseBefore, stream } from "../api.js";
 import { briefStart, printable } from "../json.js";
 import { filledPage, newestRows } from "../paging.js";
-import { choose, href } from "../place.js";
+import { Namespaces } from "../parts/controls.js";
+import { Frame } from "../parts/frame.js";
+import { List } from "../parts/list.js";
+import { Empty, Loading, Trouble } from "../parts/states.js";
+import { choose, href, namespaceOf } from "../place.js";
+import { zone } from "../preferences.js";
 import { stamp } from "../time.js";
 import { REFUSED, useKeys } from "../use.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
-import { Frame, Namespaces, namespaceOf, zone } from "../parts/frame.js";
-import { List } from "../parts/list.js";
-import { Empty, Loading, Trouble } from "../parts/states.js";
 
 const ROW_PX = 25;
 

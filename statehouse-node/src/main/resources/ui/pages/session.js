@@ -2,15 +2,18 @@
 import { query as ask, read as look } from "../api.js";
 import { brief, printable, readValue } from "../json.js";
 import { firstOnPage } from "../paging.js";
-import { choose, href, place } from "../place.js";
-import { lasting, many, moment, since } from "../time.js";
-import { useAnswer, useCall, useKeys, useQuery } from "../use.js";
-import { html, useMemo } from "../vendor/preact.js";
 import { Chart } from "../parts/chart.js";
-import { CopyButton, Frame, namespaceOf, shell, zone } from "../parts/frame.js";
+import { CopyButton } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
 import { List } from "../parts/list.js";
 import { Empty, Loading, Trouble } from "../parts/states.js";
 import { Box } from "../parts/value.js";
+import { choose, href, namespaceOf, place } from "../place.js";
+import { zone } from "../preferences.js";
+import { shell } from "../shell.js";
+import { lasting, many, moment, since } from "../time.js";
+import { useAnswer, useCall, useKeys, useQuery } from "../use.js";
+import { html, useMemo } from "../vendor/preact.js";
 
 const ROW_PX = 25;
 

@@ -1,13 +1,14 @@
 /** The list of goal sessions and event sessions, joined by label. */
 import { query as ask } from "../api.js";
 import { printable } from "../json.js";
-import { choose, href } from "../place.js";
+import { Ago, Namespaces } from "../parts/controls.js";
+import { Frame } from "../parts/frame.js";
+import { List, useRows } from "../parts/list.js";
+import { Empty, Shown } from "../parts/states.js";
+import { choose, href, namespaceOf } from "../place.js";
 import { many } from "../time.js";
 import { useAnswer, useQuery } from "../use.js";
 import { html, useState } from "../vendor/preact.js";
-import { Ago, Frame, Namespaces, namespaceOf } from "../parts/frame.js";
-import { List, useRows } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
 
 const ROW_PX = 40;
 const LIVE_MS = 10_000;

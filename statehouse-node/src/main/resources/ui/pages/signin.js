@@ -1,8 +1,10 @@
 /** The sign-in form. */
 import { Problem, call } from "../api.js";
+import { ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { shell } from "../shell.js";
 import { signIn } from "../token.js";
 import { html, useState } from "../vendor/preact.js";
-import { Frame, ToType, shell } from "../parts/frame.js";
 
 /** Whether the token would cross the network unencrypted. */
 const isOpenWire = () => location.protocol === "http:" && !/^(localhost|127\.|\[::1\])/.test(location.host);

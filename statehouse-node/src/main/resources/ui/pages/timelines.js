@@ -1,16 +1,19 @@
 /** The tree of a namespace's timelines, and each one's differences from its parent. */
 import { printable } from "../json.js";
 import { ROW_PX, lineage, pathOf } from "../lineage.js";
+import { Ago, Namespaces } from "../parts/controls.js";
+import { CopyButton, ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { List } from "../parts/list.js";
+import { Empty, Shown } from "../parts/states.js";
+import { Lines } from "../parts/value.js";
 import { onBoth } from "../past.js";
-import { choose, go, href } from "../place.js";
+import { choose, go, href, namespaceOf } from "../place.js";
+import { shell } from "../shell.js";
 import { lasting, many } from "../time.js";
 import { aheadMs } from "../token.js";
 import { now, useAnswer, useCall, useKeys } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { Ago, CopyButton, Frame, Namespaces, ToType, namespaceOf, shell } from "../parts/frame.js";
-import { List } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
-import { Lines } from "../parts/value.js";
 
 const LIVE_MS = 5_000;
 const KEY_PX = 26;

@@ -1,12 +1,15 @@
 /** The page of one transaction: its outcome, writes and provenance. */
 import { briefStart, printable } from "../json.js";
+import { ToType } from "../parts/copy.js";
+import { Frame } from "../parts/frame.js";
+import { Knew, labelsOf } from "../parts/knew.js";
+import { Empty, Shown } from "../parts/states.js";
 import { href } from "../place.js";
+import { zone } from "../preferences.js";
+import { shell } from "../shell.js";
 import { ago, many, moment } from "../time.js";
 import { now, useCall } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { Frame, ToType, shell, zone } from "../parts/frame.js";
-import { Knew, labelsOf } from "../parts/knew.js";
-import { Empty, Shown } from "../parts/states.js";
 
 const SOURCES_MAX = 12;
 

@@ -2,9 +2,9 @@
 import { read } from "../api.js";
 import { printable } from "../json.js";
 import { go, href, place } from "../place.js";
+import { zone } from "../preferences.js";
 import { moment, typedMoment } from "../time.js";
 import { TEMPORARY, now, useAnswer, useKeys } from "../use.js";
-import { zone } from "./frame.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 
 const EACH_MAX = 6;

@@ -1,13 +1,16 @@
 /** The layout of every page: navigation, cluster health, the equivalent shell command and keyboard help. */
 import { isAlone, silentSince } from "../api.js";
-import { command, typed } from "../command.js";
 import { isReached } from "../links.js";
-import { choose, go, href, place } from "../place.js";
+import { isWell, leaderOf, membership } from "../members.js";
+import { choose, href, place } from "../place.js";
+import { switchTheme, switchZone, theme, zone } from "../preferences.js";
+import { ON_TIMELINES, shell, timelines, wordsOf } from "../shell.js";
+import { many, moment } from "../time.js";
 import { caller, signOut, token } from "../token.js";
-import { bound, now, useCall, useKeys } from "../use.js";
-import { ago, many, moment } from "../time.js";
-import { signal } from "../signal.js";
+import { bound, useCall, useKeys } from "../use.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
+import { Icon } from "./controls.js";
+import { CopyButton, Selected, copy } from "./copy.js";
 import { Find } from "./find.js";
 
 /** @typedef {import("../command.js").Command} Command */
@@ -25,81 +28,11 @@ const PAGES = [
 
 const MEMBERS_MS = 5_000;
 
-/** The time zone for display. */
-export const zone = signal(/** @type {import("../time.js").Zone} */ (localStorage.getItem("zone") === "local" ? "local" : "UTC"));
-
-const theme = signal(localStorage.getItem("theme") ?? "");
-
-/** The latest ListMembersResponse; it provides links to other members when this node stops responding. */
-const known = signal(/** @type {{ members: any[], nodeId: string }} */ ({ members: [], nodeId: "" }));
-
-/** Pages that show the data of a timeline. */
-const ON_TIMELINES = /^(agents?|sessions?|live)$/;
-
-/** The namespace's timelines other than main, as TimelineInfo messages. */
-const timelines = signal(/** @type {any[]} */ ([]));
-
-/** Text that could not be copied because the clipboard is unavailable. */
-const toCopy = signal("");
-
-/** Returns the selected namespace. */
-export const namespaceOf = (/** @type {Record<string, string>} */ query) => query.ns || "default";
-
-/** @param {string} name */
-const other = name => (name === "dark" ? "light" : "dark");
-
-function switchTheme() {
-    const isDark = theme.value ? theme.value === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-    theme.value = other(isDark ? "dark" : "light");
-    localStorage.setItem("theme", theme.value);
-}
-
-function switchZone() {
-    zone.value = zone.value === "UTC" ? "local" : "UTC";
-    localStorage.setItem("zone", zone.value);
-}
-
-/**
- * Copies text. If the clipboard is unavailable, shows the text selected instead.
- *
- * @param {string} text
- * @returns {Promise<boolean>}
- */
-export async function copy(text) {
-    try {
-        await navigator.clipboard.writeText(text);
-        return true;
-    } catch {
-        toCopy.value = text;
-        return false;
-    }
-}
-
-/** @param {{ d: string }} props */
-export const Icon = ({ d }) => html`<svg viewBox="0 0 16 16" aria-hidden="true"><path d=${d} /></svg>`;
-
-/** @param {{ text: string, children?: any }} props */
-export function CopyButton({ text, children = "Copy" }) {
-    const [isDone, setDone] = useState(false);
-    const run = async () => {
-        setDone(await copy(text));
-        setTimeout(() => setDone(false), 1_500);
-    };
-    return html`<button class="button" onClick=${run}>${isDone ? "Copied" : children}</button>`;
-}
-
-/**
- * A code block with a copy button.
- *
- * @param {{ text: string }} props
- */
-export const ToType = ({ text }) => html`<div class="box"><div class="tool"><${CopyButton} text=${text} /></div><pre>${text}</pre></div>`;
-
 function Health() {
     const answer = useCall("members", {}, MEMBERS_MS);
     useEffect(() => {
         if (answer.data) {
-            known.value = answer.data;
+            membership.value = answer.data;
             isAlone.value = !leaderOf(answer.data.members);
         }
     }, [answer.data]);
@@ -117,30 +50,9 @@ function Health() {
     </a>`;
 }
 
-/**
- * Whether a member responds but runs a release that cannot report its status.
- *
- * @param {any} member a MemberReport
- */
-export const isOlder = member => !member.status && /\bUNIMPLEMENTED\b/.test(member.problem);
-
-/** @param {any} member a MemberReport */
-export const isWell = member => !member.problem || isOlder(member);
-
-/**
- * Returns the leader's id from its own report, or from another member's if the leader runs an older release.
- *
- * @param {any[]} all MemberReport messages
- * @returns {string} empty if no leader is known
- */
-export function leaderOf(all) {
-    const said = all.find(member => member.status?.role === "MEMBER_ROLE_LEADER");
-    return said?.nodeId ?? all.find(member => member.status?.leaderId)?.status.leaderId ?? "";
-}
-
 function Banners() {
     const since = silentSince.value;
-    const { members, nodeId } = known.value;
+    const { members, nodeId } = membership.value;
     const addresses = members.map(member => member.httpAddress);
     const others = members.filter(member => member.nodeId !== nodeId && isReached(member.httpAddress, addresses, location.host));
     if (since) {
@@ -170,28 +82,6 @@ function OnTimeline() {
         <select value=${timeline ?? ""} onChange=${(/** @type {any} */ event) => pick(event.currentTarget.value)}>${numbers.map((number, at) => html`<option value=${number} selected=${number === (timeline ?? "")}>${at ? all[at - 1].name : "main"}</option>`)}</select></label>`;
 }
 
-/** Returns the options that pin a command to this cluster, namespace and timeline, overriding the shell's environment. */
-function here() {
-    const { page, query } = place.value;
-    const number = ON_TIMELINES.test(page) ? Number(query.timeline ?? 0) : 0;
-    const status = known.value.members.find(member => member.status)?.status;
-    const addresses = (status?.members ?? []).map((/** @type {any} */ member) => member.apiAddress);
-    const own = status?.members.find((/** @type {any} */ member) => member.nodeId === status.nodeId)?.apiAddress;
-    return {
-        namespace: namespaceOf(query),
-        // "?" is not a valid name: until the name is loaded, the command fails instead of using another timeline.
-        timeline: number ? (timelines.value.find(one => one.number === number)?.name ?? "?") : "main",
-        // Behind published ports the member's own address is unreachable, so the shell's default is used.
-        address: isReached(own, addresses, location.host) ? own : undefined,
-    };
-}
-
-/** @param {Command} asked */
-const wordsOf = ([verb, names, options]) => command(verb, names, { ...options, ...here() });
-
-/** Returns a complete command line. */
-export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${typed(wordsOf(asked))}`;
-
 /** @param {{ asked: Command }} props */
 function CommandLine({ asked }) {
     const text = shell(...asked);
@@ -201,22 +91,6 @@ function CommandLine({ asked }) {
         <code class="grow cut" title=${text}>statehousectl ${wordsOf(asked).map(word => [word.isName ? html`<b>${word.text}</b>` : word.text, " "])}</code>
         <${CopyButton} text=${text} />
     </footer>`;
-}
-
-function Selected() {
-    const input = useRef(/** @type {any} */ (null));
-    useEffect(() => input.current?.select(), [toCopy.value]);
-    if (!toCopy.value) {
-        return null;
-    }
-    const close = () => {
-        toCopy.value = "";
-    };
-    return html`<div class="banner" role="dialog" aria-label="Copy">
-        <label class="grow">This browser gives pages no clipboard here: press Ctrl+C.
-            <input class="mono" readonly value=${toCopy.value} ref=${input} onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Escape" && close()} /></label>
-        <button class="button" onClick=${close}>Close</button>
-    </div>`;
 }
 
 function Help({ close = () => {} }) {
@@ -275,23 +149,3 @@ export function Frame({ title, head, words, link, children }) {
         ${isHelping && html`<${Help} close=${() => setHelping(false)} />`}
     </div>`;
 }
-
-/**
- * The namespace selector, which lists the namespaces that the token can read.
- *
- * @param {{ value: string }} props
- */
-export function Namespaces({ value }) {
-    const answer = useCall("namespaces", {});
-    const known = [...new Set([value, ...(answer.data?.namespaces ?? [])])].sort();
-    const pick = (/** @type {any} */ event) => go(href(place.value.page, { ns: event.currentTarget.value }));
-    return html`<label class="pick"><span class="faint">Namespace</span>
-        <select value=${value} onChange=${pick}>${known.map(name => html`<option value=${name} selected=${name === value}>${name}</option>`)}</select></label>`;
-}
-
-/**
- * Shows a relative time in a single unit.
- *
- * @param {{ ms: number }} props
- */
-export const Ago = ({ ms }) => html`<time datetime=${new Date(ms).toISOString()} title=${new Date(ms).toISOString()}>${ago(ms, now.value, true)}</time>`;

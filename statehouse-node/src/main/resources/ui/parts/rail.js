@@ -1,10 +1,11 @@
 /** The time bar: a histogram of an agent's commits, with handles for the selected commit and the one it is compared with. */
 import { read } from "../api.js";
 import { choose, place } from "../place.js";
+import { zone } from "../preferences.js";
 import { ago, moment, ticks, windowFor } from "../time.js";
 import { now, useActivity, useCall, useKeys, useSize } from "../use.js";
 import { html, useRef, useState } from "../vendor/preact.js";
-import { Icon, zone } from "./frame.js";
+import { Icon } from "./controls.js";
 
 const SPANS_MAX = 400;
 const BAR_PX = 5;

@@ -4,7 +4,7 @@ import { choose } from "../place.js";
 import { caller, signOut, token } from "../token.js";
 import { now } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { CopyButton } from "./frame.js";
+import { CopyButton } from "./copy.js";
 
 /** A skeleton that appears after a short delay. */
 export const Loading = () => html`<div class="loading" role="status" aria-label="Loading"><i /><i /><i /></div>`;

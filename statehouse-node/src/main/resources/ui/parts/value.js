@@ -2,7 +2,7 @@
 import { rows, whole } from "../diff.js";
 import { printable, readValue } from "../json.js";
 import { html, useMemo } from "../vendor/preact.js";
-import { CopyButton } from "./frame.js";
+import { CopyButton } from "./copy.js";
 import { List } from "./list.js";
 
 /** A larger value is truncated in a box. */

@@ -1,0 +1,18 @@
+/** Display preferences, kept in local storage. */
+import { signal } from "./signal.js";
+
+/** The time zone for display. */
+export const zone = signal(/** @type {import("../time.js").Zone} */ (localStorage.getItem("zone") === "local" ? "local" : "UTC"));
+
+export const theme = signal(localStorage.getItem("theme") ?? "");
+
+export function switchTheme() {
+    const isDark = theme.value ? theme.value === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+    theme.value = isDark ? "light" : "dark";
+    localStorage.setItem("theme", theme.value);
+}
+
+export function switchZone() {
+    zone.value = zone.value === "UTC" ? "local" : "UTC";
+    localStorage.setItem("zone", zone.value);
+}

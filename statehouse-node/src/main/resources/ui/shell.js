@@ -1,0 +1,36 @@
+/** Shell commands for the cluster, namespace and timeline that the page shows. */
+import { command, typed } from "./command.js";
+import { isReached } from "./links.js";
+import { membership } from "./members.js";
+import { namespaceOf, place } from "./place.js";
+import { signal } from "./signal.js";
+
+/** @typedef {import("./command.js").Command} Command */
+
+/** Pages that show the data of a timeline. */
+export const ON_TIMELINES = /^(agents?|sessions?|live)$/;
+
+/** The namespace's timelines other than main, as TimelineInfo messages. */
+export const timelines = signal(/** @type {any[]} */ ([]));
+
+/** Returns the options that pin a command to this cluster, namespace and timeline, overriding the shell's environment. */
+function here() {
+    const { page, query } = place.value;
+    const number = ON_TIMELINES.test(page) ? Number(query.timeline ?? 0) : 0;
+    const status = membership.value.members.find(member => member.status)?.status;
+    const addresses = (status?.members ?? []).map((/** @type {any} */ member) => member.apiAddress);
+    const own = status?.members.find((/** @type {any} */ member) => member.nodeId === status.nodeId)?.apiAddress;
+    return {
+        namespace: namespaceOf(query),
+        // "?" is not a valid name: until the name is loaded, the command fails instead of using another timeline.
+        timeline: number ? (timelines.value.find(one => one.number === number)?.name ?? "?") : "main",
+        // Behind published ports the member's own address is unreachable, so the shell's default is used.
+        address: isReached(own, addresses, location.host) ? own : undefined,
+    };
+}
+
+/** @param {Command} asked */
+export const wordsOf = ([verb, names, options]) => command(verb, names, { ...options, ...here() });
+
+/** Returns a complete command line. */
+export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${typed(wordsOf(asked))}`;
