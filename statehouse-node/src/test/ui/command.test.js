@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";
-import { command, quoted, typed } from "../../main/resources/ui/command.js";
+import { command, quoted, commandLine } from "../../main/resources/ui/command.js";
 
 const HOSTILE = ["plain", "a b", "it's", "$(touch x)", "`id`", "a;b|c&d", "--help", "-", "*?[a]", "\\n", "line\nend", "tab\t'\\", "\u202eabc", "x\u200b1", "ünï 🎉", '"quoted"', "!!", "#no", "~", "\u001b[31m", "\u0007"];
 
@@ -18,7 +18,7 @@ test("zsh takes no name for a program", () => {
 });
 
 test("names that begin with a hyphen stand behind the options", () => {
-    assert.equal(typed(command("diff", ["refund-desk", "case/1"], { from: 1, to: 2, namespace: "default" })), "diff refund-desk case/1 --from 1 --to 2 --namespace default");
-    assert.equal(typed(command("get", ["-rf", "k"], { at: 7 })), "get --at 7 -- -rf k");
-    assert.equal(typed(command("keys", ["a"], { namespace: "-n" })), "keys a --namespace=-n");
+    assert.equal(commandLine(command("diff", ["refund-desk", "case/1"], { from: 1, to: 2, namespace: "default" })), "diff refund-desk case/1 --from 1 --to 2 --namespace default");
+    assert.equal(commandLine(command("get", ["-rf", "k"], { at: 7 })), "get --at 7 -- -rf k");
+    assert.equal(commandLine(command("keys", ["a"], { namespace: "-n" })), "keys a --namespace=-n");
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { count, lay, rows, whole } from "../../main/resources/ui/diff.js";
-import { readValue } from "../../main/resources/ui/json.js";
+import { count, applyPatch, rows, unchanged } from "../../main/resources/ui/diff.js";
+import { parseValue } from "../../main/resources/ui/json.js";
 import { random, randomValue, textOf } from "./values.js";
 
 /** As the server compares: objects name by name, arrays from both ends. */
@@ -59,24 +59,24 @@ test("a patch laid over what was there shows both sides", () => {
     for (let i = 0; i < 2_000; i++) {
         const before = randomValue(next, 4);
         const after = randomValue(next, 4);
-        const mark = lay(before, patchOf(before, after));
+        const mark = applyPatch(before, patchOf(before, after));
         assert.equal(textOf(sorted(side(mark, true))), textOf(sorted(after)));
         assert.equal(textOf(sorted(side(mark, false))), textOf(sorted(before)));
     }
 });
 
 test("what was removed is not counted by the steps after it", () => {
-    const mark = lay([1, 2, 3], [step("remove", "/0"), step("add", "/1", 9), step("replace", "/2", 4)]);
+    const mark = applyPatch([1, 2, 3], [step("remove", "/0"), step("add", "/1", 9), step("replace", "/2", 4)]);
     assert.equal(textOf(side(mark, true)), "[2,9,4]");
     assert.equal(textOf(side(mark, false)), "[1,2,3]");
 });
 
 test("what has not changed is folded, and what has is signed", () => {
-    const before = readValue('{"order":4471,"action":"wait","evidence":["a","b"],"ask_again_at":"x"}');
-    const patch = readValue(
+    const before = parseValue('{"order":4471,"action":"wait","evidence":["a","b"],"ask_again_at":"x"}');
+    const patch = parseValue(
         '[{"op":"remove","path":"/ask_again_at"},{"op":"replace","path":"/action","value":"refund"},{"op":"add","path":"/amount","value":129.90},{"op":"add","path":"/evidence/2","value":"c"}]',
     );
-    const mark = lay(before, patch);
+    const mark = applyPatch(before, patch);
 
     assert.deepEqual(count(mark), { added: 2, removed: 1, replaced: 1 });
     assert.deepEqual(
@@ -97,13 +97,13 @@ test("what has not changed is folded, and what has is signed", () => {
 });
 
 test("a first value is all new, and one that stays has no signs", () => {
-    assert.deepEqual(new Set(rows(lay(undefined, readValue('[{"op":"replace","path":"","value":{"a":[1,2]}}]')), true).map(row => row.state)), new Set(["added"]));
-    assert.deepEqual(new Set(rows(whole(readValue('{"a":1,"b":2,"c":3,"d":4,"e":5}')), true).map(row => row.state)), new Set(["same"]));
+    assert.deepEqual(new Set(rows(applyPatch(undefined, parseValue('[{"op":"replace","path":"","value":{"a":[1,2]}}]')), true).map(row => row.state)), new Set(["added"]));
+    assert.deepEqual(new Set(rows(unchanged(parseValue('{"a":1,"b":2,"c":3,"d":4,"e":5}')), true).map(row => row.state)), new Set(["same"]));
 });
 
 test("a text of megabytes is cut with its length", () => {
-    const [row] = rows(whole("x".repeat(100_000)), false);
+    const [row] = rows(unchanged("x".repeat(100_000)), false);
     assert.ok(row.text.length < 2_100);
     assert.match(row.text, /98,000 more characters/);
-    assert.equal(rows(whole(["x".repeat(5_000)]), false, 5_000)[1].text.length, 5_002);
+    assert.equal(rows(unchanged(["x".repeat(5_000)]), false, 5_000)[1].text.length, 5_002);
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isReached } from "../../main/resources/ui/links.js";
+import { isReachable } from "../../main/resources/ui/links.js";
 
-const reached = (/** @type {string[]} */ all, /** @type {string} */ here) => all.map(address => isReached(address, all, here));
+const reached = (/** @type {string[]} */ all, /** @type {string} */ here) => all.map(address => isReachable(address, all, here));
 
 test("members on one machine and on machines of their own lead to each other", () => {
     assert.deepEqual(reached(["127.0.0.1:3030", "127.0.0.1:3031"], "localhost:3030"), [true, true]);

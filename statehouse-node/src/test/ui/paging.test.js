@@ -26,9 +26,9 @@ test("reading ends with the last page, and after some that hold nothing", async 
     assert.deepEqual(await filledPage(few.read, undefined), { items: [], next: null });
     assert.equal(few.asked.length, 2);
 
-    const many = pages(-1, 1_000);
-    assert.deepEqual(await filledPage(many.read, undefined), { items: [], next: String(PAGES_MAX) });
-    assert.equal(many.asked.length, PAGES_MAX);
+    const plural = pages(-1, 1_000);
+    assert.deepEqual(await filledPage(plural.read, undefined), { items: [], next: String(PAGES_MAX) });
+    assert.equal(plural.asked.length, PAGES_MAX);
 });
 
 test("each item is on one page", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { ago, clock, digits, lasting, moment, since, stamp, ticks, typedMoment, windowFor } from "../../main/resources/ui/time.js";
+import { ago, clock, digits, duration, dateTime, since, stamp, ticks, parseTime, windowFor } from "../../main/resources/ui/time.js";
 
 // Where local times have a name of their own.
 process.env.TZ = "Europe/Berlin";
@@ -9,15 +9,15 @@ const NOON = Date.UTC(2026, 11, 17, 12);
 
 test("lengths of time are said in their two largest units", () => {
     const said = { 178: "178 ms", 4_200: "4.2 s", 41_000: "41 s", 108_000: "1 min 48 s", 8_040_000: "2 h 14 min", 172_800_000: "2 d", 176_400_000: "2 d 1 h" };
-    Object.entries(said).forEach(([ms, text]) => assert.equal(lasting(Number(ms)), text));
+    Object.entries(said).forEach(([ms, text]) => assert.equal(duration(Number(ms)), text));
     assert.equal(ago(NOON - 12_000, NOON), "12 s ago");
     assert.equal(ago(NOON - 4_200, NOON), "4 s ago");
     assert.equal(since(286_930), "4:46.930");
 });
 
 test("a moment says its zone, and its day as people say it", () => {
-    assert.equal(moment(NOON, "UTC", NOON), "Thursday 12:00:00.000 UTC");
-    assert.equal(moment(NOON - 30 * 86_400_000, "UTC", NOON), "2026-11-17 12:00:00.000 UTC");
+    assert.equal(dateTime(NOON, "UTC", NOON), "Thursday 12:00:00.000 UTC");
+    assert.equal(dateTime(NOON - 30 * 86_400_000, "UTC", NOON), "2026-11-17 12:00:00.000 UTC");
     assert.equal(clock(NOON + 62_418, "UTC"), "12:01:02.418");
 });
 
@@ -54,8 +54,8 @@ test("a moment is found by what people type, and by what the page writes", () =>
         "Thursday 11:59:01.250 UTC": "2026-12-17T11:59:01.250Z",
         "fri": "2026-12-11T00:00:00.000Z",
     };
-    Object.entries(said).forEach(([text, time]) => assert.equal(new Date(typedMoment(text, "UTC", NOON) ?? 0).toISOString(), time));
-    ["", "plan", "12", "17:99", "2026-13-45", "t", "z", "UTC", "14:03 PST", "sunday/x"].forEach(text => assert.equal(typedMoment(text, "UTC", NOON), undefined));
+    Object.entries(said).forEach(([text, time]) => assert.equal(new Date(parseTime(text, "UTC", NOON) ?? 0).toISOString(), time));
+    ["", "plan", "12", "17:99", "2026-13-45", "t", "z", "UTC", "14:03 PST", "sunday/x"].forEach(text => assert.equal(parseTime(text, "UTC", NOON), undefined));
 });
 
 test("a time that names its zone is of that zone, whichever is chosen", () => {
@@ -66,11 +66,11 @@ test("a time that names its zone is of that zone, whichever is chosen", () => {
         "2026-12-16 9:05 CET": "2026-12-16T08:05:00.000Z",
         "2026-07-16 9:05 cest": "2026-07-16T07:05:00.000Z",
     };
-    Object.entries(said).forEach(([text, time]) => assert.equal(new Date(typedMoment(text, "local", NOON) ?? 0).toISOString(), time));
+    Object.entries(said).forEach(([text, time]) => assert.equal(new Date(parseTime(text, "local", NOON) ?? 0).toISOString(), time));
     for (const ms of [NOON - 62_418, NOON - 5 * 86_400_000, NOON - 150 * 86_400_000]) {
         for (const zone of /** @type {const} */ (["UTC", "local"])) {
-            assert.equal(typedMoment(moment(ms, zone, NOON), "UTC", NOON), ms);
-            assert.equal(typedMoment(moment(ms, zone, NOON), "local", NOON), ms);
+            assert.equal(parseTime(dateTime(ms, zone, NOON), "UTC", NOON), ms);
+            assert.equal(parseTime(dateTime(ms, zone, NOON), "local", NOON), ms);
         }
     }
 });

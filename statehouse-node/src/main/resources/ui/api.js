@@ -1,6 +1,6 @@
 /** The client for the node's API, over the Connect protocol. */
-import { readAnswer } from "./json.js";
-import { place } from "./place.js";
+import { parseResponse } from "./json.js";
+import { route } from "./router.js";
 import { signal } from "./signal.js";
 import { token } from "./token.js";
 
@@ -8,7 +8,7 @@ import { token } from "./token.js";
 const PACKAGE = new URL("../../../statehouse.v1.", import.meta.url).href;
 const ENVELOPE_BYTES = 5;
 const END = 2;
-const PAUSE_MAX_MS = 30_000;
+const BACKOFF_MAX_MS = 30_000;
 
 /** The RPCs that the dashboard calls. */
 export const CALLS = /** @type {const} */ ({
@@ -37,7 +37,7 @@ export const CALLS = /** @type {const} */ ({
 /** @typedef {keyof typeof CALLS} Call */
 
 /** A failed request. */
-export class Problem extends Error {
+export class ApiError extends Error {
     /**
      * @param {string} kind an ErrorCode, or UNREACHABLE if the node did not respond
      * @param {string} message
@@ -53,10 +53,10 @@ export class Problem extends Error {
 }
 
 /** When this node stopped responding; 0 while it responds. */
-export const silentSince = signal(0);
+export const unreachableSince = signal(0);
 
 /** Whether there is no leader, so that reads are served from this node's local state. */
-export const isAlone = signal(false);
+export const isLeaderless = signal(false);
 
 /** Whether a request was rejected for a missing or invalid token. */
 export const isSignedOut = signal(false);
@@ -70,8 +70,8 @@ const ON_ONE_TIMELINE = new Set(["activity", "agents", "keys", "replay", "scan",
  * @param {Call} name
  * @param {any} request
  */
-function written(name, request) {
-    const timeline = Number(place.peek().query.timeline ?? 0);
+function serialize(name, request) {
+    const timeline = Number(route.peek().query.timeline ?? 0);
     const placed = { ...request };
     if (ON_ONE_TIMELINE.has(name)) {
         placed.options = { timeline, ...request.options };
@@ -99,17 +99,17 @@ const hex = (/** @type {number} */ bytes) =>
  * @param {string} type
  * @param {BodyInit} body
  * @param {AbortSignal} [signal]
- * @param {string} [shown] overrides this tab's token
+ * @param {string} [bearer] overrides this tab's token
  */
-async function send(name, type, body, signal, shown = token.value) {
+async function send(name, type, body, signal, bearer = token.value) {
     const trace = hex(16);
     /** @type {Record<string, string>} */
     const headers = { "Content-Type": type, traceparent: `00-${trace}-${hex(8)}-00` };
-    if (/[^ -~]/.test(shown)) {
-        throw new Problem("INVALID_REQUEST", "This is no token: it has characters that no token has");
+    if (/[^ -~]/.test(bearer)) {
+        throw new ApiError("INVALID_REQUEST", "This is no token: it has characters that no token has");
     }
-    if (shown) {
-        headers.Authorization = `Bearer ${shown}`;
+    if (bearer) {
+        headers.Authorization = `Bearer ${bearer}`;
     }
     if (type === "application/json") {
         headers["Connect-Timeout-Ms"] = String(TIMEOUT_MS);
@@ -119,14 +119,14 @@ async function send(name, type, body, signal, shown = token.value) {
     const timer = setTimeout(() => name !== "replay" && silence.abort(), SILENCE_MS);
     try {
         const response = await fetch(PACKAGE + CALLS[name], { method: "POST", headers, body, signal: AbortSignal.any([silence.signal, signal ?? silence.signal]), cache: "no-store" });
-        silentSince.value = 0;
+        unreachableSince.value = 0;
         return { response, trace };
     } catch (e) {
         if (signal?.aborted) {
             throw e;
         }
-        silentSince.value ||= Date.now();
-        throw new Problem("UNREACHABLE", "this node does not answer");
+        unreachableSince.value ||= Date.now();
+        throw new ApiError("UNREACHABLE", "this node does not answer");
     } finally {
         clearTimeout(timer);
     }
@@ -136,13 +136,13 @@ async function send(name, type, body, signal, shown = token.value) {
  * @param {any} error a Connect error
  * @param {string} trace
  */
-function problem(error, trace) {
+function toApiError(error, trace) {
     const more = error.details?.[0]?.debug ?? {};
     const kind = more.code ?? String(error.code ?? "unknown").toUpperCase();
     if (kind === "UNAUTHENTICATED") {
         isSignedOut.value = true;
     }
-    return new Problem(kind, error.message ?? "no reason was given", more.details, trace);
+    return new ApiError(kind, error.message ?? "no reason was given", more.details, trace);
 }
 
 /**
@@ -151,46 +151,46 @@ function problem(error, trace) {
  * @param {Call} name
  * @param {object} request
  * @param {AbortSignal} [signal]
- * @param {string} [shown] overrides this tab's token
+ * @param {string} [bearer] overrides this tab's token
  * @returns {Promise<any>}
  */
-export async function call(name, request, signal, shown) {
-    const { response, trace } = await send(name, "application/json", written(name, request), signal, shown);
+export async function call(name, request, signal, bearer) {
+    const { response, trace } = await send(name, "application/json", serialize(name, request), signal, bearer);
     const text = await response.text();
-    let answer;
+    let parsed;
     try {
-        answer = readAnswer(text);
+        parsed = parseResponse(text);
     } catch {
-        throw new Problem(`HTTP ${response.status}`, text.slice(0, 300) || response.statusText, {}, trace);
+        throw new ApiError(`HTTP ${response.status}`, text.slice(0, 300) || response.statusText, {}, trace);
     }
     if (!response.ok) {
-        throw problem(answer, trace);
+        throw toApiError(parsed, trace);
     }
-    return answer;
+    return parsed;
 }
 
 /** RPCs that accept a consistency level. */
-const FRESH = new Set([...ON_ONE_TIMELINE, "commit", "diff", "explain", "namespaces"]);
+const WITH_CONSISTENCY = new Set([...ON_ONE_TIMELINE, "commit", "diff", "explain", "namespaces"]);
 
 /**
  * Sends a request, and falls back to a local read if there is no leader.
  *
  * @template T
- * @param {(options: object) => Promise<T>} ask
+ * @param {(options: object) => Promise<T>} load
  * @returns {Promise<T>}
  */
-async function withoutLeaderToo(ask) {
-    if (!isAlone.value) {
+async function withLocalFallback(load) {
+    if (!isLeaderless.value) {
         try {
-            return await ask({});
+            return await load({});
         } catch (e) {
-            if (!(e instanceof Problem && (e.kind === "NOT_READY" || e.kind === "NOT_LEADER"))) {
+            if (!(e instanceof ApiError && (e.kind === "NOT_READY" || e.kind === "NOT_LEADER"))) {
                 throw e;
             }
-            isAlone.value = true;
+            isLeaderless.value = true;
         }
     }
-    return ask({ consistency: "CONSISTENCY_LOCAL" });
+    return load({ consistency: "CONSISTENCY_LOCAL" });
 }
 
 /**
@@ -202,20 +202,20 @@ async function withoutLeaderToo(ask) {
  * @returns {Promise<any>}
  */
 export const read = (name, request, signal) =>
-    FRESH.has(name)
-        ? withoutLeaderToo(more => call(name, { ...request, options: { format: "VALUE_FORMAT_JSON", ...request.options, ...more } }, signal))
+    WITH_CONSISTENCY.has(name)
+        ? withLocalFallback(more => call(name, { ...request, options: { format: "VALUE_FORMAT_JSON", ...request.options, ...more } }, signal))
         : call(name, request, signal);
 
 /**
  * Resolves to null if the requested history does not exist or was erased.
  *
  * @template T
- * @param {Promise<T>} answer
+ * @param {Promise<T>} parsed
  * @returns {Promise<T | null>}
  */
-export const orNothing = answer =>
-    answer.catch(e => {
-        if (e instanceof Problem && /NOT_FOUND|COMPACTED/.test(e.kind)) {
+export const orNull = parsed =>
+    parsed.catch(e => {
+        if (e instanceof ApiError && /NOT_FOUND|COMPACTED/.test(e.kind)) {
             return null;
         }
         throw e;
@@ -226,17 +226,17 @@ export const orNothing = answer =>
  *
  * @template T
  * @param {Call} name
- * @param {(answer: any) => T[]} itemsOf
+ * @param {(parsed: any) => T[]} itemsOf
  * @returns {(request: object, pages: number, signal: AbortSignal) => Promise<{ items: T[], hasMore: boolean }>}
  */
 export function listing(name, itemsOf) {
     let known = { id: "", items: /** @type {T[]} */ ([]), pages: 0, pageToken: "" };
     return async (request, pages, signal) => {
-        const id = written(name, request);
+        const id = serialize(name, request);
         let found = known.id === id && known.pages < pages ? known : { id, items: [], pages: 0, pageToken: "" };
         while (found.pages < pages && (found.pages === 0 || found.pageToken)) {
-            const answer = await read(name, { ...request, pageToken: found.pageToken }, signal);
-            found = { id, items: [...found.items, ...itemsOf(answer)], pages: found.pages + 1, pageToken: answer.nextPageToken };
+            const parsed = await read(name, { ...request, pageToken: found.pageToken }, signal);
+            found = { id, items: [...found.items, ...itemsOf(parsed)], pages: found.pages + 1, pageToken: parsed.nextPageToken };
         }
         known = found;
         return { items: found.items, hasMore: found.pageToken !== "" };
@@ -251,7 +251,7 @@ export function listing(name, itemsOf) {
  * @returns {Promise<any[]>}
  */
 export const commits = (request, signal) =>
-    withoutLeaderToo(async more => {
+    withLocalFallback(async more => {
         const events = [];
         for await (const event of stream("replay", { ...request, options: { format: "VALUE_FORMAT_START", ...more } }, signal)) {
             events.push(event);
@@ -268,26 +268,26 @@ export const commits = (request, signal) =>
  * @returns {AsyncGenerator<any, void>}
  */
 export async function* stream(name, request, signal) {
-    const message = new TextEncoder().encode(written(name, request));
+    const message = new TextEncoder().encode(serialize(name, request));
     const body = new Uint8Array(ENVELOPE_BYTES + message.length);
     new DataView(body.buffer).setUint32(1, message.length);
     body.set(message, ENVELOPE_BYTES);
     const { response, trace } = await send(name, "application/connect+json", body, signal);
     if (!response.ok || !response.body) {
-        throw new Problem(`HTTP ${response.status}`, (await response.text()).slice(0, 300), {}, trace);
+        throw new ApiError(`HTTP ${response.status}`, (await response.text()).slice(0, 300), {}, trace);
     }
     for await (const { flags, text } of envelopes(response.body, name === "watch", signal)) {
-        const answer = readAnswer(text);
+        const parsed = parseResponse(text);
         if (flags & END) {
-            if (answer.error) {
-                throw problem(answer.error, trace);
+            if (parsed.error) {
+                throw toApiError(parsed.error, trace);
             }
             return;
         }
-        yield answer;
+        yield parsed;
     }
-    silentSince.value ||= Date.now();
-    throw new Problem("UNREACHABLE", "the connection to this node was lost", {}, trace);
+    unreachableSince.value ||= Date.now();
+    throw new ApiError("UNREACHABLE", "the connection to this node was lost", {}, trace);
 }
 
 /**
@@ -340,9 +340,9 @@ function joined(first, second) {
 /**
  * Returns the backoff before a retry: 1, 2, 4 … 30 s.
  *
- * @param {number} tries the number of earlier retries
+ * @param {number} retries the number of earlier retries
  */
-export const pauseBefore = tries => Math.min(PAUSE_MAX_MS, 1_000 * 2 ** tries);
+export const backoffMs = retries => Math.min(BACKOFF_MAX_MS, 1_000 * 2 ** retries);
 
 /**
  * Calls a read-only method of the agent layer.
@@ -355,5 +355,5 @@ export const pauseBefore = tries => Math.min(PAUSE_MAX_MS, 1_000 * 2 ** tries);
  */
 export async function query(namespace, method, params, signal) {
     const { result } = await call("agentLayer", { namespace, method, params }, signal);
-    return readAnswer(result);
+    return parseResponse(result);
 }

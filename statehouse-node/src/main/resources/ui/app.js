@@ -1,11 +1,11 @@
 /** The entry point: identifies the caller, then shows the page that the URL names. Pages load on demand. */
-import { Problem, call, isAlone, isSignedOut } from "./api.js";
+import { ApiError, call, isLeaderless, isSignedOut } from "./api.js";
+import { Layout } from "./components/layout.js";
+import { ErrorState, Loading } from "./components/states.js";
+import { useRequest } from "./hooks.js";
 import { Agents } from "./pages/agents.js";
-import { Frame } from "./parts/frame.js";
-import { Loading, Trouble } from "./parts/states.js";
-import { choose, place } from "./place.js";
+import { route, setQuery } from "./router.js";
 import { aheadMs, caller, hasAskedTabs, namespacesOf, token } from "./token.js";
-import { useAnswer } from "./use.js";
 import { html, render, useEffect, useState } from "./vendor/preact.js";
 
 /** @type {Record<string, () => Promise<any>>} */
@@ -25,29 +25,29 @@ const PAGES = {
 };
 
 /** A page's module fails to load if the node is down, or if an upgrade changed the asset URLs. */
-const LOST = { problem: new Problem("FAULT", "This part could not be loaded. The node does not answer, or was upgraded after the page was opened."), retryAt: 0, retry: () => location.reload() };
+const LOST = { problem: new ApiError("FAULT", "This part could not be loaded. The node does not answer, or was upgraded after the page was opened."), retryAt: 0, retry: () => location.reload() };
 
-const Lost = () => html`<${Frame} title="Statehouse"><${Trouble} answer=${LOST} /><//>`;
+const LoadFailure = () => html`<${Layout} title="Statehouse"><${ErrorState} response=${LOST} /><//>`;
 
 /**
  * Fetches the caller's identity. If the URL names no namespace, selects one that the token can read.
  *
  * @param {AbortSignal} signal
  */
-async function askWho(signal) {
+async function loadCaller(signal) {
     const found = await call("caller", {}, signal);
     const granted = namespacesOf(found.token);
-    if (granted.length > 0 && !granted.includes("default") && !place.peek().query.ns) {
-        choose({ ns: granted[0] }, false);
+    if (granted.length > 0 && !granted.includes("default") && !route.peek().query.ns) {
+        setQuery({ ns: granted[0] }, false);
     }
     return found;
 }
 
 function App() {
-    const who = useAnswer("caller", askWho);
+    const who = useRequest("caller", loadCaller);
     const [shown, setShown] = useState({ name: "agents", Page: /** @type {any} */ (Agents) });
     const mustSignIn = isSignedOut.value && hasAskedTabs.value;
-    const asked = mustSignIn ? "signin" : PAGES[place.value.page] ? place.value.page : "agents";
+    const asked = mustSignIn ? "signin" : PAGES[route.value.page] ? route.value.page : "agents";
     useEffect(() => {
         if (who.data) {
             caller.value = who.data;
@@ -58,22 +58,22 @@ function App() {
     }, [who.data]);
     useEffect(() => {
         isSignedOut.value = false;
-        isAlone.value = false;
+        isLeaderless.value = false;
     }, [token.value]);
     useEffect(() => {
         let isLate = false;
         const show = (/** @type {any} */ Page) => isLate || setShown({ name: asked, Page });
-        PAGES[asked]().then(show, () => show(Lost));
+        PAGES[asked]().then(show, () => show(LoadFailure));
         return () => {
             isLate = true;
         };
     }, [asked]);
     if (shown.name !== asked || isSignedOut.value !== mustSignIn || (!who.data && !who.problem)) {
-        return html`<${Frame} title="Statehouse"><${Loading} /><//>`;
+        return html`<${Layout} title="Statehouse"><${Loading} /><//>`;
     }
     return who.problem && !who.data && !mustSignIn
-        ? html`<${Frame} title="Statehouse"><${Trouble} answer=${who} /><//>`
-        : html`<${shown.Page} key=${place.value.page} query=${place.value.query} />`;
+        ? html`<${Layout} title="Statehouse"><${ErrorState} response=${who} /><//>`
+        : html`<${shown.Page} key=${route.value.page} query=${route.value.query} />`;
 }
 
 render(html`<${App} />`, document.body);

@@ -36,13 +36,13 @@ export function quoted(text) {
  */
 export function command(verb, names = [], options = {}) {
     const words = verb.split(" ").map(text => ({ text, isName: false }));
-    const said = names.filter(name => name !== undefined && name !== "").map(String);
+    const given = names.filter(name => name !== undefined && name !== "").map(String);
     const all = Object.entries(options)
         .filter(([name, value]) => value !== undefined && value !== "" && value !== false)
         .flatMap(([name, value]) => option(name, value))
         .map(text => ({ text, isName: false }));
-    const shown = said.map(name => ({ text: quoted(name), isName: true }));
-    return said.some(name => name.startsWith("-"))
+    const shown = given.map(name => ({ text: quoted(name), isName: true }));
+    return given.some(name => name.startsWith("-"))
         ? [...words, ...all, { text: "--", isName: false }, ...shown]
         : [...words, ...shown, ...all];
 }
@@ -63,4 +63,4 @@ function option(name, value) {
  *
  * @param {Word[]} words
  */
-export const typed = words => words.map(word => word.text).join(" ");
+export const commandLine = words => words.map(word => word.text).join(" ");

@@ -38,7 +38,7 @@ const mark = (value, state = "same") => ({ state, value, children: null });
  * @param {Value} patch
  * @returns {Mark}
  */
-export function lay(before, patch) {
+export function applyPatch(before, patch) {
     const root = mark(before ?? null);
     for (const step of /** @type {Map<string, Value>[]} */ (patch)) {
         apply(root, {
@@ -58,14 +58,14 @@ export function lay(before, patch) {
  *
  * @param {Value} value
  */
-export const whole = value => mark(value);
+export const unchanged = value => mark(value);
 
 /**
  * Returns the tree of a deleted value.
  *
  * @param {Value} value
  */
-export const gone = value => mark(value, "removed");
+export const removed = value => mark(value, "removed");
 
 /**
  * @param {Mark} root
@@ -78,9 +78,9 @@ function apply(root, { op, path, value = null }) {
         replace(root, value);
         return;
     }
-    const parent = names.reduce((at, name) => children(at)[place(at, name)].mark, root);
+    const parent = names.reduce((at, name) => children(at)[position(at, name)].mark, root);
     const all = children(parent);
-    const index = place(parent, last);
+    const index = position(parent, last);
     if (op === "remove") {
         remove(all, index);
     } else if (op === "replace" || (all[index]?.name !== null && all[index])) {
@@ -138,7 +138,7 @@ function children(part) {
  * @param {Mark} part
  * @param {string} name
  */
-function place(part, name) {
+function position(part, name) {
     const all = children(part);
     if (!isList(part)) {
         const found = all.findIndex(child => child.name === name && child.mark.state !== "removed");
@@ -183,7 +183,7 @@ export function count(part) {
  * @property {string} [end] a comma, or empty
  */
 
-/** @typedef {{ label: string, depth: number, end: string, state: State, textMax: number }} Place */
+/** @typedef {{ label: string, depth: number, end: string, state: State, textMax: number }} Position */
 
 /** Longer runs of unchanged children are folded. */
 const UNFOLDED = { members: 3, items: 1 };
@@ -215,35 +215,35 @@ const isNested = value => (value instanceof Map ? value.size > 0 : Array.isArray
 /**
  * @param {Row[]} out
  * @param {Mark} part
- * @param {Place} place
+ * @param {Position} position
  * @param {boolean} isFolded
  */
-function addMark(out, part, place, isFolded) {
-    const { label, depth, end, textMax } = place;
+function addMark(out, part, position, isFolded) {
+    const { label, depth, end, textMax } = position;
     if (part.children) {
         const [open, close] = isList(part) ? "[]" : "{}";
         out.push({ state: "same", depth, label, text: open });
-        addChildren(out, part, { ...place, depth: depth + 1 }, isFolded);
+        addChildren(out, part, { ...position, depth: depth + 1 }, isFolded);
         out.push({ state: "same", depth, label: "", text: close, end });
     } else if (part.state === "replaced" && !isNested(part.was) && !isNested(part.value)) {
         out.push({ state: "replaced", depth, label, was: leaf(part.was ?? null, textMax), text: leaf(part.value, textMax), end });
     } else if (part.state === "replaced") {
-        addLines(out, part.was ?? null, { ...place, end: "", state: "removed" });
-        addLines(out, part.value, { ...place, state: "added" });
+        addLines(out, part.was ?? null, { ...position, end: "", state: "removed" });
+        addLines(out, part.value, { ...position, state: "added" });
     } else if (part.state === "same" && isFolded) {
         out.push({ state: "same", depth, label, text: brief(part.value), end });
     } else {
-        addLines(out, part.value, { ...place, state: part.state });
+        addLines(out, part.value, { ...position, state: part.state });
     }
 }
 
 /**
  * @param {Row[]} out
  * @param {Mark} part
- * @param {Place} place
+ * @param {Position} position
  * @param {boolean} isFolded
  */
-function addChildren(out, part, place, isFolded) {
+function addChildren(out, part, position, isFolded) {
     const all = children(part);
     const [kind, most] = isList(part) ? ["items", UNFOLDED.items] : ["members", UNFOLDED.members];
     for (let i = 0; i < all.length; i++) {
@@ -252,12 +252,12 @@ function addChildren(out, part, place, isFolded) {
             same++;
         }
         if (isFolded && same - i > most) {
-            out.push({ state: "fold", depth: place.depth, label: "", text: `${same - i} ${kind} as before` });
+            out.push({ state: "fold", depth: position.depth, label: "", text: `${same - i} ${kind} as before` });
             i = same - 1;
         } else {
             const { name, mark: child } = all[i];
             const end = i < all.length - 1 ? "," : "";
-            addMark(out, child, { ...place, label: labelOf(name), end, state: child.state }, isFolded);
+            addMark(out, child, { ...position, label: labelOf(name), end, state: child.state }, isFolded);
         }
     }
 }
@@ -280,12 +280,12 @@ function leaf(value, textMax) {
  *
  * @param {Row[]} out
  * @param {Value} value
- * @param {Place} place
+ * @param {Position} position
  */
-function addLines(out, value, place) {
-    const { label, depth, end, state } = place;
+function addLines(out, value, position) {
+    const { label, depth, end, state } = position;
     if (!isNested(value)) {
-        out.push({ state, depth, label, text: leaf(value, place.textMax), end });
+        out.push({ state, depth, label, text: leaf(value, position.textMax), end });
         return;
     }
     const parts = /** @type {[string | null, Value][]} */ (
@@ -294,7 +294,7 @@ function addLines(out, value, place) {
     const [open, close] = Array.isArray(value) ? "[]" : "{}";
     out.push({ state, depth, label, text: open });
     parts.forEach(([name, part], index) =>
-        addLines(out, part, { ...place, label: labelOf(name), depth: depth + 1, end: index < parts.length - 1 ? "," : "" }),
+        addLines(out, part, { ...position, label: labelOf(name), depth: depth + 1, end: index < parts.length - 1 ? "," : "" }),
     );
     out.push({ state, depth, label: "", text: close, end });
 }

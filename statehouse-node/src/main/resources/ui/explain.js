@@ -1,5 +1,5 @@
 /** Loads a transaction's provenance: what it read, how that changed later, and who read its writes. */
-import { orNothing, read } from "./api.js";
+import { orNull, read } from "./api.js";
 
 /**
  * A version that the transaction read.
@@ -33,18 +33,18 @@ const READERS = 20;
  * @returns {Promise<Explained>}
  */
 export async function explained(subject, most, signal) {
-    const answer = await read("explain", { ...subject, downstream: true, downstreamPageSize: READERS, options: { format: "VALUE_FORMAT_START" } }, signal);
-    const later = unique(answer.downstream);
+    const response = await read("explain", { ...subject, downstream: true, downstreamPageSize: READERS, options: { format: "VALUE_FORMAT_START" } }, signal);
+    const later = unique(response.downstream);
     const [sources, readers] = await Promise.all([
-        Promise.all(answer.reads.slice(0, most).map((/** @type {any} */ found) => source(found, signal))),
+        Promise.all(response.reads.slice(0, most).map((/** @type {any} */ found) => source(found, signal))),
         Promise.all(later.slice(0, most).map(reader => withCommit(reader, signal))),
     ]);
     return {
-        event: answer.event,
+        event: response.event,
         sources,
-        sourceCount: answer.reads.length,
+        sourceCount: response.reads.length,
         readers,
-        hasMoreReaders: later.length > most || answer.nextDownstreamPageToken !== "",
+        hasMoreReaders: later.length > most || response.nextDownstreamPageToken !== "",
     };
 }
 
@@ -83,7 +83,7 @@ async function withCommit(reader, signal) {
  * @param {AbortSignal} signal
  * @returns {Promise<any>}
  */
-export const commitOf = (subject, signal) => orNothing(read("commit", subject, signal));
+export const commitOf = (subject, signal) => orNull(read("commit", subject, signal));
 
 /**
  * Returns the milliseconds from the transaction until another commit superseded the source (negative if earlier), or 0 if none did.

@@ -26,11 +26,11 @@ const VALUES = new Set(["json", "jsonPatch", "result", "payload", "output", "too
 class Reader {
     /**
      * @param {string} text
-     * @param {boolean} isAnswer
+     * @param {boolean} isResponse
      */
-    constructor(text, isAnswer) {
+    constructor(text, isResponse) {
         this.text = text;
-        this.isAnswer = isAnswer;
+        this.isResponse = isResponse;
         this.at = 0;
     }
 
@@ -49,7 +49,7 @@ class Reader {
         this.skip(SPACE);
         switch (this.text[this.at]) {
             case "{":
-                return this.isAnswer ? this.fields() : this.members();
+                return this.isResponse ? this.fields() : this.members();
             case "[":
                 return this.items();
             case '"':
@@ -216,7 +216,7 @@ class Reader {
  * @param {string} text
  * @returns {Value}
  */
-export function readValue(text) {
+export function parseValue(text) {
     return new Reader(text, false).whole();
 }
 
@@ -226,7 +226,7 @@ export function readValue(text) {
  * @param {string} text
  * @returns {any}
  */
-export function readAnswer(text) {
+export function parseResponse(text) {
     return new Reader(text, true).whole();
 }
 
@@ -289,7 +289,7 @@ export function briefStart({ start, valueBytes }, most = 80) {
     if (start === undefined) {
         return "";
     }
-    return isWhole(start, Number(valueBytes)) ? brief(readValue(start), most) : `${printable(start.slice(0, most - 1))}…`;
+    return isWhole(start, Number(valueBytes)) ? brief(parseValue(start), most) : `${printable(start.slice(0, most - 1))}…`;
 }
 
 /**

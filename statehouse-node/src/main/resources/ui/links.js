@@ -10,5 +10,5 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$/i;
  * @param {string[]} all the addresses of all members
  * @param {string} here this page's HOST:PORT
  */
-export const isReached = (address, all, here) =>
+export const isReachable = (address, all, here) =>
     !!address && LOOPBACK.test(address) === LOOPBACK.test(here) && all.filter(one => one === address).length === 1;

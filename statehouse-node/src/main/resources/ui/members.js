@@ -9,10 +9,10 @@ export const membership = signal(/** @type {{ members: any[], nodeId: string }} 
  *
  * @param {any} member a MemberReport
  */
-export const isOlder = member => !member.status && /\bUNIMPLEMENTED\b/.test(member.problem);
+export const isOlderRelease = member => !member.status && /\bUNIMPLEMENTED\b/.test(member.problem);
 
 /** @param {any} member a MemberReport */
-export const isWell = member => !member.problem || isOlder(member);
+export const isHealthy = member => !member.problem || isOlderRelease(member);
 
 /**
  * Returns the leader's id from its own report, or from another member's if the leader runs an older release.
@@ -21,6 +21,6 @@ export const isWell = member => !member.problem || isOlder(member);
  * @returns {string} empty if no leader is known
  */
 export function leaderOf(all) {
-    const said = all.find(member => member.status?.role === "MEMBER_ROLE_LEADER");
-    return said?.nodeId ?? all.find(member => member.status?.leaderId)?.status.leaderId ?? "";
+    const leader = all.find(member => member.status?.role === "MEMBER_ROLE_LEADER");
+    return leader?.nodeId ?? all.find(member => member.status?.leaderId)?.status.leaderId ?? "";
 }

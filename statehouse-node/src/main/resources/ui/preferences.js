@@ -2,7 +2,7 @@
 import { signal } from "./signal.js";
 
 /** The time zone for display. */
-export const zone = signal(/** @type {import("../time.js").Zone} */ (localStorage.getItem("zone") === "local" ? "local" : "UTC"));
+export const zone = signal(/** @type {import("./time.js").Zone} */ (localStorage.getItem("zone") === "local" ? "local" : "UTC"));
 
 export const theme = signal(localStorage.getItem("theme") ?? "");
 

@@ -1,8 +1,8 @@
 /** Shell commands for the cluster, namespace and timeline that the page shows. */
-import { command, typed } from "./command.js";
-import { isReached } from "./links.js";
+import { command, commandLine } from "./command.js";
+import { isReachable } from "./links.js";
 import { membership } from "./members.js";
-import { namespaceOf, place } from "./place.js";
+import { namespaceOf, route } from "./router.js";
 import { signal } from "./signal.js";
 
 /** @typedef {import("./command.js").Command} Command */
@@ -15,7 +15,7 @@ export const timelines = signal(/** @type {any[]} */ ([]));
 
 /** Returns the options that pin a command to this cluster, namespace and timeline, overriding the shell's environment. */
 function here() {
-    const { page, query } = place.value;
+    const { page, query } = route.value;
     const number = ON_TIMELINES.test(page) ? Number(query.timeline ?? 0) : 0;
     const status = membership.value.members.find(member => member.status)?.status;
     const addresses = (status?.members ?? []).map((/** @type {any} */ member) => member.apiAddress);
@@ -25,7 +25,7 @@ function here() {
         // "?" is not a valid name: until the name is loaded, the command fails instead of using another timeline.
         timeline: number ? (timelines.value.find(one => one.number === number)?.name ?? "?") : "main",
         // Behind published ports the member's own address is unreachable, so the shell's default is used.
-        address: isReached(own, addresses, location.host) ? own : undefined,
+        address: isReachable(own, addresses, location.host) ? own : undefined,
     };
 }
 
@@ -33,4 +33,4 @@ function here() {
 export const wordsOf = ([verb, names, options]) => command(verb, names, { ...options, ...here() });
 
 /** Returns a complete command line. */
-export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${typed(wordsOf(asked))}`;
+export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${commandLine(wordsOf(asked))}`;

@@ -7,17 +7,17 @@ import { options } from "./vendor/preact.js";
  */
 
 /** The component that is rendering. */
-let drawn = /** @type {any} */ (null);
+let rendering = /** @type {any} */ (null);
 
 /** @type {Record<string, (node: any) => void>} */
 const STEPS = {
     _render: node => {
-        drawn = node._component;
+        rendering = node._component;
     },
     diffed: () => {
-        drawn = null;
+        rendering = null;
     },
-    unmount: ({ _component: part }) => part?.read?.forEach((/** @type {Set<any>} */ readers) => readers.delete(part)),
+    unmount: ({ _component: component }) => component?.read?.forEach((/** @type {Set<any>} */ subscribers) => subscribers.delete(component)),
 };
 
 for (const [name, run] of Object.entries(STEPS)) {
@@ -35,19 +35,19 @@ for (const [name, run] of Object.entries(STEPS)) {
  */
 export function signal(value) {
     /** @type {Set<any>} */
-    const readers = new Set();
+    const subscribers = new Set();
     return {
         get value() {
-            if (drawn) {
-                readers.add(drawn);
-                (drawn.read ??= new Set()).add(readers);
+            if (rendering) {
+                subscribers.add(rendering);
+                (rendering.read ??= new Set()).add(subscribers);
             }
             return value;
         },
         set value(next) {
             if (next !== value) {
                 value = next;
-                readers.forEach(part => part.forceUpdate());
+                subscribers.forEach(component => component.forceUpdate());
             }
         },
         peek: () => value,

@@ -66,7 +66,7 @@ export function date(ms, zone) {
  * @param {Zone} zone
  * @param {number} now
  */
-export function moment(ms, zone, now) {
+export function dateTime(ms, zone, now) {
     const isNear = now - ms < 6 * DAY && ms <= now + DAY;
     const day = isNear ? parts(ms, zone, { weekday: "long" }).weekday : date(ms, zone);
     return `${day} ${clock(ms, zone)} ${zoneName(zone, ms)}`;
@@ -94,7 +94,7 @@ const UNITS = /** @type {const} */ ([
  *
  * @param {number} ms
  */
-export function lasting(ms) {
+export function duration(ms) {
     const length = Math.max(0, Math.round(ms));
     if (length < SECOND) {
         return `${length} ms`;
@@ -116,7 +116,7 @@ export function lasting(ms) {
  */
 export function commitsOf(spans) {
     const total = spans.reduce((sum, span) => sum + Number(span.commits), 0);
-    return `${spans.some(span => span.isEstimate) ? "~" : ""}${many(total, "commit")}`;
+    return `${spans.some(span => span.isEstimate) ? "~" : ""}${plural(total, "commit")}`;
 }
 
 /**
@@ -126,7 +126,7 @@ export function commitsOf(spans) {
  * @param {string} thing
  * @param {boolean} [hasMore]
  */
-export const many = (number, thing, hasMore = false) =>
+export const plural = (number, thing, hasMore = false) =>
     `${number.toLocaleString("en")}${hasMore ? "+" : ""} ${thing}${number === 1 && !hasMore ? "" : "s"}`;
 
 /**
@@ -163,7 +163,7 @@ const MOMENT = /^(?:(\d{4}-\d\d-\d\d)|([a-z]{3,}))?(?:(?:^|[ T]+)(\d{1,2}:\d\d(?
  * @param {number} now
  * @returns {number | undefined} undefined if the text is not a time
  */
-export function typedMoment(text, chosen, now) {
+export function parseTime(text, chosen, now) {
     const [, day, name, time, own = ""] = MOMENT.exec(text.trim()) ?? [];
     const weekday = name ? WEEKDAYS.findIndex(one => one.startsWith(name.toLowerCase())) : -1;
     if (!(day || name || time) || (name && weekday < 0)) {
@@ -195,7 +195,7 @@ export function typedMoment(text, chosen, now) {
  */
 export function ago(ms, now, isRough = false) {
     // Whole seconds suffice, because the text is refreshed once a second.
-    const length = lasting(now - ms).replace(/\.\d /, " ");
+    const length = duration(now - ms).replace(/\.\d /, " ");
     return now - ms < SECOND ? "just now" : `${isRough ? length.split(" ").slice(0, 2).join(" ") : length} ago`;
 }
 

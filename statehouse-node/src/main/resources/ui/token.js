@@ -3,7 +3,7 @@ import { signal } from "./signal.js";
 
 /** Includes the dashboard's path: clusters behind one reverse proxy share an origin, and must not share tokens. */
 const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
-const ANSWER_MS = 120;
+const TAB_REPLY_MS = 120;
 
 /** Empty if the caller has none. */
 export const token = signal(sessionStorage.getItem(KEY) ?? "");
@@ -54,7 +54,7 @@ if (!hasAskedTabs.value) {
     tabs.postMessage({ kind: "who" });
     setTimeout(() => {
         hasAskedTabs.value = true;
-    }, ANSWER_MS);
+    }, TAB_REPLY_MS);
 }
 
 /** @param {string} text */

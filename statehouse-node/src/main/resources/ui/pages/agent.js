@@ -1,16 +1,16 @@
 /** The page of one agent: its keys at a commit, their changes, and their provenance. */
+import { Key, wordsOfWhole } from "../components/key.js";
+import { Keys, rowsOf } from "../components/keys.js";
+import { Layout } from "../components/layout.js";
+import { Provenance } from "../components/provenance.js";
+import { Empty, ErrorState, Loading, hasData } from "../components/states.js";
+import { TimeBar } from "../components/timebar.js";
 import { commitOf } from "../explain.js";
+import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../history.js";
+import { WAIT, now, useActivity, useKeys, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
-import { Frame } from "../parts/frame.js";
-import { Key, wordsOfWhole } from "../parts/key.js";
-import { Keys, rowsOf } from "../parts/keys.js";
-import { Knew } from "../parts/knew.js";
-import { Rail } from "../parts/rail.js";
-import { Empty, Loading, Trouble, hasAnswer } from "../parts/states.js";
-import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../past.js";
-import { choose, href, namespaceOf } from "../place.js";
-import { ago, commitsOf, many } from "../time.js";
-import { WAIT, now, useActivity, useAnswer, useKeys } from "../use.js";
+import { href, namespaceOf, setQuery } from "../router.js";
+import { ago, commitsOf, plural } from "../time.js";
 import { html, useMemo, useRef, useState } from "../vendor/preact.js";
 
 const LIVE_MS = 5_000;
@@ -18,27 +18,27 @@ const LIVE_MS = 5_000;
 /** Further keys must be found by prefix. */
 const PAGES_MAX = 25;
 
-/** @type {Map<string, import("../past.js").Change>} */
+/** @type {Map<string, import("../history.js").Change>} */
 const NONE = new Map();
 
 /** @type {Awaited<ReturnType<typeof keysAt>>} */
 const NO_KEYS = { items: [], hasMore: false };
 
-/** @typedef {import("../past.js").Who} Who */
+/** @typedef {import("../history.js").AgentRef} AgentRef */
 
 /**
  * Loads the selected commit and its changes, compared with an earlier commit if one is selected.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {Record<string, string>} query
  * @param {{ at?: number, from?: number } | null} preview the position of the time bar during a drag
  */
 function usePast(who, query, preview) {
     const at = preview?.at ?? (query.at ? Number(query.at) : undefined);
     const from = preview?.from ?? (query.from ? Number(query.from) : undefined);
-    const last = useAnswer(JSON.stringify([who, at]), signal => lastCommit(who, at, signal), at === undefined ? LIVE_MS : 0);
+    const last = useRequest(JSON.stringify([who, at]), signal => lastCommit(who, at, signal), at === undefined ? LIVE_MS : 0);
     const shownAt = at ?? last.data?.commitTs ?? 0;
-    const compared = useAnswer(from !== undefined && shownAt ? JSON.stringify([who, from, shownAt]) : "", signal => changesBetween(who, Number(from), shownAt, signal));
+    const compared = useRequest(from !== undefined && shownAt ? JSON.stringify([who, from, shownAt]) : "", signal => changesBetween(who, Number(from), shownAt, signal));
     const changed = from === undefined ? last : compared;
     const changes = changed.data?.changes ?? NONE;
     const isKnown = changed.isCurrent;
@@ -49,7 +49,7 @@ function usePast(who, query, preview) {
  * Returns the latest commit seen, which triggers a refresh of the time bar.
  *
  * @param {number | undefined} at
- * @param {import("../use.js").Answer} last
+ * @param {import("../hooks.js").RequestState} last
  */
 function useNewest(at, last) {
     const newest = useRef(0);
@@ -67,11 +67,11 @@ export function Agent({ query }) {
     const [pages, setPages] = useState(1);
     const { at, from, last, shownAt, changed, changes, isKnown } = usePast(who, query, preview);
     const newest = useNewest(at, last);
-    const keys = useAnswer(shownAt ? JSON.stringify([who, shownAt, prefix, pages]) : "", signal => keysAt(who, shownAt, { prefix, pages }, signal));
+    const keys = useRequest(shownAt ? JSON.stringify([who, shownAt, prefix, pages]) : "", signal => keysAt(who, shownAt, { prefix, pages }, signal));
     const rows = useMemo(() => rowsOf(keys.data ?? NO_KEYS, changes, prefix), [keys.data, changes, prefix]);
     const name = query.key ?? (rows.find(row => row.sign) ?? rows[0])?.name ?? "";
-    const question = isKnown && (query.key || keys.data) ? JSON.stringify([who, shownAt, from, name]) : WAIT;
-    const key = useAnswer(name && question, signal => keyAt(who, name, shownAt, changes.get(name), signal));
+    const requestKey = isKnown && (query.key || keys.data) ? JSON.stringify([who, shownAt, from, name]) : WAIT;
+    const key = useRequest(name && requestKey, signal => keyAt(who, name, shownAt, changes.get(name), signal));
     // While another key loads, this still describes the previous one.
     const shown = { name: key.data?.name ?? "", version: key.data?.state.version ?? 0 };
     useStepsOfKey(who, shown);
@@ -83,22 +83,22 @@ export function Agent({ query }) {
     const head = html`<h1 class="cut"><span class="faint">${printable(who.ns)} /</span> ${printable(who.agent)}</h1><${Facts} who=${who} keys=${keys.data} newest=${newest} last=${last.data} at=${query.at} />`;
     const frame = { title: query.at ? `${who.agent} at commit ${Number(query.at).toLocaleString("en")}` : who.agent, head, words, ...(!isNothing && { link }) };
     if (isNothing && at === undefined) {
-        return html`<${Frame} ...${frame}><${Nothing} who=${who} /><//>`;
+        return html`<${Layout} ...${frame}><${Nothing} who=${who} /><//>`;
     }
-    const trouble = [last, keys, changed].find(answer => answer.problem && !hasAnswer(answer));
+    const failed = [last, keys, changed].find(response => response.problem && !hasData(response));
     const more = () => keys.data?.hasMore && !keys.isLoading && pages < PAGES_MAX && setPages(pages + 1);
     const subject = shown.version > 0 ? { version: { namespace: who.ns, agentId: who.agent, key: shown.name, version: String(shown.version) } } : null;
-    const rail = html`<${Rail} ns=${who.ns} agent=${who.agent} at=${query.at ? Number(query.at) : undefined} from=${query.from ? Number(query.from) : undefined} newest=${newest} onDrag=${setPreview} />`;
-    if (trouble || isNothing || !last.data) {
-        return html`<${Frame} ...${frame}>${rail}<section class="card panel">${trouble ? html`<${Trouble} answer=${trouble} />` : isNothing ? html`<${Empty}>Nothing was written to this agent until this moment.<//>` : html`<${Loading} />`}</section><//>`;
+    const rail = html`<${TimeBar} ns=${who.ns} agent=${who.agent} at=${query.at ? Number(query.at) : undefined} from=${query.from ? Number(query.from) : undefined} newest=${newest} onDrag=${setPreview} />`;
+    if (failed || isNothing || !last.data) {
+        return html`<${Layout} ...${frame}>${rail}<section class="card panel">${failed ? html`<${ErrorState} response=${failed} />` : isNothing ? html`<${Empty}>Nothing was written to this agent until this moment.<//>` : html`<${Loading} />`}</section><//>`;
     }
     const count = isKnown || changes.size > 0 ? `${changes.size}${changed.data?.hasMore ? "+" : ""}` : "";
-    return html`<${Frame} ...${frame}>${rail}
-        <div class="agent" aria-busy=${[last, keys, changed, key].some(answer => answer.isStale)}>
+    return html`<${Layout} ...${frame}>${rail}
+        <div class="agent" aria-busy=${[last, keys, changed, key].some(response => response.isStale)}>
             <${Keys} rows=${rows} chosen=${name} filter=${prefix} onFilter=${() => setPages(1)} changed=${count} onEnd=${more} />
             <div class="right">
-                ${name ? html`<${Key} who=${who} name=${name} answer=${key} view=${view} at=${shownAt} />` : html`<section class="card panel"><${Empty}>Choose a key to see what it held.<//></section>`}
-                <${Knew} subject=${subject} name=${shown.name} />
+                ${name ? html`<${Key} who=${who} name=${name} response=${key} view=${view} at=${shownAt} />` : html`<section class="card panel"><${Empty}>Choose a key to see what it held.<//></section>`}
+                <${Provenance} subject=${subject} name=${shown.name} />
             </div>
         </div><//>`;
 }
@@ -109,18 +109,18 @@ function Count({ text }) {
     return html`<span><b class="number">${number}</b> ${what.join(" ")}</span>`;
 }
 
-/** @param {{ who: Who, keys: any, newest: number, last: any, at: string | undefined }} props */
+/** @param {{ who: AgentRef, keys: any, newest: number, last: any, at: string | undefined }} props */
 function Facts({ who, keys, newest, last, at }) {
     const all = useActivity({ namespace: who.ns, agentId: who.agent }, newest);
     const span = all.data?.spans[0];
-    return html`<div class="facts">${keys && last && html`<${Count} text=${many(keys.items.length, "key", keys.hasMore)} />`}
+    return html`<div class="facts">${keys && last && html`<${Count} text=${plural(keys.items.length, "key", keys.hasMore)} />`}
         ${span && html`<a class="link" title="All that it did" href=${href("live", { ns: who.ns, agent: who.agent, until: at })}><${Count} text=${commitsOf([span])} /></a><span>last written ${ago(Number(span.lastTimeMs), now.value)}</span>`}</div>`;
 }
 
 /**
  * Binds Shift and the arrow keys to the key's previous and next version.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {{ name: string, version: number }} shown
  */
 function useStepsOfKey({ ns, agent }, { name: key, version }) {
@@ -128,26 +128,26 @@ function useStepsOfKey({ ns, agent }, { name: key, version }) {
         const ref = { namespace: ns, agentId: agent, key, version: String(version + by) };
         const commit = version + by > 0 ? await commitOf({ version: ref }, new AbortController().signal) : null;
         if (commit) {
-            choose({ at: commit.commitTs, key });
+            setQuery({ at: commit.commitTs, key });
         }
     };
     useKeys({
-        "Shift+ArrowLeft": { does: "the key's version before", run: () => step(-1) },
-        "Shift+ArrowRight": { does: "the key's version after", run: () => step(1) },
+        "Shift+ArrowLeft": { description: "the key's version before", run: () => step(-1) },
+        "Shift+ArrowRight": { description: "the key's version after", run: () => step(1) },
     });
 }
 
-/** @param {{ who: Who }} props */
+/** @param {{ who: AgentRef }} props */
 const Nothing = ({ who }) =>
     html`<${Empty}>Nothing was ever written to an agent of this name in ${printable(who.ns)}. <a class="button" href=${href("agents", { ns: who.ns })}>All agents</a><//>`;
 
 /**
  * Returns the shell command that shows the same data.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {string} key
  * @param {string} view
- * @param {{ prefix: string, at: number | undefined, from: number | undefined, key: import("../past.js").KeyThen | undefined }} shown
+ * @param {{ prefix: string, at: number | undefined, from: number | undefined, key: import("../history.js").KeyAtCommit | undefined }} shown
  * @returns {import("../command.js").Command}
  */
 function wordsOf({ agent }, key, view, { prefix, at, from, key: found }) {
@@ -164,7 +164,7 @@ function wordsOf({ agent }, key, view, { prefix, at, from, key: found }) {
     if (view === "value" || !found?.mark || !found.before) {
         return ["get", [agent, key], { at }];
     }
-    return found.isOfMoments && from !== undefined
+    return found.isChangedInRange && from !== undefined
         ? ["diff", [agent, key], { from, to: at }]
         : ["diff", [agent, key], { "from-version": found.beforeVersion, "to-version": found.state.version }];
 }

@@ -1,18 +1,18 @@
 /** The queue of approval requests. */
-import { query as ask } from "../api.js";
+import { query as agentQuery } from "../api.js";
+import { Ago, Namespaces } from "../components/controls.js";
+import { CodeBlock, CopyButton } from "../components/copy.js";
+import { Layout } from "../components/layout.js";
+import { Pages } from "../components/list.js";
+import { Empty, Loaded } from "../components/states.js";
+import { Box, isShownWhole } from "../components/value.js";
+import { now, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { filledPage } from "../paging.js";
-import { Ago, Namespaces } from "../parts/controls.js";
-import { CopyButton, ToType } from "../parts/copy.js";
-import { Frame } from "../parts/frame.js";
-import { Pages } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
-import { Box, isShownWhole } from "../parts/value.js";
-import { choose, namespaceOf } from "../place.js";
+import { namespaceOf, setQuery } from "../router.js";
 import { shell } from "../shell.js";
-import { lasting, many } from "../time.js";
+import { duration, plural } from "../time.js";
 import { aheadMs, caller } from "../token.js";
-import { now, useAnswer } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 const PAGE = 20;
@@ -30,7 +30,7 @@ const CHIPS = { pending: "past", approved: "plus", refused: "minus", used: "acce
  */
 const listed = (ns, status, after, signal) =>
     filledPage(async from => {
-        const { approvals, next } = await ask(ns, "approval.list", { status, limit: PAGE, ...(from && { after: from }) }, signal);
+        const { approvals, next } = await agentQuery(ns, "approval.list", { status, limit: PAGE, ...(from && { after: from }) }, signal);
         return { items: approvals, next };
     }, after);
 
@@ -68,7 +68,7 @@ function Approval({ approval }) {
         ? html`<${CopyButton} text=${deciding(approval, "approve")}>Copy the command that approves<//>`
         : html`<${CopyButton} text=${shell("approval show", [id])}>Copy the command that shows all arguments<//>`;
     return html`<section class="card panel"><header><h2 class="mono whole">${printable(action)}</h2><span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status === "pending" ? "waits" : status}</span><span class="soft cut">${printable(id)}</span>
-            <span class="grow" />${isOpen && html`<span class="soft">${left > 0 ? `ends in ${lasting(left)}` : "about to end"}</span>`}</header>
+            <span class="grow" />${isOpen && html`<span class="soft">${left > 0 ? `ends in ${duration(left)}` : "about to end"}</span>`}</header>
         <div class="ask"><p>${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${reason && `: ${printable(reason)}`}</p>
             <${Source} timeline=${approval.timeline} session=${approval.session} />
             <${Box} text=${approval.arguments} name=${action} />
@@ -78,7 +78,7 @@ function Approval({ approval }) {
 
 /** @param {{ ns: string }} props */
 const First = ({ ns }) => html`<${Empty}><p>No agent waits for a decision in ${printable(ns)}. This asks for one, as an agent does:</p>
-    <${ToType} text=${shell("approval request", ["buy", '{"item": "S-40", "pieces": 200}'], { id: "order-7" })} /><//>`;
+    <${CodeBlock} text=${shell("approval request", ["buy", '{"item": "S-40", "pieces": 200}'], { id: "order-7" })} /><//>`;
 
 /**
  * @param {number} count
@@ -89,18 +89,18 @@ function counted(count, hasMore, status) {
     if (count === 0 && hasMore) {
         return "The requests that were looked at are decided or have expired; “Next” looks further";
     }
-    return `${many(count, "request", hasMore)}${status === "pending" ? " to decide. An operator of the namespace does, by a command" : ""}`;
+    return `${plural(count, "request", hasMore)}${status === "pending" ? " to decide. An operator of the namespace does, by a command" : ""}`;
 }
 
 /** @param {{ query: Record<string, string> }} props */
 export function Approvals({ query }) {
     const ns = namespaceOf(query);
     const status = query.status === "all" ? "all" : "pending";
-    const answer = useAnswer(JSON.stringify([ns, status, query.after]), signal => listed(ns, status, query.after, signal), LIVE_MS);
+    const response = useRequest(JSON.stringify([ns, status, query.after]), signal => listed(ns, status, query.after, signal), LIVE_MS);
     const head = html`<h1>Approvals</h1><${Namespaces} value=${ns} />
-        <span class="segments" role="group" aria-label="Which">${[["pending", "Waiting"], ["all", "All"]].map(([name, title]) => html`<button aria-pressed=${status === name} onClick=${() => choose({ status: name === "all" ? name : undefined, after: undefined }, false)}>${title}</button>`)}</span>`;
-    return html`<${Frame} title="Approvals" head=${head} words=${["approval list", [], { all: status === "all" }]}><div class="column">
-        <${Shown} answer=${answer}>${(/** @type {any} */ { items, next }) =>
+        <span class="segments" role="group" aria-label="Which">${[["pending", "Waiting"], ["all", "All"]].map(([name, title]) => html`<button aria-pressed=${status === name} onClick=${() => setQuery({ status: name === "all" ? name : undefined, after: undefined }, false)}>${title}</button>`)}</span>`;
+    return html`<${Layout} title="Approvals" head=${head} words=${["approval list", [], { all: status === "all" }]}><div class="column">
+        <${Loaded} response=${response}>${(/** @type {any} */ { items, next }) =>
             items.length === 0 && !next && !query.after
                 ? html`<${First} ns=${ns} />`
                 : html`<p class="soft">${counted(items.length, Boolean(next), status)}.</p>

@@ -1,14 +1,14 @@
 /** Budgets and spending. */
+import { Namespaces } from "../components/controls.js";
+import { CodeBlock, CopyButton } from "../components/copy.js";
+import { Layout } from "../components/layout.js";
+import { Pages } from "../components/list.js";
+import { Empty, Loaded } from "../components/states.js";
+import { useQuery } from "../hooks.js";
 import { printable } from "../json.js";
-import { Namespaces } from "../parts/controls.js";
-import { CopyButton, ToType } from "../parts/copy.js";
-import { Frame } from "../parts/frame.js";
-import { Pages } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
-import { choose, href, namespaceOf, place } from "../place.js";
+import { href, namespaceOf, route, setQuery } from "../router.js";
 import { shell } from "../shell.js";
 import { digits } from "../time.js";
-import { useQuery } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 const PAGE = 100;
@@ -64,19 +64,19 @@ const Table = ({ ns, budgets }) => html`<section class="card panel"><div class="
 
 /** @param {{ ns: string }} props */
 const First = ({ ns }) => html`<${Empty}><p>No budget is set in ${printable(ns)}: agents may spend without a limit. An operator sets one like this:</p>
-    <${ToType} text=${shell("budget set", ["namespace"], { per: "month", money: "500" })} /><//>`;
+    <${CodeBlock} text=${shell("budget set", ["namespace"], { per: "month", money: "500" })} /><//>`;
 
 /** @param {{ name: "from" | "to", value: string | undefined }} props */
-const Day = ({ name, value }) => html`<label class="pick">${name} <input class="filter" type="date" value=${value} onChange=${(/** @type {any} */ event) => choose({ [name]: event.currentTarget.value }, false)} /></label>`;
+const Day = ({ name, value }) => html`<label class="pick">${name} <input class="filter" type="date" value=${value} onChange=${(/** @type {any} */ event) => setQuery({ [name]: event.currentTarget.value }, false)} /></label>`;
 
 /** @param {{ ns: string, by: keyof typeof GROUPS }} props */
 function Usage({ ns, by }) {
-    const { from = new Date(Date.now() - DAYS * DAY_MS).toISOString().slice(0, 10), to } = place.value.query;
-    const answer = useQuery(ns, "budget.usage", { by: [by], from, to }, USAGE_MS);
+    const { from = new Date(Date.now() - DAYS * DAY_MS).toISOString().slice(0, 10), to } = route.value.query;
+    const response = useQuery(ns, "budget.usage", { by: [by], from, to }, USAGE_MS);
     const ordered = (/** @type {any[]} */ sums) =>
         by === "day" ? sums.toReversed() : sums.toSorted((one, other) => Number(other.money) - Number(one.money) || Number(other.tokens) - Number(one.tokens));
-    return html`<section class="card panel"><header><h2>Spent on days in UTC</h2><${Day} name="from" value=${from} /><${Day} name="to" value=${to} /><span class="segments" role="group" aria-label="Told apart by">${Object.entries(GROUPS).map(([id, title]) => html`<button aria-pressed=${by === id} onClick=${() => choose({ by: id === "agent" ? undefined : id }, false)}>${title}</button>`)}</span><span class="grow" /><${CopyButton} text=${shell("budget usage", [], { by, from, to })}>Copy command<//></header>
-        <${Shown} answer=${answer}>${(/** @type {any[]} */ sums) =>
+    return html`<section class="card panel"><header><h2>Spent on days in UTC</h2><${Day} name="from" value=${from} /><${Day} name="to" value=${to} /><span class="segments" role="group" aria-label="Told apart by">${Object.entries(GROUPS).map(([id, title]) => html`<button aria-pressed=${by === id} onClick=${() => setQuery({ by: id === "agent" ? undefined : id }, false)}>${title}</button>`)}</span><span class="grow" /><${CopyButton} text=${shell("budget usage", [], { by, from, to })}>Copy command<//></header>
+        <${Loaded} response=${response}>${(/** @type {any[]} */ sums) =>
             sums.length === 0
                 ? html`<${Empty}>Nothing was charged. An agent's spending is known when it settles what it has reserved: <code class="mono">budget.reserve</code>, <code class="mono">budget.settle</code>.<//>`
                 : html`<div class="scroll"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">not said</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command tells all.</p>`}</div>`}<//></section>`;
@@ -85,9 +85,9 @@ function Usage({ ns, by }) {
 /** @param {{ query: Record<string, string> }} props */
 export function Budgets({ query }) {
     const ns = namespaceOf(query);
-    const answer = useQuery(ns, "budget.list", { limit: PAGE, ...(query.after && { after: query.after }) }, LIVE_MS);
+    const response = useQuery(ns, "budget.list", { limit: PAGE, ...(query.after && { after: query.after }) }, LIVE_MS);
     const by = /** @type {keyof typeof GROUPS} */ (Object.hasOwn(GROUPS, query.by ?? "") ? query.by : "agent");
-    return html`<${Frame} title="Budgets" head=${html`<h1>Budgets</h1><${Namespaces} value=${ns} />`} words=${["budget list"]}><div class="column">
-        <${Shown} answer=${answer}>${(/** @type {any} */ { budgets, next }) => html`${budgets.length === 0 && !query.after ? html`<${First} ns=${ns} />` : html`<${Table} ns=${ns} budgets=${budgets} />`}<${Pages} next=${next} />`}<//>
+    return html`<${Layout} title="Budgets" head=${html`<h1>Budgets</h1><${Namespaces} value=${ns} />`} words=${["budget list"]}><div class="column">
+        <${Loaded} response=${response}>${(/** @type {any} */ { budgets, next }) => html`${budgets.length === 0 && !query.after ? html`<${First} ns=${ns} />` : html`<${Table} ns=${ns} budgets=${budgets} />`}<${Pages} next=${next} />`}<//>
         <${Usage} ns=${ns} by=${by} /></div><//>`;
 }

@@ -1,15 +1,15 @@
 /** Cluster health, with remedies. */
+import { CopyButton } from "../components/copy.js";
+import { Layout } from "../components/layout.js";
+import { Loaded, grantsOf } from "../components/states.js";
+import { useCall } from "../hooks.js";
 import { printable } from "../json.js";
-import { isReached } from "../links.js";
-import { isOlder, isWell, leaderOf } from "../members.js";
-import { CopyButton } from "../parts/copy.js";
-import { Frame } from "../parts/frame.js";
-import { Shown, grantsOf } from "../parts/states.js";
+import { isReachable } from "../links.js";
+import { isHealthy, isOlderRelease, leaderOf } from "../members.js";
 import { zone } from "../preferences.js";
 import { shell } from "../shell.js";
-import { date, lasting, many } from "../time.js";
+import { date, duration, plural } from "../time.js";
 import { caller } from "../token.js";
-import { useCall } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 const LIVE_MS = 3_000;
@@ -23,7 +23,7 @@ const LOST = /^cannot reach |^no answer within |: UNAVAILABLE\b/;
 
 /** @param {any} member a MemberReport */
 function advice(member) {
-    if (isOlder(member)) {
+    if (isOlderRelease(member)) {
         return "answers; its release is too old to tell more here";
     }
     return !member.status && LOST.test(member.problem)
@@ -34,8 +34,8 @@ function advice(member) {
 /** @param {{ member: any, lag: string | undefined, here: boolean, isLinked: boolean }} props */
 function Row({ member, lag, here, isLinked }) {
     const { status } = member;
-    return html`<tr><td><span class=${`dot ${isWell(member) ? "" : "bad"}`} /> <b>${member.nodeId}</b>${here && html` <span class="faint">this one</span>`}</td>
-        <td>${status ? status.role.replace("MEMBER_ROLE_", "").toLowerCase() : isOlder(member) ? "" : "silent"}</td>
+    return html`<tr><td><span class=${`dot ${isHealthy(member) ? "" : "bad"}`} /> <b>${member.nodeId}</b>${here && html` <span class="faint">this one</span>`}</td>
+        <td>${status ? status.role.replace("MEMBER_ROLE_", "").toLowerCase() : isOlderRelease(member) ? "" : "silent"}</td>
         <td class="number">${status ? Number(status.appliedCommitTs).toLocaleString("en") : ""}</td>
         <td class="number">${lag === undefined ? "" : `${Number(lag).toLocaleString("en")} entries`}</td>
         <td>${status?.version ?? ""}</td>
@@ -49,17 +49,17 @@ const isOperator = () =>
     !caller.value?.asksForTokens ||
     caller.value.token?.grants.some((/** @type {any} */ grant) => grant.namespace === "*" && /OPERATOR|ADMIN/.test(grant.role));
 
-function Own() {
-    const answer = useCall("examine", isOperator() ? {} : null, LIVE_MS);
+function ThisNode() {
+    const response = useCall("examine", isOperator() ? {} : null, LIVE_MS);
     if (!isOperator()) {
         return html`<section class="card panel"><header><h2>This node</h2></header><p class="note">Disk, clock and certificates are shown to an operator of all namespaces.</p></section>`;
     }
-    return html`<section class="card panel"><header><h2>This node</h2></header><${Shown} answer=${answer}>${(/** @type {any} */ node) => {
+    return html`<section class="card panel"><header><h2>This node</h2></header><${Loaded} response=${response}>${(/** @type {any} */ node) => {
         const off = Number(node.clockUnixMillis) - Date.now();
         const total = Number(node.diskTotalBytes);
         return html`<dl class="facts-list">
             <dt>Disk</dt><dd>${total ? `${(Number(node.diskFreeBytes) / GIB).toFixed(1)} of ${(total / GIB).toFixed(1)} GiB free; below ${(Number(node.diskReserveBytes) / GIB).toFixed(1)} GiB only deletes are taken` : "none: everything is in memory"}</dd>
-            <dt>Clock</dt><dd>${Math.abs(off) < CLOCK_MS ? "agrees with this browser's" : `${lasting(Math.abs(off))} ${off > 0 ? "ahead of" : "behind"} this browser's`}</dd>
+            <dt>Clock</dt><dd>${Math.abs(off) < CLOCK_MS ? "agrees with this browser's" : `${duration(Math.abs(off))} ${off > 0 ? "ahead of" : "behind"} this browser's`}</dd>
             ${node.certificates.map((/** @type {any} */ certificate) => html`<dt>${certificate.name}</dt><dd>${Number(certificate.validUntilUnixMillis) ? `valid until ${date(Number(certificate.validUntilUnixMillis), zone.value)}` : "cannot be read any more"}</dd>`)}</dl>`;
     }}<//></section>`;
 }
@@ -71,18 +71,18 @@ function Caller() {
         return html`<p class="soft">This node asks for no tokens: everybody who reaches this port sees everything. <code class="mono">--auth</code> changes that.</p>`;
     }
     const ends = Number(token?.expiresTimeMs);
-    return token && html`<p class="soft">You are signed in as <b>${token.name}</b>: ${grantsOf(token)}${ends > 0 && `, for another ${lasting(ends - Date.now())}`}.</p>`;
+    return token && html`<p class="soft">You are signed in as <b>${token.name}</b>: ${grantsOf(token)}${ends > 0 && `, for another ${duration(ends - Date.now())}`}.</p>`;
 }
 
 export function Cluster() {
-    const answer = useCall("members", {}, LIVE_MS);
-    return html`<${Frame} title="Cluster" head=${html`<h1>Cluster</h1>`} words=${["cluster status"]}>
-        <div class="column"><${Shown} answer=${answer}>${(/** @type {any} */ { members, nodeId }) => {
+    const response = useCall("members", {}, LIVE_MS);
+    return html`<${Layout} title="Cluster" head=${html`<h1>Cluster</h1>`} words=${["cluster status"]}>
+        <div class="column"><${Loaded} response=${response}>${(/** @type {any} */ { members, nodeId }) => {
             const addresses = members.map((/** @type {any} */ member) => member.httpAddress);
             const leader = members.find((/** @type {any} */ member) => member.nodeId === leaderOf(members));
-            const well = members.filter(isWell).length;
+            const healthy = members.filter(isHealthy).length;
             const lagOf = (/** @type {any} */ member) => leader?.status?.members.find((/** @type {any} */ one) => one.nodeId === member.nodeId)?.lagEntries;
-            return html`<p>${leader ? html`<span class="chip plus">${leader.nodeId} leads</span>` : html`<span class="chip minus">no leader</span> Writes wait until a majority of the members reach each other.`} ${well} of ${many(members.length, "member")} ${well === 1 ? "answers" : "answer"}.</p>
-                <section class="card panel"><div class="scroll"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Behind</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReached(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
-        }}<//><${Own} /><${Caller} /></div><//>`;
+            return html`<p>${leader ? html`<span class="chip plus">${leader.nodeId} leads</span>` : html`<span class="chip minus">no leader</span> Writes wait until a majority of the members reach each other.`} ${healthy} of ${plural(members.length, "member")} ${healthy === 1 ? "answers" : "answer"}.</p>
+                <section class="card panel"><div class="scroll"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Behind</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
+        }}<//><${ThisNode} /><${Caller} /></div><//>`;
 }

@@ -1,13 +1,13 @@
 /** Leases, their holders and their queues. */
-import { query as ask, read } from "../api.js";
+import { query, read } from "../api.js";
+import { Namespaces } from "../components/controls.js";
+import { Layout } from "../components/layout.js";
+import { Empty, Loaded } from "../components/states.js";
+import { now, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
-import { Namespaces } from "../parts/controls.js";
-import { Frame } from "../parts/frame.js";
-import { Empty, Shown } from "../parts/states.js";
-import { href, namespaceOf } from "../place.js";
-import { lasting } from "../time.js";
+import { href, namespaceOf } from "../router.js";
+import { duration } from "../time.js";
 import { aheadMs } from "../token.js";
-import { now, useAnswer } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 const AGENT = "@leases";
@@ -22,7 +22,7 @@ const SOON_MS = 5_000;
  */
 async function leasesOf(namespace, signal) {
     const { keys, nextPageToken } = await read("keys", { namespace, agentId: AGENT, prefix: HELD, pageSize: SHOWN_MAX }, signal);
-    const all = await Promise.all(keys.map((/** @type {string} */ key) => ask(namespace, "lease.get", { resource: key.slice(HELD.length) }, signal)));
+    const all = await Promise.all(keys.map((/** @type {string} */ key) => query(namespace, "lease.get", { resource: key.slice(HELD.length) }, signal)));
     return { leases: all.filter(lease => lease.held), hasMore: nextPageToken !== "" };
 }
 
@@ -31,16 +31,16 @@ function Row({ ns, lease }) {
     const left = Date.parse(lease.expires_at) - now.value - aheadMs.value;
     return html`<tr><td class="mono"><a href=${href("agent", { ns, agent: AGENT, key: `token/${lease.resource}` })}>${printable(lease.resource)}</a></td>
         <td>${printable(lease.holder)}</td><td class="number">${String(lease.token)}</td>
-        <td><span class=${left < SOON_MS ? "chip past" : "soft"}>${left > 0 ? `ends in ${lasting(left)}` : "about to end"}</span></td>
+        <td><span class=${left < SOON_MS ? "chip past" : "soft"}>${left > 0 ? `ends in ${duration(left)}` : "about to end"}</span></td>
         <td>${String(lease.waiting)} <span class="soft">${(lease.queue ?? []).map(printable).join(", ")}</span></td></tr>`;
 }
 
 /** @param {{ query: Record<string, string> }} props */
 export function Leases({ query }) {
     const ns = namespaceOf(query);
-    const answer = useAnswer(`leases ${ns}`, signal => leasesOf(ns, signal), LIVE_MS);
-    return html`<${Frame} title="Leases" head=${html`<h1>Leases</h1><${Namespaces} value=${ns} />`} words=${["leases"]}>
-        <${Shown} answer=${answer}>${(/** @type {any} */ { leases, hasMore }) =>
+    const response = useRequest(`leases ${ns}`, signal => leasesOf(ns, signal), LIVE_MS);
+    return html`<${Layout} title="Leases" head=${html`<h1>Leases</h1><${Namespaces} value=${ns} />`} words=${["leases"]}>
+        <${Loaded} response=${response}>${(/** @type {any} */ { leases, hasMore }) =>
             leases.length === 0
                 ? html`<${Empty}>No leases are held in ${printable(ns)}. An agent takes one by <code class="mono">lease.acquire</code>.<//>`
                 : html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Resource</th><th>Held by</th><th>Token</th><th>Until</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">The first ${SHOWN_MAX}; there are more.</p>`}</div></section>`}<//><//>`;

@@ -1,15 +1,15 @@
 /** A live feed of the commits to a namespace or an agent, with earlier commits on demand. */
-import { Problem, commits, pauseBefore, stream } from "../api.js";
+import { ApiError, backoffMs, commits, stream } from "../api.js";
+import { Namespaces } from "../components/controls.js";
+import { Layout } from "../components/layout.js";
+import { List } from "../components/list.js";
+import { Empty, ErrorState, Loading } from "../components/states.js";
+import { REFUSED, useKeys } from "../hooks.js";
 import { briefStart, printable } from "../json.js";
 import { filledPage, newestRows } from "../paging.js";
-import { Namespaces } from "../parts/controls.js";
-import { Frame } from "../parts/frame.js";
-import { List } from "../parts/list.js";
-import { Empty, Loading, Trouble } from "../parts/states.js";
-import { choose, href, namespaceOf } from "../place.js";
 import { zone } from "../preferences.js";
+import { href, namespaceOf, setQuery } from "../router.js";
 import { stamp } from "../time.js";
-import { REFUSED, useKeys } from "../use.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 
 const ROW_PX = 25;
@@ -29,27 +29,27 @@ const BEFORE = 100;
  * @typedef {object} State
  * @property {number} mark the last commit that the node reported
  * @property {number} before the newest commit that was not examined; 0 if there is none
- * @property {Problem | null} problem
+ * @property {ApiError | null} problem
  * @property {number} retryAt
  * @property {string} skipped
  */
 
 /** @type {State} */
-const UNHEARD = { mark: 0, before: 0, problem: null, retryAt: 0, skipped: "" };
+const INITIAL_STATE = { mark: 0, before: 0, problem: null, retryAt: 0, skipped: "" };
 
 /**
  * Loads the latest commits, then follows new ones until aborted, unless `until` is set. Resumes after a lost connection.
  *
- * @param {{ request: any, hasKept: boolean, until: string | undefined, next: string | undefined }} what next = the commit to resume at
+ * @param {{ request: any, showsSystem: boolean, until: string | undefined, next: string | undefined }} what next = the commit to resume at
  * @param {AbortSignal} signal
  * @param {(rows: any[]) => void} add
  * @param {(state: Partial<State>, next?: string) => void} onState also receives the commit to resume at
  */
-async function follow({ request, hasKept, until, next }, signal, add, onState) {
-    for (let tries = 0; !signal.aborted; ) {
+async function follow({ request, showsSystem, until, next }, signal, add, onState) {
+    for (let retries = 0; !signal.aborted; ) {
         try {
             if (next === undefined) {
-                const last = await latest(request, hasKept, until, signal);
+                const last = await latest(request, showsSystem, until, signal);
                 add(last.rows);
                 next = last.newest ? String(last.newest + 1) : undefined;
                 onState({ before: last.before, problem: null, ...(until && { mark: Number(until) }) }, next);
@@ -58,11 +58,11 @@ async function follow({ request, hasKept, until, next }, signal, add, onState) {
                 return;
             }
             for await (const { event, progressTs } of stream("watch", { ...request, startTs: next }, signal)) {
-                tries = 0;
+                retries = 0;
                 const at = Number(event?.commitTs ?? progressTs);
                 next = String(event && event.partOf !== "0" ? at : at + 1);
                 if (event) {
-                    add(rowsOf(event, hasKept));
+                    add(rowsOf(event, showsSystem));
                 }
                 onState({ mark: at, problem: null }, next);
             }
@@ -70,11 +70,11 @@ async function follow({ request, hasKept, until, next }, signal, add, onState) {
             if (signal.aborted) {
                 return;
             }
-            const problem = e instanceof Problem ? e : new Problem("FAULT", String(e));
+            const problem = e instanceof ApiError ? e : new ApiError("FAULT", String(e));
             const { resume_ts: resume, oldest_commit_ts: oldest, retry_after_ms: wait } = problem.details;
             const isLast = REFUSED.test(problem.kind);
             const further = until ? undefined : (resume ?? oldest);
-            const pause = Number(further ?? 0) > Number(next ?? 0) ? 0 : Number(wait) || pauseBefore(tries++);
+            const pause = Number(further ?? 0) > Number(next ?? 0) ? 0 : Number(wait) || backoffMs(retries++);
             onState({ problem, retryAt: isLast ? 0 : Date.now() + pause, ...(oldest && !until && { skipped: `commits before ${oldest} were erased by retention; continuing from there` }) });
             next = further ?? next;
             if (isLast) {
@@ -91,11 +91,11 @@ async function follow({ request, hasKept, until, next }, signal, add, onState) {
  * Returns the rows of the last commits up to `until`, oldest first, skipping pages without a visible row.
  *
  * @param {any} request
- * @param {boolean} hasKept
+ * @param {boolean} showsSystem
  * @param {string | undefined} until undefined for the latest commit
  * @param {AbortSignal} signal
  */
-async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
+async function latest({ namespace, agentId, filter }, showsSystem, until, signal) {
     let newest = 0;
     const asked = { namespace, agentId, allAgents: !agentId, filter, reverse: true, limit: String(BEFORE) };
     const page = await filledPage(async endTs => {
@@ -105,7 +105,7 @@ async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
         const end = Number(events.at(-1)?.commitTs ?? 0) - 1;
         // The parts of a large commit are already in order.
         const inOrder = events.toSorted((one, other) => Number(one.commitTs) - Number(other.commitTs));
-        return { items: inOrder.flatMap(event => rowsOf(event, hasKept)), next: events.length >= BEFORE && end > 0 ? String(end) : null };
+        return { items: inOrder.flatMap(event => rowsOf(event, showsSystem)), next: events.length >= BEFORE && end > 0 ? String(end) : null };
     }, until);
     return { rows: page.items, newest, before: Number(page.next ?? 0) };
 }
@@ -114,12 +114,12 @@ async function latest({ namespace, agentId, filter }, hasKept, until, signal) {
  * Returns one row per write of a commit. System agents are omitted unless requested.
  *
  * @param {any} event
- * @param {boolean} hasKept
+ * @param {boolean} showsSystem
  * @returns {any[]}
  */
-function rowsOf(event, hasKept) {
+function rowsOf(event, showsSystem) {
     const rows = event.operations
-        .filter((/** @type {any} */ operation) => hasKept || !(operation.agentId || event.agentId).startsWith("@"))
+        .filter((/** @type {any} */ operation) => showsSystem || !(operation.agentId || event.agentId).startsWith("@"))
         .map((/** @type {any} */ operation, /** @type {number} */ index) => {
             const isPut = operation.start !== undefined;
             return {
@@ -167,12 +167,12 @@ export function Live({ query }) {
     const ns = namespaceOf(query);
     const { agent = "", prefix = "", kind = "", until } = query;
     const [rows, setRows] = useState(/** @type {any[]} */ ([]));
-    const [state, setState] = useState(UNHEARD);
+    const [state, setState] = useState(INITIAL_STATE);
     const [isPaused, setPaused] = useState(false);
     const [newer, setNewer] = useState(0);
     const paused = useRef(false);
     paused.current = isPaused;
-    const hasKept = Boolean(query.kept) || agent.startsWith("@");
+    const showsSystem = Boolean(query.kept) || agent.startsWith("@");
     const request = { namespace: ns, agentId: agent, format: "VALUE_FORMAT_START", filter: { keyPrefix: prefix, ...(kind && { kind: `OPERATION_KIND_${kind.toUpperCase()}` }) } };
     useEffect(() => {
         /** @type {AbortController | null} */
@@ -196,13 +196,13 @@ export function Live({ query }) {
             seen = paused.current ? seen + more.length : 0;
         };
         // A hidden tab holds no stream; once visible, it resumes after the last commit that it has.
-        const look = () => {
+        const onVisibility = () => {
             if (document.hidden) {
                 running?.abort();
                 running = null;
             } else if (!running) {
                 running = new AbortController();
-                follow({ request, hasKept, until, next }, running.signal, add, (more, at) => {
+                follow({ request, showsSystem, until, next }, running.signal, add, (more, at) => {
                     next = at ?? next;
                     setState(was => ({ ...was, ...more }));
                     if (more.before !== undefined) {
@@ -212,35 +212,35 @@ export function Live({ query }) {
             }
         };
         setRows([]);
-        setState(UNHEARD);
+        setState(INITIAL_STATE);
         setPaused(false);
-        look();
+        onVisibility();
         const timer = setInterval(draw, DRAW_MS);
-        document.addEventListener("visibilitychange", look);
+        document.addEventListener("visibilitychange", onVisibility);
         return () => {
             running?.abort();
             clearInterval(timer);
-            document.removeEventListener("visibilitychange", look);
+            document.removeEventListener("visibilitychange", onVisibility);
         };
     }, [ns, query.timeline, agent, prefix, kind, query.kept, until]);
     // The oldest rows may have been dropped since the page was opened.
     const earlier = rows.length < ROWS_MAX ? state.before : Number(rows[0].at) - 1;
     const pause = () => setPaused(!isPaused);
-    useKeys({ " ": { does: "pause and go on", run: pause } });
-    const set = (/** @type {string} */ name) => (/** @type {any} */ event) => choose({ [name]: event.currentTarget.value }, false);
+    useKeys({ " ": { description: "pause and go on", run: pause } });
+    const set = (/** @type {string} */ name) => (/** @type {any} */ event) => setQuery({ [name]: event.currentTarget.value }, false);
     const head = html`<h1>${until ? "Commits" : "Live"}</h1><${Namespaces} value=${ns} />
         <label class="pick"><span class="faint">Agent</span><input class="filter" value=${agent} placeholder="all" onChange=${set("agent")} /></label>
         <label class="pick"><span class="faint">Keys</span><input class="filter" value=${prefix} placeholder="all" onChange=${set("prefix")} /></label>
         <label class="pick"><span class="faint">What</span><select value=${kind} onChange=${set("kind")}>${["", "put", "delete", "expiry"].map(name => html`<option value=${name} selected=${name === kind}>${name || "all"}</option>`)}</select></label>`;
-    const keep = () => choose({ kept: query.kept ? undefined : "yes" }, false);
+    const keep = () => setQuery({ kept: query.kept ? undefined : "yes" }, false);
     const words = until
         ? ["replay", [agent], { "all-agents": !agent, prefix, kind, "end-ts": until, reverse: true, limit: BEFORE }]
         : ["watch", [agent], { prefix, kind }];
     const isBegun = state.mark > 0 || rows.length > 0;
     const text = until ? `until commit ${Number(until).toLocaleString("en")}` : isPaused ? `paused, ${newer.toLocaleString("en")} newer` : state.problem ? "not connected" : !isBegun ? "connecting" : `live, up to ${state.mark.toLocaleString("en")}`;
-    return html`<${Frame} title=${until ? "Commits" : "Live"} head=${head} words=${words}>
-        <section class="card panel"><header><span class=${`chip ${isPaused || until ? "past" : state.problem ? "minus" : "plus"}`}><span class="dot" />${text}</span><span class="soft">${state.skipped}</span><span class="grow" /><label class="check"><input type="checkbox" checked=${Boolean(query.kept)} onChange=${keep} /> with what Statehouse keeps for agents</label><button class="button" disabled=${earlier <= 0} onClick=${() => choose({ until: earlier })}>Earlier</button>${until ? html`<button class="button" onClick=${() => choose({ until: undefined })}>Back to now</button>` : html`<button class="button" onClick=${pause}>${isPaused ? "Go on" : "Pause"}</button>`}</header>
-            ${state.problem && html`<${Trouble} answer=${{ problem: state.problem, retryAt: state.retryAt, retry: () => location.reload() }} />`}
+    return html`<${Layout} title=${until ? "Commits" : "Live"} head=${head} words=${words}>
+        <section class="card panel"><header><span class=${`chip ${isPaused || until ? "past" : state.problem ? "minus" : "plus"}`}><span class="dot" />${text}</span><span class="soft">${state.skipped}</span><span class="grow" /><label class="check"><input type="checkbox" checked=${Boolean(query.kept)} onChange=${keep} /> with what Statehouse keeps for agents</label><button class="button" disabled=${earlier <= 0} onClick=${() => setQuery({ until: earlier })}>Earlier</button>${until ? html`<button class="button" onClick=${() => setQuery({ until: undefined })}>Back to now</button>` : html`<button class="button" onClick=${pause}>${isPaused ? "Go on" : "Pause"}</button>`}</header>
+            ${state.problem && html`<${ErrorState} response=${{ problem: state.problem, retryAt: state.retryAt, retry: () => location.reload() }} />`}
             ${rows.length === 0 && !state.problem && (isBegun ? html`<${Empty}>${nothing(until, state.before)}<//>` : html`<${Loading} />`)}
             <${List} kind="events" label="Commits" count=${rows.length} height=${ROW_PX} isAtEnd=${!isPaused} row=${(/** @type {number} */ at) => html`<${Row} key=${rows[at].id} row=${rows[at]} ns=${ns} />`} /></section><//>`;
 }

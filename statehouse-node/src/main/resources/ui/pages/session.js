@@ -1,18 +1,18 @@
 /** The raw events of a session, with its goals, tool executions and cost. */
-import { query as ask, read as look } from "../api.js";
-import { brief, printable, readValue } from "../json.js";
+import { query as agentQuery, read as readState } from "../api.js";
+import { Chart } from "../components/chart.js";
+import { CopyButton } from "../components/copy.js";
+import { Layout } from "../components/layout.js";
+import { List } from "../components/list.js";
+import { Empty, ErrorState, Loading } from "../components/states.js";
+import { Box } from "../components/value.js";
+import { useCall, useKeys, useQuery, useRequest } from "../hooks.js";
+import { brief, parseValue, printable } from "../json.js";
 import { firstOnPage } from "../paging.js";
-import { Chart } from "../parts/chart.js";
-import { CopyButton } from "../parts/copy.js";
-import { Frame } from "../parts/frame.js";
-import { List } from "../parts/list.js";
-import { Empty, Loading, Trouble } from "../parts/states.js";
-import { Box } from "../parts/value.js";
-import { choose, href, namespaceOf, place } from "../place.js";
 import { zone } from "../preferences.js";
+import { href, namespaceOf, route, setQuery } from "../router.js";
 import { shell } from "../shell.js";
-import { lasting, many, moment, since } from "../time.js";
-import { useAnswer, useCall, useKeys, useQuery } from "../use.js";
+import { dateTime, duration, plural, since } from "../time.js";
 import { html, useMemo } from "../vendor/preact.js";
 
 const ROW_PX = 25;
@@ -60,12 +60,12 @@ let known = { page: "", events: /** @type {any[]} */ ([]) };
  * @param {AbortSignal} signal
  */
 async function eventsOf(ns, id, first, signal) {
-    const page = JSON.stringify([ns, id, first, place.peek().query.timeline]);
+    const page = JSON.stringify([ns, id, first, route.peek().query.timeline]);
     const events = known.page === page ? [...known.events] : [];
     const end = first + PAGE;
     let from = Number(events.at(-1)?.sequence_number ?? first - 1) + 1;
     while (from && from < end) {
-        const more = await ask(ns, "events.read", { id, from_seq: from, limit: Math.min(2_000, end - from) }, signal);
+        const more = await agentQuery(ns, "events.read", { id, from_seq: from, limit: Math.min(2_000, end - from) }, signal);
         events.push(...more.events.map((/** @type {any} */ event) => ({ ...event, ms: Date.parse(event.timestamp) })));
         from = Number(more.next_seq ?? 0);
     }
@@ -83,12 +83,12 @@ function summary(event) {
     if (text.length > 20_000) {
         return `${printable(text.slice(0, 160))}…`;
     }
-    const value = readValue(text);
+    const value = parseValue(text);
     if (event.type === "state_updated" && value instanceof Map && typeof value.get("key") === "string") {
         return printable(String(value.get("key")));
     }
-    const told = value instanceof Map ? (value.get("content") ?? value.get("text") ?? value.get("message") ?? value.get("error")) : value;
-    return typeof told === "string" ? `“${printable(told.slice(0, 300))}”` : brief(value, 200);
+    const main = value instanceof Map ? (value.get("content") ?? value.get("text") ?? value.get("message") ?? value.get("error")) : value;
+    return typeof main === "string" ? `“${printable(main.slice(0, 300))}”` : brief(value, 200);
 }
 
 /**
@@ -115,11 +115,11 @@ const EventRow = ({ event, start, isChosen }) => {
     const { metadata, type } = event;
     const tokens = Number(metadata.tokens_in ?? 0) + Number(metadata.tokens_out ?? 0);
     const says = summary(event);
-    return html`<button class=${`event t-${kindOf(type)}`} role="listitem" aria-current=${isChosen ? "true" : undefined} onClick=${() => choose({ event: event.sequence_number, run: undefined }, false)}>
+    return html`<button class=${`event t-${kindOf(type)}`} role="listitem" aria-current=${isChosen ? "true" : undefined} onClick=${() => setQuery({ event: event.sequence_number, run: undefined }, false)}>
         <span class="at mono">${since(event.ms - start)}</span><span class="lane" />
         <span class="type cut">${printable(metadata.tool_name ?? titleOf(type))}</span>
         <span class=${`what cut ${says.startsWith("“") ? "" : "mono"}`}>${says}</span>
-        <span class="many number">${metadata.duration_ms ? lasting(Number(metadata.duration_ms)) : ""}</span>
+        <span class="many number">${metadata.duration_ms ? duration(Number(metadata.duration_ms)) : ""}</span>
         <span class="many number">${tokens ? tokens.toLocaleString("en") : ""}</span></button>`;
 };
 
@@ -127,7 +127,7 @@ const EventRow = ({ event, start, isChosen }) => {
 function Events({ data, query, count, begun }) {
     const { first } = data;
     const start = first > 1 ? begun : (data.events[0]?.ms ?? 0);
-    const go = (/** @type {number} */ event) => choose({ event, run: undefined });
+    const select = (/** @type {number} */ event) => setQuery({ event, run: undefined });
     const off = new Set((query.hide ?? "").split(",").filter(Boolean));
     const counts = Object.keys(KINDS).map(kind => ({ kind, count: data.events.filter((/** @type {any} */ event) => kindOf(event.type) === kind).length }));
     const shown = useMemo(() => data.events.filter((/** @type {any} */ event) => !off.has(kindOf(event.type))), [data, query.hide]);
@@ -136,24 +136,24 @@ function Events({ data, query, count, begun }) {
     const step = (/** @type {number} */ by) => {
         const at = shown.findIndex((/** @type {any} */ event) => String(event.sequence_number) === query.event);
         const next = shown[Math.min(shown.length - 1, Math.max(0, at + by))];
-        choose({ event: next?.sequence_number, run: undefined }, false);
+        setQuery({ event: next?.sequence_number, run: undefined }, false);
     };
     useKeys({
-        j: { does: "next event", run: () => step(1) },
-        k: { does: "previous event", run: () => step(-1) },
+        j: { description: "next event", run: () => step(1) },
+        k: { description: "previous event", run: () => step(-1) },
     });
     const toggle = (/** @type {string} */ kind) => {
         const left = off.has(kind) ? [...off].filter(other => other !== kind) : [...off, kind];
-        choose({ hide: left.join(",") || undefined }, false);
+        setQuery({ hide: left.join(",") || undefined }, false);
     };
-    const onlyErrors = () => choose({ hide: query.hide ? undefined : Object.keys(KINDS).filter(kind => kind !== "error").join(",") }, false);
+    const onlyErrors = () => setQuery({ hide: query.hide ? undefined : Object.keys(KINDS).filter(kind => kind !== "error").join(",") }, false);
     return html`<section class="card panel"><header><div class="filters grow">${counts.filter(({ count }) => count > 0).map(({ kind, count }) => html`<button class=${`chip t-${kind} ${off.has(kind) ? "off" : ""}`} aria-pressed=${!off.has(kind)} onClick=${() => toggle(kind)}><i /><b>${KINDS[/** @type {Kind} */ (kind)].title}</b> ${count}</button>`)}
             ${counts.some(({ kind, count }) => kind === "error" && count > 0) && html`<button class="button small" onClick=${onlyErrors}>${query.hide ? "Show all" : "Only errors"}</button>`}</div>
-            ${count > PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === 1} onClick=${() => go(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => go(first + PAGE)}>Later</button>`}</header>
+            ${count > PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === 1} onClick=${() => select(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => select(first + PAGE)}>Later</button>`}</header>
         <div class="event names" aria-hidden="true"><span class="at">since start</span><span /><span>event</span><span /><span class="many">took</span><span class="many">tokens</span></div>
         <${List} kind="events" label="Events" count=${rows.length} height=${ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => {
             const row = rows[at];
-            return row.gap ? html`<div class="gap" key=${`gap ${at}`}>${lasting(row.gap)} without an event</div>` : html`<${EventRow} key=${row.sequence_number} event=${row} start=${start} isChosen=${at === chosen} />`;
+            return row.gap ? html`<div class="gap" key=${`gap ${at}`}>${duration(row.gap)} without an event</div>` : html`<${EventRow} key=${row.sequence_number} event=${row} start=${start} isChosen=${at === chosen} />`;
         }} /></section>`;
 }
 
@@ -164,7 +164,7 @@ const STATES = { completed: "plus", failed: "minus", in_progress: "accent", pend
 /** @param {any} execution */
 function tookOf(execution) {
     const start = Date.parse(execution.started_at ?? execution.created_at);
-    return execution.completed_at ? lasting(Date.parse(execution.completed_at) - start) : execution.status;
+    return execution.completed_at ? duration(Date.parse(execution.completed_at) - start) : execution.status;
 }
 
 /** @param {{ goals: any[], chosen: string }} props */
@@ -174,12 +174,12 @@ function Goals({ goals, chosen }) {
     const runs = (/** @type {any[]} */ executions) =>
         executions.map(execution => {
             const [kind, sign] = SIGNS[/** @type {keyof typeof SIGNS} */ (execution.status)] ?? ["wait", "?"];
-            return html`<button class="run" aria-current=${execution.id === chosen ? "true" : undefined} onClick=${() => choose({ run: execution.id, event: undefined }, false)}>
+            return html`<button class="run" aria-current=${execution.id === chosen ? "true" : undefined} onClick=${() => setQuery({ run: execution.id, event: undefined }, false)}>
                 <i class=${kind} aria-label=${execution.status}>${sign}</i><span class="mono cut">${printable(execution.tool_name)}</span><span class="faint number">${tookOf(execution)}</span>
                 <span class="own mono cut">${printable(execution.idempotency_key ?? "")}</span></button>`;
         });
     return html`<section class="card panel goals"><header><h2>Goals</h2><span class="faint">${done} of ${goals.length} completed</span></header>
-        <div class="scroll">${open.length > 0 && html`<div class="goal">${many(open.length, "call")} not ended</div>${runs(open)}`}
+        <div class="scroll">${open.length > 0 && html`<div class="goal">${plural(open.length, "call")} not ended</div>${runs(open)}`}
             ${goals.map(({ goal, executions }) => html`<div class="goal"><span class="cut">${printable(goal.title)}</span><span class=${`chip ${STATES[/** @type {keyof typeof STATES} */ (goal.status)]}`}>${goal.status.replace("_", " ")}</span></div>${runs(executions)}`)}</div></section>`;
 }
 
@@ -196,11 +196,11 @@ const FOUND = { succeeded: "It happened", failed: "It did not" };
 
 /** @param {{ ns: string, name: string }} props */
 function Effect({ ns, name }) {
-    const answer = useQuery(ns, "tools.get", { key: name }, LIVE_MS);
-    if (!answer.data) {
+    const response = useQuery(ns, "tools.get", { key: name }, LIVE_MS);
+    if (!response.data) {
         return null;
     }
-    const { status, attempt, holder } = answer.data;
+    const { status, attempt, holder } = response.data;
     return html`<div><h3>What became of it</h3><p><b>${status}</b>, attempt ${String(attempt)} by ${printable(holder)}</p><p class="soft">${EFFECTS[/** @type {keyof typeof EFFECTS} */ (status)]}</p>
         ${status === "ambiguous" && html`<div class="steps">${Object.entries(FOUND).map(([outcome, title]) => html`<${CopyButton} text=${shell("tool reconcile", [name], { [outcome]: true })}>${title}: copy the command<//>`)}</div>`}</div>`;
 }
@@ -212,8 +212,8 @@ function Effect({ ns, name }) {
  */
 function MomentOf({ ns, event, agent }) {
     const ref = { namespace: ns, agentId: `@events:${event.session_id}`, key: `events/${String(event.sequence_number).padStart(19, "0")}`, version: "1" };
-    const answer = useCall("commit", { version: ref });
-    const at = answer.isCurrent ? answer.data.commitTs : undefined;
+    const response = useCall("commit", { version: ref });
+    const at = response.isCurrent ? response.data.commitTs : undefined;
     return agent
         ? html`<a class="button moment" href=${href("agent", { ns, agent, at })}>What it knew at this moment</a>`
         : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>This event as it was committed</a>`;
@@ -233,14 +233,14 @@ function spentUntil(events, event) {
     const sum = (/** @type {string} */ name) => until.reduce((all, one) => all + Number(one.metadata[name] ?? 0), 0);
     const tokens = sum("tokens_in") + sum("tokens_out");
     const cost = sum("cost_usd");
-    return [tokens && many(tokens, "token"), cost && `$${cost.toLocaleString("en", { minimumFractionDigits: 2, maximumFractionDigits: 9 })}`].filter(Boolean).join(", ");
+    return [tokens && plural(tokens, "token"), cost && `$${cost.toLocaleString("en", { minimumFractionDigits: 2, maximumFractionDigits: 9 })}`].filter(Boolean).join(", ");
 }
 
 /** @param {{ ns: string, event: any, agent: string | undefined, spent: string }} props */
 function EventDetail({ ns, event, agent, spent }) {
     const more = Object.entries(event.metadata).filter(([name]) => name !== "extra");
     return html`<section class="card panel detail"><header><h2 class="cut">${printable(titleOf(event.type))}</h2></header>
-        <div class="scroll"><span class="soft number">${moment(event.ms, zone.value, Date.now())}</span><div><h3>Payload</h3><${Box} text=${event.payload} name=${`event-${event.sequence_number}`} /></div>
+        <div class="scroll"><span class="soft number">${dateTime(event.ms, zone.value, Date.now())}</span><div><h3>Payload</h3><${Box} text=${event.payload} name=${`event-${event.sequence_number}`} /></div>
             ${more.length > 0 && html`<dl>${more.map(([name, value]) => html`<dt>${name.replaceAll("_", " ")}</dt><dd class="mono">${printable(String(value))}</dd>`)}</dl>`}
             ${spent && html`<div><h3>Spent so far</h3><span class="number">${spent}</span></div>`}
             <${MomentOf} ns=${ns} event=${event} agent=${agent} /></div></section>`;
@@ -260,10 +260,10 @@ const RunDetail = ({ ns, execution }) => html`<section class="card panel detail"
  * @param {AbortSignal} signal
  */
 async function eventSession(ns, id, signal) {
-    if (!UUID.test(id) || (await look("state", { namespace: ns, agentId: `@events:${id}`, key: "session" }, signal)).exists) {
+    if (!UUID.test(id) || (await readState("state", { namespace: ns, agentId: `@events:${id}`, key: "session" }, signal)).exists) {
         return id;
     }
-    const found = await ask(ns, "events.list_sessions", { labels: { session_id: id }, limit: 1 }, signal);
+    const found = await agentQuery(ns, "events.list_sessions", { labels: { session_id: id }, limit: 1 }, signal);
     return found[0]?.id ?? "";
 }
 
@@ -275,7 +275,7 @@ async function eventSession(ns, id, signal) {
  * @param {AbortSignal} signal
  */
 async function aboutOf(ns, id, signal) {
-    const [state, session] = await Promise.all([ask(ns, "events.state", { id }, signal), ask(ns, "events.get_session", { id }, signal)]);
+    const [state, session] = await Promise.all([agentQuery(ns, "events.state", { id }, signal), agentQuery(ns, "events.get_session", { id }, signal)]);
     return { ...state, labels: session.labels, name: session.name, begun: Date.parse(session.created_at) };
 }
 
@@ -283,14 +283,14 @@ async function aboutOf(ns, id, signal) {
 export function Session({ query }) {
     const ns = namespaceOf(query);
     const id = query.id ?? "";
-    const own = useAnswer(JSON.stringify([ns, id]), signal => eventSession(ns, id, signal));
-    const about = useAnswer(own.data ? JSON.stringify([ns, own.data, "about"]) : "", signal => aboutOf(ns, own.data, signal), LIVE_MS);
+    const own = useRequest(JSON.stringify([ns, id]), signal => eventSession(ns, id, signal));
+    const about = useRequest(own.data ? JSON.stringify([ns, own.data, "about"]) : "", signal => aboutOf(ns, own.data, signal), LIVE_MS);
     const owner = about.data?.labels?.session_id ?? id;
     const audit = useQuery(ns, "session.audit", UUID.test(owner) ? { id: owner } : null, LIVE_MS);
     const count = Number(about.data?.event_count ?? -1);
     // Show the page of the selected event, or else the last page.
     const first = firstOnPage(Math.min(Number(query.event) || count, count), PAGE);
-    const read = useAnswer(count >= 0 ? JSON.stringify([ns, own.data, count, first]) : "", signal => eventsOf(ns, own.data, first, signal));
+    const read = useRequest(count >= 0 ? JSON.stringify([ns, own.data, count, first]) : "", signal => eventsOf(ns, own.data, first, signal));
     const { data } = read;
     const goals = audit.data?.goals ?? [];
     const event = data?.events.find((/** @type {any} */ one) => String(one.sequence_number) === query.event);
@@ -299,15 +299,15 @@ export function Session({ query }) {
     const total = tokens ? Number(tokens.in) + Number(tokens.out) : 0;
     const calls = (data?.events ?? []).filter(isMetered).filter((/** @type {any} */ one) => one.metadata.tokens_in || one.metadata.tokens_out).map((/** @type {any} */ one) => ({ ms: one.ms, tokensIn: Number(one.metadata.tokens_in ?? 0), tokensOut: Number(one.metadata.tokens_out ?? 0), cost: Number(one.metadata.cost_usd ?? 0) }));
     const head = html`<h1 class="cut"><span class="faint">${printable(ns)} /</span> ${printable(about.data?.name || own.data || id)}</h1>${audit.data && html`<span class="chip accent">${audit.data.session.status}</span>`}
-        <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${many(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${many(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${many(Number(about.data.errors), "error")}</span>`}`}</div>`;
+        <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${plural(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${plural(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${plural(Number(about.data.errors), "error")}</span>`}`}</div>`;
     // An event session need not belong to a goal session.
-    const trouble = [own, about, read, ...(own.data === "" ? [audit] : [])].find(answer => answer.problem);
-    return html`<${Frame} title=${`Session ${own.data || id}`} head=${head} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
+    const failed = [own, about, read, ...(own.data === "" ? [audit] : [])].find(response => response.problem);
+    return html`<${Layout} title=${`Session ${own.data || id}`} head=${head} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
         <div class=${`session ${goals.length > 0 ? "with-goals" : ""}`}>
             ${goals.length > 0 && html`<${Goals} goals=${goals} chosen=${query.run ?? ""} />`}
             <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">$${String(tokens.cost_usd)}</b> <span class="soft">cost</span></span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
                     <${Chart} calls=${calls} start=${data.events[0].ms} end=${data.events.at(-1).ms} chosen=${event?.ms} /></section>`}
-                ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : trouble ? html`<${Trouble} answer=${trouble} />` : own.isCurrent && !own.data ? html`<${Empty}>No session of events has the label <code class="mono">session_id</code> with this id.<//>` : html`<${Loading} />`}</div>
+                ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No session of events has the label <code class="mono">session_id</code> with this id.<//>` : html`<${Loading} />`}</div>
             ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Choose an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
         </div><//>`;
 }

@@ -1,13 +1,13 @@
 /** The list of goal sessions and event sessions, joined by label. */
-import { query as ask } from "../api.js";
+import { query } from "../api.js";
+import { Ago, Namespaces } from "../components/controls.js";
+import { Layout } from "../components/layout.js";
+import { List, useRows } from "../components/list.js";
+import { Empty, Loaded } from "../components/states.js";
+import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
-import { Ago, Namespaces } from "../parts/controls.js";
-import { Frame } from "../parts/frame.js";
-import { List, useRows } from "../parts/list.js";
-import { Empty, Shown } from "../parts/states.js";
-import { choose, href, namespaceOf } from "../place.js";
-import { many } from "../time.js";
-import { useAnswer, useQuery } from "../use.js";
+import { href, namespaceOf, setQuery } from "../router.js";
+import { plural } from "../time.js";
 import { html, useState } from "../vendor/preact.js";
 
 const ROW_PX = 40;
@@ -53,12 +53,12 @@ const rowOf = session => ({ id: session.id, name: session.id, ms: Date.parse(ses
 function Row({ ns, row, index }) {
     const { own, events, status } = row;
     // The totals change whenever the event count does.
-    const totals = useAnswer(Number(events) ? JSON.stringify([ns, own, events]) : "", signal => ask(ns, "events.totals", { id: own }, signal)).data;
+    const totals = useRequest(Number(events) ? JSON.stringify([ns, own, events]) : "", signal => query(ns, "events.totals", { id: own }, signal)).data;
     const cost = totals?.tokens?.cost_usd;
     return html`<a class="row-agent" role="listitem" data-index=${index} href=${href("session", { ns, id: row.id })}>
     <span class="cut">${printable(row.name)} ${row.agent && html`<span class="faint">${printable(row.agent)}</span>`}</span>
-    <span>${status && html`<span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status}</span>`} ${totals?.errors && html`<span class="chip minus">${many(Number(totals.errors), "error")}</span>`}</span>
-    <span class="number soft">${events === undefined ? "" : many(Number(events), "event")}${Number(cost) > 0 && ` · $${String(cost)}`}</span>
+    <span>${status && html`<span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status}</span>`} ${totals?.errors && html`<span class="chip minus">${plural(Number(totals.errors), "error")}</span>`}</span>
+    <span class="number soft">${events === undefined ? "" : plural(Number(events), "event")}${Number(cost) > 0 && ` · $${String(cost)}`}</span>
     <span class="soft"><${Ago} ms=${row.ms} /></span></a>`;
 }
 
@@ -79,7 +79,7 @@ export function Sessions({ query }) {
     const events = useQuery(ns, "events.list_sessions", { limit }, LIVE_MS);
     // The node filters all sessions, not only those shown.
     const chosen = useQuery(ns, "list_sessions", status ? { status, limit } : null, LIVE_MS);
-    const isFull = (/** @type {import("../use.js").Answer[]} */ ...answers) => answers.some(answer => answer.data?.length >= limit);
+    const isFull = (/** @type {import("../hooks.js").RequestState[]} */ ...answers) => answers.some(response => response.data?.length >= limit);
     const all = joined(goals.data ?? [], events.data ?? []);
     const shown = status ? joined(chosen.data ?? [], events.data ?? []).filter(row => row.status) : all;
     const hasMore = status ? isFull(chosen) : isFull(goals, events);
@@ -87,11 +87,11 @@ export function Sessions({ query }) {
     const index = useRows("session", shown.length);
     const more = () => hasMore && limit < LISTED_MAX && setPages(pages + 1);
     const head = html`<h1>Sessions</h1><${Namespaces} value=${ns} />
-        <div class="filters">${counts.filter(({ name, count }) => count > 0 || name === status || isFull(goals)).map(({ name, count }) => html`<button class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (name)]}`} aria-pressed=${status === name} onClick=${() => choose({ status: status === name ? undefined : name }, false)}>${name} ${count}${isFull(goals) ? "+" : ""}</button>`)}</div>`;
-    return html`<${Frame} title="Sessions" head=${head} words=${["sessions", [], { status }]}>
-        <${Shown} answer=${[events, goals, status ? chosen : goals].find(answer => answer.problem || answer.data === undefined) ?? goals}>${() =>
+        <div class="filters">${counts.filter(({ name, count }) => count > 0 || name === status || isFull(goals)).map(({ name, count }) => html`<button class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (name)]}`} aria-pressed=${status === name} onClick=${() => setQuery({ status: status === name ? undefined : name }, false)}>${name} ${count}${isFull(goals) ? "+" : ""}</button>`)}</div>`;
+    return html`<${Layout} title="Sessions" head=${head} words=${["sessions", [], { status }]}>
+        <${Loaded} response=${[events, goals, status ? chosen : goals].find(response => response.problem || response.data === undefined) ?? goals}>${() =>
             all.length === 0
                 ? html`<${First} ns=${ns} />`
-                : html`<section class="card panel"><header><h2>${many(shown.length, "session", hasMore)}</h2>${hasMore && limit === LISTED_MAX && html`<span class="soft">these are the newest; there are more</span>`}</header>
+                : html`<section class="card panel"><header><h2>${plural(shown.length, "session", hasMore)}</h2>${hasMore && limit === LISTED_MAX && html`<span class="soft">these are the newest; there are more</span>`}</header>
                     <${List} label="Sessions" count=${shown.length} height=${ROW_PX} chosen=${index} onEnd=${more} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at].id} ns=${ns} row=${shown[at]} index=${at} />`} /></section>`}<//><//>`;
 }

@@ -1,13 +1,13 @@
 /** The sign-in form. */
-import { Problem, call } from "../api.js";
-import { ToType } from "../parts/copy.js";
-import { Frame } from "../parts/frame.js";
+import { ApiError, call } from "../api.js";
+import { CodeBlock } from "../components/copy.js";
+import { Layout } from "../components/layout.js";
 import { shell } from "../shell.js";
 import { signIn } from "../token.js";
 import { html, useState } from "../vendor/preact.js";
 
 /** Whether the token would cross the network unencrypted. */
-const isOpenWire = () => location.protocol === "http:" && !/^(localhost|127\.|\[::1\])/.test(location.host);
+const isUnencrypted = () => location.protocol === "http:" && !/^(localhost|127\.|\[::1\])/.test(location.host);
 
 export function SignIn() {
     const [text, setText] = useState("");
@@ -19,18 +19,18 @@ export function SignIn() {
             signIn(text);
         } catch (e) {
             const { message } = /** @type {Error} */ (e);
-            const isRefused = e instanceof Problem && e.kind === "UNAUTHENTICATED";
+            const isRefused = e instanceof ApiError && e.kind === "UNAUTHENTICATED";
             setProblem(isRefused ? `${message}: it is wrong, has expired or was revoked` : message);
         }
     };
-    return html`<${Frame} title="Sign in" head=${html`<h1>Sign in</h1>`}>
+    return html`<${Layout} title="Sign in" head=${html`<h1>Sign in</h1>`}>
         <form class="card signin" onSubmit=${submit}>
             <p>This node answers callers who show a token. A reader's is enough for this page, which changes nothing.</p>
-            ${isOpenWire() && html`<p class="banner" role="alert">This connection is not encrypted: others on the network can read the token. Use https, or a tunnel to this machine.</p>`}
+            ${isUnencrypted() && html`<p class="banner" role="alert">This connection is not encrypted: others on the network can read the token. Use https, or a tunnel to this machine.</p>`}
             <label>Token <input type="password" autocomplete="off" autofocus value=${text} placeholder="sh1.NAME.SECRET" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /></label>
             ${problem && html`<p class="bad" role="alert">${problem}.</p>`}
             <button class="button first" disabled=${!text}>Sign in</button>
-            <p class="soft">An admin makes one like this:</p><${ToType} text=${shell("token create", ["viewer"], { grant: "reader:*", "expires-in": "30d" })} />
+            <p class="soft">An admin makes one like this:</p><${CodeBlock} text=${shell("token create", ["viewer"], { grant: "reader:*", "expires-in": "30d" })} />
             <p class="faint">It is kept until this tab is closed, and shown to no other site.</p>
         </form><//>`;
 }

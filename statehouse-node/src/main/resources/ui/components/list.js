@@ -1,6 +1,6 @@
 /** Virtualized lists and their controls. */
-import { choose, place } from "../place.js";
-import { useKeys, useSize } from "../use.js";
+import { useKeys, useSize } from "../hooks.js";
+import { route, setQuery } from "../router.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
 /** Extra rows rendered at both ends, so that fast scrolling shows no gap. */
@@ -62,8 +62,8 @@ export function useRows(name, count) {
         requestAnimationFrame(() => requestAnimationFrame(() => /** @type {any} */ (document.querySelector(`[data-index="${next}"]`))?.focus()));
     };
     useKeys({
-        j: { does: `next ${name}`, run: () => step(1) },
-        k: { does: `previous ${name}`, run: () => step(-1) },
+        j: { description: `next ${name}`, run: () => step(1) },
+        k: { description: `previous ${name}`, run: () => step(-1) },
     });
     return index;
 }
@@ -75,9 +75,9 @@ export function useRows(name, count) {
  */
 export function Prefix({ names, onType }) {
     const input = useRef(/** @type {any} */ (null));
-    const does = `filter ${names} by how they begin`;
-    useKeys({ f: { does, run: () => input.current.focus() } });
-    return html`<input class="filter" ref=${input} value=${place.value.query.prefix ?? ""} placeholder="Begins with" aria-label=${does} onInput=${(/** @type {any} */ event) => (onType(), choose({ prefix: event.currentTarget.value }, false))} onKeyDown=${(/** @type {any} */ event) => (event.key === "Escape" || event.key === "Enter") && event.currentTarget.blur()} /><kbd>f</kbd>`;
+    const description = `filter ${names} by how they begin`;
+    useKeys({ f: { description, run: () => input.current.focus() } });
+    return html`<input class="filter" ref=${input} value=${route.value.query.prefix ?? ""} placeholder="Begins with" aria-label=${description} onInput=${(/** @type {any} */ event) => (onType(), setQuery({ prefix: event.currentTarget.value }, false))} onKeyDown=${(/** @type {any} */ event) => (event.key === "Escape" || event.key === "Enter") && event.currentTarget.blur()} /><kbd>f</kbd>`;
 }
 
 /**
@@ -86,5 +86,5 @@ export function Prefix({ names, onType }) {
  * @param {{ next: string | null | undefined }} props the cursor of the next page, if any
  */
 export const Pages = ({ next }) =>
-    (next || place.value.query.after) &&
-    html`<div class="steps"><button class="button" disabled=${!place.value.query.after} onClick=${() => choose({ after: undefined })}>First</button><button class="button" disabled=${!next} onClick=${() => choose({ after: next ?? undefined })}>Next</button></div>`;
+    (next || route.value.query.after) &&
+    html`<div class="steps"><button class="button" disabled=${!route.value.query.after} onClick=${() => setQuery({ after: undefined })}>First</button><button class="button" disabled=${!next} onClick=${() => setQuery({ after: next ?? undefined })}>Next</button></div>`;

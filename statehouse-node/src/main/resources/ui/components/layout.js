@@ -1,17 +1,17 @@
 /** The layout of every page: navigation, cluster health, the equivalent shell command and keyboard help. */
-import { isAlone, silentSince } from "../api.js";
-import { isReached } from "../links.js";
-import { isWell, leaderOf, membership } from "../members.js";
-import { choose, href, place } from "../place.js";
+import { isLeaderless, unreachableSince } from "../api.js";
+import { bound, useCall, useKeys } from "../hooks.js";
+import { isReachable } from "../links.js";
+import { isHealthy, leaderOf, membership } from "../members.js";
 import { switchTheme, switchZone, theme, zone } from "../preferences.js";
+import { href, route, setQuery } from "../router.js";
 import { ON_TIMELINES, shell, timelines, wordsOf } from "../shell.js";
-import { many, moment } from "../time.js";
+import { dateTime, plural } from "../time.js";
 import { caller, signOut, token } from "../token.js";
-import { bound, useCall, useKeys } from "../use.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 import { Icon } from "./controls.js";
-import { CopyButton, Selected, copy } from "./copy.js";
-import { Find } from "./find.js";
+import { CopyButton, CopyFallback, copy } from "./copy.js";
+import { Search } from "./search.js";
 
 /** @typedef {import("../command.js").Command} Command */
 
@@ -29,55 +29,55 @@ const PAGES = [
 const MEMBERS_MS = 5_000;
 
 function Health() {
-    const answer = useCall("members", {}, MEMBERS_MS);
+    const response = useCall("members", {}, MEMBERS_MS);
     useEffect(() => {
-        if (answer.data) {
-            membership.value = answer.data;
-            isAlone.value = !leaderOf(answer.data.members);
+        if (response.data) {
+            membership.value = response.data;
+            isLeaderless.value = !leaderOf(response.data.members);
         }
-    }, [answer.data]);
-    const to = href("cluster", { ns: place.value.query.ns });
-    if (!answer.data || answer.problem) {
-        return html`<a class="health" href=${to}>${answer.problem ? "cluster unknown" : ""}</a>`;
+    }, [response.data]);
+    const to = href("cluster", { ns: route.value.query.ns });
+    if (!response.data || response.problem) {
+        return html`<a class="health" href=${to}>${response.problem ? "cluster unknown" : ""}</a>`;
     }
-    const all = answer.data.members;
-    const well = all.filter(isWell).length;
+    const all = response.data.members;
+    const healthy = all.filter(isHealthy).length;
     const leader = leaderOf(all);
-    const state = !leader ? "bad" : well < all.length ? "warn" : "";
+    const state = !leader ? "bad" : healthy < all.length ? "warn" : "";
     return html`<a class="health" href=${to}>
-        <span class=${`dot ${state}`} /><span>${well} of ${many(all.length, "node")}</span>
+        <span class=${`dot ${state}`} /><span>${healthy} of ${plural(all.length, "node")}</span>
         <span class="faint number">${leader ? `${leader} leads` : "no leader"}</span>
     </a>`;
 }
 
 function Banners() {
-    const since = silentSince.value;
+    const since = unreachableSince.value;
     const { members, nodeId } = membership.value;
     const addresses = members.map(member => member.httpAddress);
-    const others = members.filter(member => member.nodeId !== nodeId && isReached(member.httpAddress, addresses, location.host));
+    const others = members.filter(member => member.nodeId !== nodeId && isReachable(member.httpAddress, addresses, location.host));
     if (since) {
         return html`<div class="banner bad" role="alert">
-            This node has not answered since ${moment(since, zone.value, Date.now())}; what is shown is from then.
-            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/${place.value.page}${location.search}`}>Go on with ${member.nodeId}</a>`)}
+            This node has not answered since ${dateTime(since, zone.value, Date.now())}; what is shown is from then.
+            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/${route.value.page}${location.search}`}>Go on with ${member.nodeId}</a>`)}
         </div>`;
     }
     const applied = members.find(member => member.nodeId === nodeId)?.status?.appliedCommitTs;
-    return isAlone.value
+    return isLeaderless.value
         ? html`<div class="banner" role="status">No leader: ${nodeId || "this node"} answers alone${applied && `, as of commit ${Number(applied).toLocaleString("en")}`}. That may be old.</div>`
         : null;
 }
 
 /** The timeline selector, shown if there are timelines other than main. */
 function OnTimeline() {
-    const { ns, timeline } = place.value.query;
-    const answer = useCall("timelines", { namespace: ns || "default" });
-    const all = answer.data?.timelines ?? [];
+    const { ns, timeline } = route.value.query;
+    const response = useCall("timelines", { namespace: ns || "default" });
+    const all = response.data?.timelines ?? [];
     useEffect(() => {
         timelines.value = all;
-    }, [answer.data]);
+    }, [response.data]);
     const numbers = ["", ...all.map((/** @type {any} */ one) => String(one.number))];
-    const pick = (/** @type {string | undefined} */ number) => choose({ timeline: number });
-    useKeys({ t: { does: "next timeline", run: () => pick(numbers[(numbers.indexOf(timeline ?? "") + 1) % numbers.length]) } });
+    const pick = (/** @type {string | undefined} */ number) => setQuery({ timeline: number });
+    useKeys({ t: { description: "next timeline", run: () => pick(numbers[(numbers.indexOf(timeline ?? "") + 1) % numbers.length]) } });
     return (all.length > 0 || timeline) && html`<label class=${`pick ${timeline ? "branch" : ""}`}><a class="link" href=${href("timelines", { ns })}>Timeline</a>
         <select value=${timeline ?? ""} onChange=${(/** @type {any} */ event) => pick(event.currentTarget.value)}>${numbers.map((number, at) => html`<option value=${number} selected=${number === (timeline ?? "")}>${at ? all[at - 1].name : "main"}</option>`)}</select></label>`;
 }
@@ -85,7 +85,7 @@ function OnTimeline() {
 /** @param {{ asked: Command }} props */
 function CommandLine({ asked }) {
     const text = shell(...asked);
-    useKeys({ c: { does: "copy the command", run: () => copy(text) } });
+    useKeys({ c: { description: "copy the command", run: () => copy(text) } });
     return html`<footer class="command">
         <span class="prompt" aria-hidden="true">$</span>
         <code class="grow cut" title=${text}>statehousectl ${wordsOf(asked).map(word => [word.isName ? html`<b>${word.text}</b>` : word.text, " "])}</code>
@@ -94,12 +94,12 @@ function CommandLine({ asked }) {
 }
 
 function Help({ close = () => {} }) {
-    const known = new Map(bound.value.toReversed().flatMap(keys => Object.entries(keys).map(([key, { does }]) => [key, does])));
+    const known = new Map(bound.value.toReversed().flatMap(keys => Object.entries(keys).map(([key, { description }]) => [key, description])));
     const dialog = useRef(/** @type {any} */ (null));
     useEffect(() => dialog.current.showModal(), []);
     return html`<dialog ref=${dialog} onClose=${close} aria-label="Keys">
         <h2>Keys</h2>
-        <dl>${[...known].map(([key, does]) => html`<dt><kbd>${key.replace("ArrowLeft", "←").replace("ArrowRight", "→")}</kbd></dt><dd>${does}</dd>`)}</dl>
+        <dl>${[...known].map(([key, description]) => html`<dt><kbd>${key.replace("ArrowLeft", "←").replace("ArrowRight", "→")}</kbd></dt><dd>${description}</dd>`)}</dl>
         <button class="button" autofocus onClick=${() => dialog.current.close()}>Close</button>
     </dialog>`;
 }
@@ -114,9 +114,9 @@ function Help({ close = () => {} }) {
  * @param {any} [props.link] the permalink of this view, if it has one
  * @param {any} props.children
  */
-export function Frame({ title, head, words, link, children }) {
-    const [isHelping, setHelping] = useState(false);
-    const ns = place.value.query.ns;
+export function Layout({ title, head, words, link, children }) {
+    const [isHelpOpen, setHelpOpen] = useState(false);
+    const ns = route.value.query.ns;
     const address = link ? location.origin + link : "";
     useEffect(() => {
         document.title = title === "Statehouse" ? title : `${title} – Statehouse`;
@@ -125,27 +125,27 @@ export function Frame({ title, head, words, link, children }) {
         document.documentElement.style.colorScheme = theme.value || "light dark";
     }, [theme.value]);
     useKeys({
-        "?": { does: "show these keys", run: () => setHelping(true) },
-        ...(address && { y: { does: "copy the link to this view", run: () => copy(address) } }),
+        "?": { description: "show these keys", run: () => setHelpOpen(true) },
+        ...(address && { y: { description: "copy the link to this view", run: () => copy(address) } }),
     });
     return html`<div class="page">
         <header class="top">
             <a class="brand" href=${href("agents", { ns })}><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M2.5 7 10 2.5 17.5 7M3.5 10.4h13M3.5 13.9h8.5M3.5 17.4h13" /></svg>Statehouse</a>
-            <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${href(String(page), { ns })} aria-current=${own.includes(place.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
-            <${Find} />
+            <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${href(String(page), { ns })} aria-current=${own.includes(route.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
+            <${Search} />
             <${Health} />
             <button class="icon" onClick=${switchZone} title="Times in UTC, or local">${zone.value === "UTC" ? "UTC" : "local"}</button>
             <button class="icon" onClick=${switchTheme} aria-label="Light or dark"><svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="5" /><path class="full" d="M8 3a5 5 0 0 1 0 10z" /></svg></button>
-            <button class="icon" onClick=${() => setHelping(true)} aria-label="Keys">?</button>
+            <button class="icon" onClick=${() => setHelpOpen(true)} aria-label="Keys">?</button>
             ${caller.value?.asksForTokens === false && html`<a class="icon" href=${href("cluster", { ns })} aria-label="No tokens are asked for" title="This node asks for no tokens: everybody who reaches this port sees everything"><${Icon} d="M4 7.5h8v5.5H4zM5.7 7.5V5a2.3 2.3 0 0 1 4.5-.7" /></a>`}
             ${token.value && html`<button class="icon" onClick=${signOut} title=${`Signed in as ${caller.value?.token?.name ?? "unknown"}`}>Sign out</button>`}
         </header>
         <${Banners} />
         ${(head || address) &&
-        html`<div class="head">${head}${ON_TIMELINES.test(place.value.page) && html`<${OnTimeline} />`}<span class="grow" />${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link to this view<//>`}</div>`}
+        html`<div class="head">${head}${ON_TIMELINES.test(route.value.page) && html`<${OnTimeline} />`}<span class="grow" />${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link to this view<//>`}</div>`}
         <main class="main">${children}</main>
-        <${Selected} />
+        <${CopyFallback} />
         ${words ? html`<${CommandLine} asked=${words} />` : html`<footer />`}
-        ${isHelping && html`<${Help} close=${() => setHelping(false)} />`}
+        ${isHelpOpen && html`<${Help} close=${() => setHelpOpen(false)} />`}
     </div>`;
 }

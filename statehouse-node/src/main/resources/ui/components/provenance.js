@@ -1,12 +1,12 @@
 /** The provenance graph of a transaction: the versions that it read, and the transactions that read its writes. */
 import { explained, lateness } from "../explain.js";
+import { useRequest, useSize } from "../hooks.js";
 import { briefStart, printable } from "../json.js";
-import { href } from "../place.js";
-import { lasting } from "../time.js";
+import { href } from "../router.js";
+import { duration } from "../time.js";
 import { caller, namespacesOf } from "../token.js";
-import { useAnswer, useSize } from "../use.js";
 import { html } from "../vendor/preact.js";
-import { Shown } from "./states.js";
+import { Loaded } from "./states.js";
 
 const NODE_PX = 44;
 const GAP_PX = 6;
@@ -36,16 +36,16 @@ const keyAt = (ref, at, from) => href("agent", { ns: ref.namespace, agent: ref.a
  * @param {Source} source
  * @param {any} event
  */
-function fate(source, event) {
+function describeSource(source, event) {
     const late = lateness(source, event);
     if (late !== 0) {
         const what = source.next.exists ? `v${Number(source.ref.version) + 1} came` : "was deleted";
-        return late > 0 ? `${what} ${lasting(late)} later` : `${what} ${lasting(-late)} before`;
+        return late > 0 ? `${what} ${duration(late)} later` : `${what} ${duration(-late)} before`;
     }
     if (Number(source.ref.version) === 0) {
         return "had never been written";
     }
-    return source.made ? `${lasting(Number(event.wallTimeMs) - Number(source.made.wallTimeMs))} old` : "erased by retention";
+    return source.made ? `${duration(Number(event.wallTimeMs) - Number(source.made.wallTimeMs))} old` : "erased by retention";
 }
 
 /** @param {{ source: Source, event: any }} props */
@@ -56,7 +56,7 @@ function SourceNode({ source, event }) {
     const to = isLate ? keyAt(ref, next.commitTs, event.commitTs) : keyAt(ref, event.commitTs);
     return html`<a class=${`node ${isLate ? "late" : ""}`} href=${to} title=${briefStart(source, 300)}>
         <span class="mono cut">${own ? "" : `${printable(ref.agentId)} `}${printable(ref.key)}</span><span class="mono faint">v${ref.version}</span>
-        <small class="cut">${fate(source, event)}</small>
+        <small class="cut">${describeSource(source, event)}</small>
     </a>`;
 }
 
@@ -64,11 +64,11 @@ function SourceNode({ source, event }) {
 function ReaderNode({ reader, event }) {
     const written = reader.commit?.versions[0]?.ref;
     const actor = reader.commit?.origin?.actor;
-    const when = reader.commit ? `${lasting(Number(reader.commit.wallTimeMs) - Number(event.wallTimeMs))} later` : `at ${reader.commitTs.toLocaleString("en")}`;
-    const says = `${when}, read ${printable(reader.ref.key)}${actor && actor !== written?.agentId ? `, by ${printable(actor)}` : ""}`;
+    const when = reader.commit ? `${duration(Number(reader.commit.wallTimeMs) - Number(event.wallTimeMs))} later` : `at ${reader.commitTs.toLocaleString("en")}`;
+    const description = `${when}, read ${printable(reader.ref.key)}${actor && actor !== written?.agentId ? `, by ${printable(actor)}` : ""}`;
     return html`<a class="node" href=${href("transaction", { ns: reader.ref.namespace, id: reader.txnId })}>
         <span class="mono cut">${written ? `${printable(written.agentId)} ${printable(written.key)}` : printable(reader.txnId)}</span><span class="mono faint">${written && `v${written.version}`}</span>
-        <small class="cut">${says}</small>
+        <small class="cut">${description}</small>
     </a>`;
 }
 
@@ -127,7 +127,7 @@ function warning({ sources, event }) {
         return null;
     }
     const first = Math.min(...late.map(Math.abs));
-    const when = late.includes(first) ? `${lasting(first)} later` : `${lasting(first)} before`;
+    const when = late.includes(first) ? `${duration(first)} later` : `${duration(first)} before`;
     return html`<span class="chip past">${late.length === 1 ? "One of its sources" : `${late.length} of its sources`} changed ${when}</span>`;
 }
 
@@ -136,9 +136,9 @@ function warning({ sources, event }) {
  *
  * @param {{ subject: { txnId: string } | { version: any } | null, name?: string, most?: number, isWhole?: boolean }} props
  */
-export function Knew({ subject, name = "", most = 3, isWhole = false }) {
-    const answer = useAnswer(subject ? JSON.stringify([subject, most]) : "", signal => explained(/** @type {any} */ (subject), most, signal));
-    const known = answer.data;
+export function Provenance({ subject, name = "", most = 3, isWhole = false }) {
+    const response = useRequest(subject ? JSON.stringify([subject, most]) : "", signal => explained(/** @type {any} */ (subject), most, signal));
+    const known = response.data;
     const own = known?.event.operations.find((/** @type {any} */ operation) => operation.key === name) ?? known?.event.operations[0];
     return html`<section class="card panel why">
         <header><h2>What it knew when it decided</h2>${known && warning(known)}<span class="grow" />
@@ -146,6 +146,6 @@ export function Knew({ subject, name = "", most = 3, isWhole = false }) {
             ${known?.sourceCount > most && html`<span class="faint">${most} of ${known.sourceCount} sources</span>`}
             ${known?.hasMoreReaders && html`<span class="faint">first ${known.readers.length} readers</span>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>
-        ${subject && html`<${Shown} answer=${answer}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
+        ${subject && html`<${Loaded} response=${response}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
     </section>`;
 }

@@ -1,10 +1,10 @@
 /** The search box: names by prefix, ids exactly, and points in history by time. Values are not searched. */
 import { read } from "../api.js";
+import { TEMPORARY, now, useKeys, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
-import { go, href, place } from "../place.js";
 import { zone } from "../preferences.js";
-import { moment, typedMoment } from "../time.js";
-import { TEMPORARY, now, useAnswer, useKeys } from "../use.js";
+import { href, navigate, route } from "../router.js";
+import { dateTime, parseTime } from "../time.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 
 const EACH_MAX = 6;
@@ -18,17 +18,17 @@ const EACH_MAX = 6;
  * @param {AbortSignal} signal
  */
 async function moments(text, ns, agent, signal) {
-    const { page, query } = place.value;
+    const { page, query } = route.value;
     const to = (/** @type {string} */ at) => (agent ? href("agent", { ...query, at }) : href("live", { ...(page === "live" && query), ns, until: at }));
     if (/^\d{1,15}$/.test(text)) {
         return [{ kind: "commit", name: Number(text).toLocaleString("en"), to: to(text) }];
     }
-    const ms = typedMoment(text, zone.value, now.value);
+    const ms = parseTime(text, zone.value, now.value);
     if (ms === undefined) {
         return [];
     }
     const { spans } = await read("activity", { namespace: ns, agentId: agent, end: { wallTimeMs: String(ms) } }, signal);
-    return spans.map((/** @type {any} */ span) => ({ kind: "moment", name: moment(ms, zone.value, now.value), to: to(span.lastCommitTs) }));
+    return spans.map((/** @type {any} */ span) => ({ kind: "moment", name: dateTime(ms, zone.value, now.value), to: to(span.lastCommitTs) }));
 }
 
 /**
@@ -51,36 +51,36 @@ async function find(text, ns, agent, signal) {
     });
     return [
         ...agents.agentIds.map((/** @type {string} */ id) => ({ kind: "agent", name: id, to: href("agent", { ns, agent: id }) })),
-        ...keys.keys.map((/** @type {string} */ key) => ({ kind: "key", name: key, to: href("agent", { ...place.value.query, key }) })),
+        ...keys.keys.map((/** @type {string} */ key) => ({ kind: "key", name: key, to: href("agent", { ...route.value.query, key }) })),
         ...times,
         { kind: "transaction with the id", name: text, to: href("transaction", { ns, id: text }) },
         { kind: "session with the id", name: text, to: href("session", { ns, id: text }) },
     ];
 }
 
-export function Find() {
+export function Search() {
     const [text, setText] = useState("");
     const [chosen, setChosen] = useState(0);
     const [isEntered, setEntered] = useState(false);
     const input = useRef(/** @type {any} */ (null));
-    const ns = place.value.query.ns || "default";
-    const agent = place.value.page === "agent" ? (place.value.query.agent ?? "") : "";
-    const answer = useAnswer(text && JSON.stringify([text, ns, agent]), signal => find(text, ns, agent, signal));
-    const found = (text && answer.data) || [];
-    useKeys({ "/": { does: "find an agent, a key, a time, a session or a transaction", run: () => input.current.focus() } });
+    const ns = route.value.query.ns || "default";
+    const agent = route.value.page === "agent" ? (route.value.query.agent ?? "") : "";
+    const response = useRequest(text && JSON.stringify([text, ns, agent]), signal => find(text, ns, agent, signal));
+    const found = (text && response.data) || [];
+    useKeys({ "/": { description: "find an agent, a key, a time, a session or a transaction", run: () => input.current.focus() } });
     /** @param {any} item */
     const open = item => {
         setText("");
         setEntered(false);
         input.current.blur();
-        go(item.to);
+        navigate(item.to);
     };
     // The suggestions may still belong to earlier input.
     useEffect(() => {
-        if (isEntered && answer.isCurrent) {
+        if (isEntered && response.isCurrent) {
             open(found[chosen] ?? found[0]);
         }
-    }, [isEntered, answer.isCurrent]);
+    }, [isEntered, response.isCurrent]);
     /** @param {KeyboardEvent} event */
     const key = event => {
         const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];

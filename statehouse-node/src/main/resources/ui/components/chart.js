@@ -1,6 +1,6 @@
 /** A chart of tokens per model call and cumulative cost over a session. */
+import { useSize } from "../hooks.js";
 import { marks, since } from "../time.js";
-import { useSize } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 const HEIGHT = 58;

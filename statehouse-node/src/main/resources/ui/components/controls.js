@@ -1,7 +1,7 @@
 /** Small controls that several pages share. */
-import { go, href, place } from "../place.js";
+import { now, useCall } from "../hooks.js";
+import { href, navigate, route } from "../router.js";
 import { ago } from "../time.js";
-import { now, useCall } from "../use.js";
 import { html } from "../vendor/preact.js";
 
 /** @param {{ d: string }} props */
@@ -13,9 +13,9 @@ export const Icon = ({ d }) => html`<svg viewBox="0 0 16 16" aria-hidden="true">
  * @param {{ value: string }} props
  */
 export function Namespaces({ value }) {
-    const answer = useCall("namespaces", {});
-    const known = [...new Set([value, ...(answer.data?.namespaces ?? [])])].sort();
-    const pick = (/** @type {any} */ event) => go(href(place.value.page, { ns: event.currentTarget.value }));
+    const response = useCall("namespaces", {});
+    const known = [...new Set([value, ...(response.data?.namespaces ?? [])])].sort();
+    const pick = (/** @type {any} */ event) => navigate(href(route.value.page, { ns: event.currentTarget.value }));
     return html`<label class="pick"><span class="faint">Namespace</span>
         <select value=${value} onChange=${pick}>${known.map(name => html`<option value=${name} selected=${name === value}>${name}</option>`)}</select></label>`;
 }

@@ -1,7 +1,7 @@
 /** The list of an agent's keys at a commit, with changed and deleted keys marked. */
+import { useKeys } from "../hooks.js";
 import { printable } from "../json.js";
-import { choose, href } from "../place.js";
-import { useKeys } from "../use.js";
+import { href, setQuery } from "../router.js";
 import { html, useState } from "../vendor/preact.js";
 import { List, Prefix } from "./list.js";
 import { Empty } from "./states.js";
@@ -9,7 +9,7 @@ import { Empty } from "./states.js";
 const ROW_PX = 26;
 
 /** Screen reader labels of the signs. */
-const SAID = { "": "", "+": "new", "~": "changed", "−": "deleted" };
+const SIGN_LABELS = { "": "", "+": "new", "~": "changed", "−": "deleted" };
 
 /** @typedef {{ name: string, sign: "" | "+" | "~" | "−", version: number }} KeyRow */
 
@@ -18,7 +18,7 @@ const SAID = { "": "", "+": "new", "~": "changed", "−": "deleted" };
  * complete, and otherwise at the top.
  *
  * @param {{ items: { name: string, version: number }[], hasMore: boolean }} listed
- * @param {Map<string, import("../past.js").Change>} changes
+ * @param {Map<string, import("../history.js").Change>} changes
  * @param {string} prefix
  * @returns {KeyRow[]}
  */
@@ -41,7 +41,7 @@ const hrefOf = key => href("agent", { ...Object.fromEntries(new URLSearchParams(
 
 /** @param {{ row: KeyRow, isChosen: boolean }} props */
 const Row = ({ row: { name, sign, version }, isChosen }) => html`<a role="listitem" class=${`key ${sign === "−" ? "lost" : ""}`} aria-current=${isChosen ? "true" : undefined} href=${hrefOf(name)}>
-    <i data-sign=${sign} aria-label=${SAID[sign] || undefined}>${sign}</i><span class="mono cut">${printable(name)}</span><span class="faint number">${sign === "−" ? "deleted" : `v${version}`}</span></a>`;
+    <i data-sign=${sign} aria-label=${SIGN_LABELS[sign] || undefined}>${sign}</i><span class="mono cut">${printable(name)}</span><span class="faint number">${sign === "−" ? "deleted" : `v${version}`}</span></a>`;
 
 /**
  * @param {object} props
@@ -59,14 +59,14 @@ export function Keys({ rows, chosen, filter, onFilter, changed, onEnd }) {
     const step = (/** @type {number} */ by) => {
         const next = shown[Math.min(shown.length - 1, Math.max(0, index + by))];
         if (next) {
-            choose({ key: next.name }, false);
+            setQuery({ key: next.name }, false);
         }
     };
     const toggle = () => setOnlyChanged(!isOnlyChanged);
     useKeys({
-        j: { does: "next key", run: () => step(1) },
-        k: { does: "previous key", run: () => step(-1) },
-        x: { does: "only keys that changed, or all", run: toggle },
+        j: { description: "next key", run: () => step(1) },
+        k: { description: "previous key", run: () => step(-1) },
+        x: { description: "only keys that changed, or all", run: toggle },
     });
     return html`<section class="card panel keys">
         <header><h2>Keys</h2>${changed && html`<button class="chip" aria-pressed=${isOnlyChanged} title="Only these (x)" onClick=${toggle}>${changed} changed</button>`}<span class="grow" />

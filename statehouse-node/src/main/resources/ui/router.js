@@ -4,21 +4,21 @@ import { signal } from "./signal.js";
 /** This file is at ui/files/HASH/, under any path prefix of a reverse proxy. */
 const ROOT = new URL("../../", import.meta.url).pathname;
 
-/** @typedef {{ page: string, query: Record<string, string> }} Place */
+/** @typedef {{ page: string, query: Record<string, string> }} Route */
 
-/** @returns {Place} */
+/** @returns {Route} */
 function here() {
     const page = location.pathname.startsWith(ROOT) ? location.pathname.slice(ROOT.length) : "";
     return { page: page || "agents", query: Object.fromEntries(new URLSearchParams(location.search)) };
 }
 
-export const place = signal(here());
+export const route = signal(here());
 
 /** Returns the selected namespace. */
 export const namespaceOf = (/** @type {Record<string, string>} */ query) => query.ns || "default";
 
 addEventListener("popstate", () => {
-    place.value = here();
+    route.value = here();
 });
 
 /**
@@ -28,38 +28,38 @@ addEventListener("popstate", () => {
  * @param {Record<string, string | number | undefined>} [query]
  */
 export function href(page, query = {}) {
-    const { ns, timeline } = place.value.query;
-    const said = Object.entries((query.ns || "default") === (ns || "default") ? { timeline, ...query } : query).filter(([, value]) => value !== undefined && value !== "");
-    const text = new URLSearchParams(said.map(([name, value]) => [name, String(value)])).toString();
+    const { ns, timeline } = route.value.query;
+    const parameters = Object.entries((query.ns || "default") === (ns || "default") ? { timeline, ...query } : query).filter(([, value]) => value !== undefined && value !== "");
+    const text = new URLSearchParams(parameters.map(([name, value]) => [name, String(value)])).toString();
     return ROOT + page + (text && `?${text}`);
 }
 
 /**
- * Navigates to a URL, adding a history entry unless `isStep` is false.
+ * Navigates to a URL, adding a history entry unless `addsEntry` is false.
  *
  * @param {string} address
- * @param {boolean} [isStep]
+ * @param {boolean} [addsEntry]
  */
-export function go(address, isStep = true) {
+export function navigate(address, addsEntry = true) {
     if (address === location.pathname + location.search) {
         return;
     }
-    if (isStep) {
+    if (addsEntry) {
         history.pushState(null, "", address);
     } else {
         history.replaceState(null, "", address);
     }
-    place.value = here();
+    route.value = here();
 }
 
 /**
  * Changes some query parameters and keeps the others; undefined removes one.
  *
  * @param {Record<string, string | number | undefined>} changes
- * @param {boolean} [isStep]
+ * @param {boolean} [addsEntry]
  */
-export const choose = (changes, isStep = true) =>
-    go(href(place.value.page, { ...place.value.query, ...changes }), isStep);
+export const setQuery = (changes, addsEntry = true) =>
+    navigate(href(route.value.page, { ...route.value.query, ...changes }), addsEntry);
 
 /** Handles internal links without reloading the page. */
 document.addEventListener("click", event => {
@@ -67,6 +67,6 @@ document.addEventListener("click", event => {
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
     if (link && isPlain && !link.target && !link.hasAttribute("download") && link.origin === location.origin) {
         event.preventDefault();
-        go(link.pathname + link.search);
+        navigate(link.pathname + link.search);
     }
 });

@@ -1,8 +1,8 @@
 /** Loading, empty and error states. */
-import { isSignedOut, silentSince } from "../api.js";
-import { choose } from "../place.js";
+import { isSignedOut, unreachableSince } from "../api.js";
+import { now } from "../hooks.js";
+import { setQuery } from "../router.js";
 import { caller, signOut, token } from "../token.js";
-import { now } from "../use.js";
 import { html } from "../vendor/preact.js";
 import { CopyButton } from "./copy.js";
 
@@ -53,10 +53,10 @@ function sentence(problem) {
 /**
  * Shows an error with the actions that can resolve it.
  *
- * @param {{ answer: import("../use.js").Answer }} props
+ * @param {{ response: import("../hooks.js").RequestState }} props
  */
-export function Trouble({ answer }) {
-    const { problem, retryAt, retry } = answer;
+export function ErrorState({ response }) {
+    const { problem, retryAt, retry } = response;
     if (!problem) {
         return null;
     }
@@ -66,11 +66,11 @@ export function Trouble({ answer }) {
     return html`<div class="trouble">
         <p role="alert">${sentence(problem)}</p>
         <div class="steps">
-            ${kind === "COMPACTED" && html`<button class="button" onClick=${() => choose({ at: details.oldest_commit_ts, from: undefined })}>Go to the oldest moment</button>`}
-            ${kind === "FUTURE_POINT" && html`<button class="button" onClick=${() => choose({ at: undefined, from: undefined })}>Go to now</button>`}
-            ${details.field === "timeline" && html`<button class="button" onClick=${() => choose({ timeline: undefined })}>Go to main</button>`}
+            ${kind === "COMPACTED" && html`<button class="button" onClick=${() => setQuery({ at: details.oldest_commit_ts, from: undefined })}>Go to the oldest moment</button>`}
+            ${kind === "FUTURE_POINT" && html`<button class="button" onClick=${() => setQuery({ at: undefined, from: undefined })}>Go to now</button>`}
+            ${details.field === "timeline" && html`<button class="button" onClick=${() => setQuery({ timeline: undefined })}>Go to main</button>`}
             ${(kind === "PERMISSION_DENIED" || kind === "UNAUTHENTICATED") &&
-            html`<button class="button" onClick=${signAnew}>Sign in with another token</button>`}
+            html`<button class="button" onClick=${signInAgain}>Sign in with another token</button>`}
             ${retryAt > 0 && html`<span class="faint number">tries again in ${left} s</span>`}
             ${!EXPLAINED.has(kind) && html`<button class="button" onClick=${retry}>Try now</button>`}
             ${trace && !EXPLAINED.has(kind) && html`<span class="faint mono cut">${kind} · trace ${trace}</span><${CopyButton} text=${`${kind}: ${problem.message} (trace ${trace})`} />`}
@@ -78,7 +78,7 @@ export function Trouble({ answer }) {
     </div>`;
 }
 
-function signAnew() {
+function signInAgain() {
     if (token.value) {
         signOut();
     }
@@ -88,19 +88,19 @@ function signAnew() {
 /**
  * Whether there is data to show. Data stays visible while the node is unreachable, unless the request has changed.
  *
- * @param {import("../use.js").Answer} answer
+ * @param {import("../hooks.js").RequestState} response
  */
-export const hasAnswer = ({ data, problem, isStale }) => data !== undefined && (!problem || (problem.kind === "UNREACHABLE" && !isStale));
+export const hasData = ({ data, problem, isStale }) => data !== undefined && (!problem || (problem.kind === "UNREACHABLE" && !isStale));
 
 /**
  * Renders loaded data, or else the loading or error state. Stale data is dimmed.
  *
- * @param {{ answer: import("../use.js").Answer, children: (data: any) => any }} props
+ * @param {{ response: import("../hooks.js").RequestState, children: (data: any) => any }} props
  */
-export function Shown({ answer, children }) {
-    const isOld = silentSince.value > 0 || answer.isStale;
-    if (hasAnswer(answer)) {
-        return html`<div class=${`shown ${isOld ? "old" : ""}`}>${children(answer.data)}</div>`;
+export function Loaded({ response, children }) {
+    const isOld = unreachableSince.value > 0 || response.isStale;
+    if (hasData(response)) {
+        return html`<div class=${`shown ${isOld ? "old" : ""}`}>${children(response.data)}</div>`;
     }
-    return answer.problem ? html`<${Trouble} answer=${answer} />` : html`<${Loading} />`;
+    return response.problem ? html`<${ErrorState} response=${response} />` : html`<${Loading} />`;
 }

@@ -1,6 +1,6 @@
 /** Shared hooks: data loading, the clock, element size and keyboard shortcuts. */
-import { Problem, isAlone, pauseBefore, query, read } from "./api.js";
-import { place } from "./place.js";
+import { ApiError, backoffMs, isLeaderless, query, read } from "./api.js";
+import { route } from "./router.js";
 import { signal } from "./signal.js";
 import { token } from "./token.js";
 import { useEffect, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
@@ -8,9 +8,9 @@ import { useEffect, useLayoutEffect, useRef, useState } from "./vendor/preact.js
 /**
  * The state of a request. The previous data stays available while the next request is in flight.
  *
- * @typedef {object} Answer
+ * @typedef {object} RequestState
  * @property {any} data undefined until the first response
- * @property {Problem | null} problem
+ * @property {ApiError | null} problem
  * @property {boolean} isLoading
  * @property {boolean} isCurrent whether the data belongs to the current request
  * @property {boolean} isStale whether the request has changed since the last response
@@ -30,16 +30,16 @@ export const WAIT = "…";
 /**
  * Loads data, and reloads it when the key, the timeline or the token changes, or periodically.
  *
- * @param {string} question identifies the request; empty to load nothing
- * @param {(signal: AbortSignal) => Promise<any>} ask
+ * @param {string} requestKey identifies the request; empty to load nothing
+ * @param {(signal: AbortSignal) => Promise<any>} load
  * @param {number} [everyMs] the polling interval; 0 to load once
- * @returns {Answer}
+ * @returns {RequestState}
  */
-export function useAnswer(question, ask, everyMs = 0) {
-    const { timeline } = place.value.query;
-    const key = timeline && question && question !== WAIT ? `${timeline} ${question}` : question;
-    const [state, setState] = useState({ key: "", data: /** @type {any} */ (undefined), problem: /** @type {Problem | null} */ (null), isLoading: false, retryAt: 0 });
-    const [tries, setTries] = useState(0);
+export function useRequest(requestKey, load, everyMs = 0) {
+    const { timeline } = route.value.query;
+    const key = timeline && requestKey && requestKey !== WAIT ? `${timeline} ${requestKey}` : requestKey;
+    const [state, setState] = useState({ key: "", data: /** @type {any} */ (undefined), problem: /** @type {ApiError | null} */ (null), isLoading: false, retryAt: 0 });
+    const [retries, setRetries] = useState(0);
     const failures = useRef(0);
     const who = token.value;
     useEffect(() => {
@@ -50,14 +50,14 @@ export function useAnswer(question, ask, everyMs = 0) {
             setState({ key, data: undefined, problem: null, isLoading: false, retryAt: 0 });
             return undefined;
         }
-        const gone = new AbortController();
+        const abort = new AbortController();
         /** @type {ReturnType<typeof setTimeout> | undefined} */
         let timer;
         const again = (/** @type {number} */ ms) => {
-            timer = setTimeout(() => (document.hidden ? again(1_000) : setTries(count => count + 1)), ms);
+            timer = setTimeout(() => (document.hidden ? again(1_000) : setRetries(count => count + 1)), ms);
         };
         setState(before => ({ ...before, isLoading: true }));
-        ask(gone.signal).then(
+        load(abort.signal).then(
             data => {
                 failures.current = 0;
                 setState({ key, data, problem: null, isLoading: false, retryAt: 0 });
@@ -66,32 +66,32 @@ export function useAnswer(question, ask, everyMs = 0) {
                 }
             },
             problem => {
-                if (gone.signal.aborted) {
+                if (abort.signal.aborted) {
                     return;
                 }
-                const told = problem instanceof Problem ? problem : new Problem("FAULT", String(problem?.message ?? problem));
-                const pause = Number(told.details.retry_after_ms) || pauseBefore(failures.current++);
+                const failure = problem instanceof ApiError ? problem : new ApiError("FAULT", String(problem?.message ?? problem));
+                const pause = Number(failure.details.retry_after_ms) || backoffMs(failures.current++);
                 // Polling continues after unexpected errors too, or a page that is left open would go stale.
-                const isTried = TEMPORARY.has(told.kind) || (everyMs > 0 && !REFUSED.test(told.kind));
+                const willRetry = TEMPORARY.has(failure.kind) || (everyMs > 0 && !REFUSED.test(failure.kind));
                 setState(before => ({
-                    key: told.kind === "UNREACHABLE" ? before.key : key,
-                    data: before.key === key || told.kind === "UNREACHABLE" ? before.data : undefined,
-                    problem: told,
+                    key: failure.kind === "UNREACHABLE" ? before.key : key,
+                    data: before.key === key || failure.kind === "UNREACHABLE" ? before.data : undefined,
+                    problem: failure,
                     isLoading: false,
-                    retryAt: isTried ? Date.now() + pause : 0,
+                    retryAt: willRetry ? Date.now() + pause : 0,
                 }));
-                if (isTried) {
+                if (willRetry) {
                     again(pause);
                 }
             },
         );
         return () => {
-            gone.abort();
+            abort.abort();
             clearTimeout(timer);
         };
-    }, [key, tries, who, isAlone.value]);
+    }, [key, retries, who, isLeaderless.value]);
     const isStale = state.key !== key;
-    return { ...state, isStale, isCurrent: !isStale && state.data !== undefined, retry: () => setTries(count => count + 1) };
+    return { ...state, isStale, isCurrent: !isStale && state.data !== undefined, retry: () => setRetries(count => count + 1) };
 }
 
 /**
@@ -102,7 +102,7 @@ export function useAnswer(question, ask, everyMs = 0) {
  * @param {number} [everyMs]
  */
 export const useCall = (name, request, everyMs) =>
-    useAnswer(request ? name + JSON.stringify(request) : "", signal => read(name, request, signal), everyMs);
+    useRequest(request ? name + JSON.stringify(request) : "", signal => read(name, request, signal), everyMs);
 
 /**
  * Loads the result of an agent-layer query.
@@ -113,7 +113,7 @@ export const useCall = (name, request, everyMs) =>
  * @param {number} [everyMs]
  */
 export const useQuery = (namespace, method, params, everyMs) =>
-    useAnswer(
+    useRequest(
         params ? JSON.stringify([namespace, method, params]) : "",
         signal => query(namespace, method, params ?? {}, signal),
         everyMs,
@@ -127,14 +127,14 @@ export const useQuery = (namespace, method, params, everyMs) =>
  */
 export function useActivity(request, newest) {
     const [seen, setSeen] = useState(0);
-    const answer = useAnswer(request ? JSON.stringify([request, seen]) : "", signal => read("activity", request, signal));
-    const readTs = answer.isCurrent ? Number(answer.data.readTs) : Infinity;
+    const response = useRequest(request ? JSON.stringify([request, seen]) : "", signal => read("activity", request, signal));
+    const readTs = response.isCurrent ? Number(response.data.readTs) : Infinity;
     useEffect(() => {
         if (newest > readTs) {
             setSeen(newest);
         }
     }, [newest, readTs]);
-    return answer;
+    return response;
 }
 
 /** The current time, updated every second. */
@@ -168,7 +168,7 @@ export function useSize() {
 }
 
 /** Keyboard shortcuts with their descriptions. The most recently bound ones take precedence. */
-/** @typedef {Record<string, { does: string, run: (event: KeyboardEvent) => void }>} Keys */
+/** @typedef {Record<string, { description: string, run: (event: KeyboardEvent) => void }>} Keys */
 
 /** @type {import("./signal.js").Signal<Keys[]>} */
 export const bound = signal([]);
@@ -184,7 +184,7 @@ export function useKeys(keys) {
     useEffect(() => {
         /** @type {Keys} */
         const own = Object.fromEntries(
-            Object.entries(keys).map(([key, { does }]) => [key, { does, run: event => latest.current[key]?.run(event) }]),
+            Object.entries(keys).map(([key, { description }]) => [key, { description, run: event => latest.current[key]?.run(event) }]),
         );
         bound.value = [own, ...bound.peek()];
         return () => {

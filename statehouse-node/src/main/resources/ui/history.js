@@ -1,7 +1,7 @@
 /** Historical reads of an agent. They fetch no more of a value than is displayed. */
-import { commits, listing, orNothing, read } from "./api.js";
-import { gone, lay, whole } from "./diff.js";
-import { isWhole, readValue } from "./json.js";
+import { commits, listing, orNull, read } from "./api.js";
+import { applyPatch, removed, unchanged } from "./diff.js";
+import { isWhole, parseValue } from "./json.js";
 
 /** A larger value is not fetched or diffed; the page shows its start and a download command. */
 export const READ_BYTES_MAX = 256 << 10;
@@ -11,7 +11,7 @@ const KEYS_PAGE = 200;
 const CHANGED_MAX = 200;
 const START = { format: "VALUE_FORMAT_START" };
 
-/** @typedef {{ ns: string, agent: string }} Who */
+/** @typedef {{ ns: string, agent: string }} AgentRef */
 
 /**
  * The net change to a key by one commit or a range of commits.
@@ -22,7 +22,7 @@ const START = { format: "VALUE_FORMAT_START" };
 /**
  * Returns the agent's last commit at or before `at`, or null if it has no commits and no keys.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {number | undefined} at
  * @param {AbortSignal} signal
  * @returns {Promise<{ commitTs: number, changes: Map<string, Change> } | null>}
@@ -48,7 +48,7 @@ export async function lastCommit({ ns, agent }, at, signal) {
 /**
  * Returns the keys that differ between two commits.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {number} from
  * @param {number} at
  * @param {AbortSignal} signal
@@ -64,12 +64,12 @@ export async function changesBetween({ ns, agent }, from, at, signal) {
     return { changes: new Map(changes), hasMore: nextPageToken !== "" };
 }
 
-const keysOf = listing("scan", answer => answer.entries.map((/** @type {any} */ { key, version }) => ({ name: key, version: Number(version) })));
+const keysOf = listing("scan", response => response.entries.map((/** @type {any} */ { key, version }) => ({ name: key, version: Number(version) })));
 
 /**
  * Lists the keys and their versions at a commit, without values.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {number} at
  * @param {{ prefix: string, pages: number }} how
  * @param {AbortSignal} signal
@@ -80,7 +80,7 @@ export const keysAt = ({ ns, agent }, at, { prefix, pages }, signal) =>
 /**
  * The state of a key.
  *
- * @typedef {object} Held
+ * @typedef {object} KeyState
  * @property {boolean} exists
  * @property {number} version
  * @property {number} commitTs
@@ -92,16 +92,16 @@ export const keysAt = ({ ns, agent }, at, { prefix, pages }, signal) =>
  * @param {"state" | "version"} name
  * @param {any} request
  * @param {AbortSignal} signal
- * @returns {Promise<Held>}
+ * @returns {Promise<KeyState>}
  */
-async function held(name, request, signal) {
-    const begun = await read(name, { ...request, options: { ...request.options, ...START } }, signal);
-    const bytes = Number(begun.valueBytes ?? 0);
-    const found = { exists: begun.exists, version: Number(begun.version), commitTs: Number(begun.commitTs), bytes };
-    if (!begun.exists || bytes > READ_BYTES_MAX) {
+async function keyState(name, request, signal) {
+    const start = await read(name, { ...request, options: { ...request.options, ...START } }, signal);
+    const bytes = Number(start.valueBytes ?? 0);
+    const found = { exists: start.exists, version: Number(start.version), commitTs: Number(start.commitTs), bytes };
+    if (!start.exists || bytes > READ_BYTES_MAX) {
         return found;
     }
-    return { ...found, json: isWhole(begun.start, bytes) ? begun.start : (await read(name, request, signal)).json };
+    return { ...found, json: isWhole(start.start, bytes) ? start.start : (await read(name, request, signal)).json };
 }
 
 /**
@@ -111,40 +111,40 @@ async function held(name, request, signal) {
  * @param {number} version
  * @param {AbortSignal} signal
  */
-const versionOf = (key, version, signal) => orNothing(held("version", { ...key, version: String(version) }, signal));
+const versionOf = (key, version, signal) => orNull(keyState("version", { ...key, version: String(version) }, signal));
 
 /**
  * A key at a commit, compared with its state at the other commit or, if it is unchanged, with its previous version.
  *
- * @typedef {object} KeyThen
+ * @typedef {object} KeyAtCommit
  * @property {string} name
- * @property {Held} state
- * @property {Held | null} before null if there was no value or it was erased
+ * @property {KeyState} state
+ * @property {KeyState | null} before null if there was no value or it was erased
  * @property {number} beforeVersion 0 if there was no value
  * @property {import("./diff.js").Mark | null} mark the diff; null if either side is too large
- * @property {boolean} isOfMoments whether the key changed between the two commits
+ * @property {boolean} isChangedInRange whether the key changed between the two commits
  */
 
 /**
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {string} key
  * @param {number} at
  * @param {Change | undefined} change undefined if the key did not change between the two commits
  * @param {AbortSignal} signal
- * @returns {Promise<KeyThen>}
+ * @returns {Promise<KeyAtCommit>}
  */
 export async function keyAt({ ns, agent }, key, at, change, signal) {
     const name = { namespace: ns, agentId: agent, key };
-    const state = await held("state", { ...name, options: { commitTs: String(at) } }, signal);
+    const state = await keyState("state", { ...name, options: { commitTs: String(at) } }, signal);
     const beforeVersion = change ? change.before : state.version - 1;
     const before = beforeVersion > 0 ? await versionOf(name, beforeVersion, signal) : null;
     const mark = await markOf(name, { state, before, beforeVersion }, signal);
-    return { name: key, state, before, beforeVersion, mark, isOfMoments: Boolean(change) };
+    return { name: key, state, before, beforeVersion, mark, isChangedInRange: Boolean(change) };
 }
 
 /**
  * @param {object} name
- * @param {{ state: Held, before: Held | null, beforeVersion: number }} found
+ * @param {{ state: KeyState, before: KeyState | null, beforeVersion: number }} found
  * @param {AbortSignal} signal
  * @param {object} [other] overrides for the address of the earlier version
  * @returns {Promise<import("./diff.js").Mark | null>}
@@ -153,18 +153,18 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
     if ((state.exists && !state.json) || (before?.exists && !before.json)) {
         return null;
     }
-    const was = before?.json && readValue(before.json);
+    const was = before?.json && parseValue(before.json);
     if (!state.json) {
-        return was === undefined ? null : gone(was);
+        return was === undefined ? null : removed(was);
     }
     if (was === undefined) {
         // The earlier version may have been erased.
         const isNew = beforeVersion < 1 || before !== null;
-        return { ...whole(readValue(state.json)), state: isNew ? "added" : "same" };
+        return { ...unchanged(parseValue(state.json)), state: isNew ? "added" : "same" };
     }
     const side = (/** @type {number} */ version) => ({ ...name, version: String(version) });
     const { keys } = await read("diff", { before: { ...side(beforeVersion), ...other }, after: side(state.version) }, signal);
-    return lay(was, keys[0] ? readValue(keys[0].jsonPatch) : []);
+    return applyPatch(was, keys[0] ? parseValue(keys[0].jsonPatch) : []);
 }
 
 /**
@@ -175,22 +175,22 @@ async function markOf(name, { state, before, beforeVersion }, signal, other = {}
  * @param {any} timeline a TimelineInfo
  * @param {AbortSignal} signal
  */
-export async function onBoth(namespace, { agentId, key, parentKey }, { number, parent }, signal) {
+export async function diffWithParent(namespace, { agentId, key, parentKey }, { number, parent }, signal) {
     const name = { namespace, agentId, key };
-    const [before, state] = await Promise.all([[parent, parentKey || key], [number, key]].map(([timeline, key]) => held("state", { ...name, key, options: { timeline } }, signal)));
+    const [before, state] = await Promise.all([[parent, parentKey || key], [number, key]].map(([timeline, key]) => keyState("state", { ...name, key, options: { timeline } }, signal)));
     return { mark: await markOf({ ...name, timeline: number }, { state, before, beforeVersion: before.version }, signal, { timeline: parent }) };
 }
 
 /**
  * Returns the start of a large value.
  *
- * @param {Who} who
+ * @param {AgentRef} who
  * @param {string} key
  * @param {number} at
  * @param {AbortSignal} signal
  * @returns {Promise<string>}
  */
-export async function beginning({ ns, agent }, key, at, signal) {
+export async function valueStart({ ns, agent }, key, at, signal) {
     // The key itself sorts first among the keys with this prefix.
     const list = { limit: "1", startBytes: SHOWN_BYTES };
     const { entries } = await read("scan", { namespace: ns, agentId: agent, prefix: key, list, options: { commitTs: String(at) } }, signal);

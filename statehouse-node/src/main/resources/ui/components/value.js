@@ -1,6 +1,6 @@
 /** Renders values and diffs line by line. */
-import { rows, whole } from "../diff.js";
-import { printable, readValue } from "../json.js";
+import { rows, unchanged } from "../diff.js";
+import { parseValue, printable } from "../json.js";
 import { html, useMemo } from "../vendor/preact.js";
 import { CopyButton } from "./copy.js";
 import { List } from "./list.js";
@@ -43,7 +43,7 @@ export function Lines({ mark, isFolded = false }) {
  * @param {{ text: string }} props
  */
 export function Value({ text }) {
-    const mark = useMemo(() => whole(readValue(text)), [text]);
+    const mark = useMemo(() => unchanged(parseValue(text)), [text]);
     return html`<${Lines} mark=${mark} />`;
 }
 
@@ -52,7 +52,7 @@ export function Value({ text }) {
  *
  * @param {{ text: string }} props
  */
-export function Beginning({ text }) {
+export function ValueStart({ text }) {
     const lines = useMemo(() => text.match(LINE) ?? [], [text]);
     return html`<${List} kind="lines" label="How the value begins" count=${lines.length} height=${LINE_PX} row=${(/** @type {number} */ index) => html`<div class="line" role="listitem" key=${index}><i /><code>${printable(lines[index])}</code></div>`} />`;
 }
@@ -81,6 +81,6 @@ export function Box({ text, name }) {
         return html`<p class="faint">nothing</p>`;
     }
     const isLarge = !isShownWhole(text);
-    const lines = isLarge ? [] : rows(whole(readValue(text)), false, SHOWN_CHARS);
+    const lines = isLarge ? [] : rows(unchanged(parseValue(text)), false, SHOWN_CHARS);
     return html`<div class="box"><div class="tool">${isLarge ? html`<${Download} text=${text} name=${name} />` : html`<${CopyButton} text=${text} />`}</div><pre>${isLarge ? `${printable(text.slice(0, 2_000))} …` : lines.map(line => `${"  ".repeat(line.depth)}${line.label}${line.text}${line.end ?? ""}\n`)}</pre></div>`;
 }

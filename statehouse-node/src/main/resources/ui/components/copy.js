@@ -36,9 +36,9 @@ export function CopyButton({ text, children = "Copy" }) {
  *
  * @param {{ text: string }} props
  */
-export const ToType = ({ text }) => html`<div class="box"><div class="tool"><${CopyButton} text=${text} /></div><pre>${text}</pre></div>`;
+export const CodeBlock = ({ text }) => html`<div class="box"><div class="tool"><${CopyButton} text=${text} /></div><pre>${text}</pre></div>`;
 
-export function Selected() {
+export function CopyFallback() {
     const input = useRef(/** @type {any} */ (null));
     useEffect(() => input.current?.select(), [toCopy.value]);
     if (!toCopy.value) {

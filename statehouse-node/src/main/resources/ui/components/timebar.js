@@ -1,9 +1,9 @@
 /** The time bar: a histogram of an agent's commits, with handles for the selected commit and the one it is compared with. */
 import { read } from "../api.js";
-import { choose, place } from "../place.js";
+import { now, useActivity, useCall, useKeys, useSize } from "../hooks.js";
 import { zone } from "../preferences.js";
-import { ago, moment, ticks, windowFor } from "../time.js";
-import { now, useActivity, useCall, useKeys, useSize } from "../use.js";
+import { route, setQuery } from "../router.js";
+import { ago, dateTime, ticks, windowFor } from "../time.js";
 import { html, useRef, useState } from "../vendor/preact.js";
 import { Icon } from "./controls.js";
 
@@ -16,11 +16,11 @@ const HOUR = 3_600_000;
 const WINDOWS = { hour: HOUR, day: 24 * HOUR, week: 7 * 24 * HOUR };
 
 /** The minimum interval between requests during a drag. */
-const ASK_MS = 250;
+const DRAG_REQUEST_MS = 250;
 
-/** The shortest range drawn for several commits; a single commit gets LONE_MS. */
+/** The shortest range drawn for several commits; a single commit gets SINGLE_COMMIT_MS. */
 const WHOLE_MIN_MS = 1_000;
-const LONE_MS = 10_000;
+const SINGLE_COMMIT_MS = 10_000;
 
 /** The shortest range when zooming. */
 const SHORTEST_MS = 20;
@@ -52,7 +52,7 @@ function wanted(chosen, atMs) {
  * @param {string} agentId
  * @param {object} bounds the start or end of a GetActivityRequest
  */
-export async function neighbour(namespace, agentId, bounds) {
+export async function commitsWithin(namespace, agentId, bounds) {
     const { spans } = await read("activity", { namespace, agentId, ...bounds });
     return spans[0] ?? null;
 }
@@ -67,12 +67,12 @@ export async function neighbour(namespace, agentId, bounds) {
  */
 export function useTimeOf(namespace, agentId, commitTs) {
     const point = { commitTs: String(commitTs) };
-    const answer = useCall("activity", commitTs ? { namespace, agentId, start: point, end: point } : null);
-    return answer.isCurrent && Number(commitTs) <= Number(answer.data.readTs) ? Number(answer.data.startTimeMs) : undefined;
+    const response = useCall("activity", commitTs ? { namespace, agentId, start: point, end: point } : null);
+    return response.isCurrent && Number(commitTs) <= Number(response.data.readTs) ? Number(response.data.startTimeMs) : undefined;
 }
 
 /**
- * @typedef {object} RailProps
+ * @typedef {object} TimeBarProps
  * @property {string} ns
  * @property {string} agent
  * @property {number | undefined} at undefined for the present
@@ -81,10 +81,10 @@ export function useTimeOf(namespace, agentId, commitTs) {
  * @property {(preview: { at?: number, from?: number } | null) => void} onDrag
  */
 
-/** @param {RailProps} props */
-export function Rail({ ns, agent, at, from, newest, onDrag }) {
+/** @param {TimeBarProps} props */
+export function TimeBar({ ns, agent, at, from, newest, onDrag }) {
     const [ref, { width }] = useSize();
-    const chosen = place.value.query.span ?? "all";
+    const chosen = route.value.query.span ?? "all";
     const atMs = useTimeOf(ns, agent, at);
     const fromMs = useTimeOf(ns, agent, from);
     // Keep the current range until the time of the newly selected commit is known.
@@ -94,38 +94,38 @@ export function Rail({ ns, agent, at, from, newest, onDrag }) {
     const spans = Math.min(SPANS_MAX, Math.max(20, Math.floor(width / BAR_PX)));
     const bounds = part && { start: { wallTimeMs: String(Math.round(part.start)) }, end: { wallTimeMs: String(Math.round(part.end)) } };
     const request = { namespace: ns, agentId: agent, spans, ...bounds };
-    const answer = useActivity(width > 0 ? request : null, newest);
+    const response = useActivity(width > 0 ? request : null, newest);
     const isPast = at !== undefined;
     // The first step returns to the present and keeps the comparison; the second clears it.
-    const back = () => choose({ at: undefined, from: isPast ? from : undefined });
-    const compare = () => choose({ from: at ?? (newest || undefined) });
+    const back = () => setQuery({ at: undefined, from: isPast ? from : undefined });
+    const compare = () => setQuery({ from: at ?? (newest || undefined) });
     const step = async (/** @type {number} */ by) => {
         // Commit numbers start at 1.
-        const here = at ?? Number((await neighbour(ns, agent, {}))?.lastCommitTs ?? 1);
+        const here = at ?? Number((await commitsWithin(ns, agent, {}))?.lastCommitTs ?? 1);
         const bounds = by < 0 ? { end: { commitTs: String(here - 1) } } : { start: { commitTs: String(here + 1) } };
-        const next = await neighbour(ns, agent, bounds);
+        const next = await commitsWithin(ns, agent, bounds);
         if (next) {
-            choose({ at: by < 0 ? next.lastCommitTs : next.firstCommitTs });
+            setQuery({ at: by < 0 ? next.lastCommitTs : next.firstCommitTs });
         }
     };
     useKeys({
-        ArrowLeft: { does: "the agent's commit before", run: () => step(-1) },
-        ArrowRight: { does: "the agent's commit after", run: () => step(1) },
-        m: { does: "compare other moments with this one", run: compare },
-        n: { does: "back to now", run: back },
+        ArrowLeft: { description: "the agent's commit before", run: () => step(-1) },
+        ArrowRight: { description: "the agent's commit after", run: () => step(1) },
+        m: { description: "compare other moments with this one", run: compare },
+        n: { description: "back to now", run: back },
     });
     const titles = { hour: "Hour", day: "Day", week: "Week", all: "All" };
     return html`<section class=${`card time ${isPast ? "past" : ""}`} aria-label="Time">
         <div class="row">
             <span class="step"><button aria-label="Commit before" onClick=${() => step(-1)}>‹</button><button aria-label="Commit after" disabled=${!isPast} onClick=${() => step(1)}>›</button></span>
-            <span class="moment number" aria-live="polite">${isPast ? (atMs ? moment(atMs, zone.value, now.value) : "") : "Now"}</span>
+            <span class="moment number" aria-live="polite">${isPast ? (atMs ? dateTime(atMs, zone.value, now.value) : "") : "Now"}</span>
             <span class="soft cut">${atMs ? `${ago(atMs, now.value)}, ` : ""}${isPast ? html`commit <span class="number">${at.toLocaleString("en")}</span>` : "drag along the bars to look back, or find a time such as 14:30"}${from !== undefined && html`, compared with <span class="number">${from.toLocaleString("en")}</span>`}</span>
             <span class="grow" />
-            <span class="segments" role="group" aria-label="How much time">${Object.entries(titles).map(([name, title]) => html`<button aria-pressed=${chosen === name} onClick=${() => choose({ span: name === "all" ? undefined : name }, false)}>${title}</button>`)}</span>
+            <span class="segments" role="group" aria-label="How much time">${Object.entries(titles).map(([name, title]) => html`<button aria-pressed=${chosen === name} onClick=${() => setQuery({ span: name === "all" ? undefined : name }, false)}>${title}</button>`)}</span>
             <button class="button" onClick=${compare}>Compare with this</button>
             <button class="button" disabled=${!isPast && from === undefined} onClick=${back}><${Icon} d="M4 4l4 4-4 4M12 3.5v9" />Back to now</button>
         </div>
-        <div ref=${ref} class="rail-box" aria-busy=${answer.isStale}>${answer.problem && !answer.data && html`<span class="faint">no commits can be counted: ${answer.problem.message}</span>`}${width > 0 && answer.data && html`<${Drawing} ...${{ ns, agent, width, at, from, atMs, fromMs, onDrag }} data=${answer.data} isAll=${!part} spans=${spans} />`}</div>
+        <div ref=${ref} class="rail-box" aria-busy=${response.isStale}>${response.problem && !response.data && html`<span class="faint">no commits can be counted: ${response.problem.message}</span>`}${width > 0 && response.data && html`<${Drawing} ...${{ ns, agent, width, at, from, atMs, fromMs, onDrag }} data=${response.data} isAll=${!part} spans=${spans} />`}</div>
     </section>`;
 }
 
@@ -142,7 +142,7 @@ function scale(data, isAll, width) {
     const floor = Number(data.floorTs) > 0 ? Number(data.floorTimeMs) : 0;
     // The whole-history view leaves room on the left for erased history.
     const start = isAll && floor ? from - (to - from) * 0.08 : from;
-    const end = isAll ? Math.max(to + (to - start) * 0.01, start + (to === from ? LONE_MS : WHOLE_MIN_MS)) : Math.max(to, from + SHORTEST_MS);
+    const end = isAll ? Math.max(to + (to - start) * 0.01, start + (to === from ? SINGLE_COMMIT_MS : WHOLE_MIN_MS)) : Math.max(to, from + SHORTEST_MS);
     const x = (/** @type {number} */ ms) => ((ms - start) / (end - start)) * width;
     const ms = (/** @type {number} */ at) => start + (at / width) * (end - start);
     return { start, end, from, to, floor, x, ms };
@@ -184,7 +184,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
     const move = (event, name) => {
         const time = timeOf(event);
         setDrag({ name, ms: time });
-        if (event.timeStamp - asked.current > ASK_MS) {
+        if (event.timeStamp - asked.current > DRAG_REQUEST_MS) {
             asked.current = event.timeStamp;
             onDrag({ [name]: commitAt(data.spans, time) });
         }
@@ -199,11 +199,11 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
             const isAfterBar = data.spans.some((/** @type {any} */ span) => Number(span.firstTimeMs) <= time);
             setDrag(null);
             // Left of the first bar of a zoomed range, select the last commit before the range.
-            const before = isAll || isAfterBar ? null : await neighbour(ns, agent, { end: { wallTimeMs: String(Math.round(time)) } }).catch(() => null);
+            const before = isAll || isAfterBar ? null : await commitsWithin(ns, agent, { end: { wallTimeMs: String(Math.round(time)) } }).catch(() => null);
             const commit = before?.lastCommitTs ?? commitAt(data.spans, time);
             onDrag(null);
             if (commit) {
-                choose({ [drag.name]: commit });
+                setQuery({ [drag.name]: commit });
             }
         }
     };
@@ -213,7 +213,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
         const by = event.deltaY > 0 ? 1.25 : 0.8;
         const length = Math.max(SHORTEST_MS, (end - start) * by);
         const left = Math.round(middle - ((middle - start) / (end - start)) * length);
-        choose({ span: `${left}-${Math.round(left + length)}` }, false);
+        setQuery({ span: `${left}-${Math.round(left + length)}` }, false);
     };
     return html`<svg class="rail" ref=${svg} width=${width} height="72" role="slider" tabindex="0" aria-label="Moment" aria-valuemin=${data.floorTs} aria-valuemax=${data.readTs} aria-valuenow=${at ?? data.readTs} aria-valuetext=${at === undefined ? "now" : `commit ${at}`}
         onPointerDown=${down} onPointerMove=${(/** @type {PointerEvent} */ event) => drag && move(event, drag.name)} onPointerUp=${up} onPointerCancel=${() => (setDrag(null), onDrag(null))} onWheel=${zoom}>
