@@ -86,7 +86,7 @@ test("what has not changed is folded, and what has is signed", () => {
             ["same", '"order": 4471'],
             ["replaced", '"action": "wait" -> "refund"'],
             ["same", '"evidence": ['],
-            ["fold", "2 items as before"],
+            ["fold", "2 items unchanged"],
             ["added", '"c"'],
             ["same", "]"],
             ["removed", '"ask_again_at": "x"'],

@@ -106,7 +106,7 @@ async function send(name, type, body, signal, bearer = token.value) {
     /** @type {Record<string, string>} */
     const headers = { "Content-Type": type, traceparent: `00-${trace}-${hex(8)}-00` };
     if (/[^ -~]/.test(bearer)) {
-        throw new ApiError("INVALID_REQUEST", "This is no token: it has characters that no token has");
+        throw new ApiError("INVALID_REQUEST", "The token contains invalid characters");
     }
     if (bearer) {
         headers.Authorization = `Bearer ${bearer}`;
@@ -126,7 +126,7 @@ async function send(name, type, body, signal, bearer = token.value) {
             throw e;
         }
         unreachableSince.value ||= Date.now();
-        throw new ApiError("UNREACHABLE", "this node does not answer");
+        throw new ApiError("UNREACHABLE", "this node is not responding");
     } finally {
         clearTimeout(timer);
     }
@@ -142,7 +142,7 @@ function toApiError(error, trace) {
     if (kind === "UNAUTHENTICATED") {
         isSignedOut.value = true;
     }
-    return new ApiError(kind, error.message ?? "no reason was given", more.details, trace);
+    return new ApiError(kind, error.message ?? "the node gave no reason", more.details, trace);
 }
 
 /**

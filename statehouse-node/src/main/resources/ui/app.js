@@ -25,7 +25,7 @@ const PAGES = {
 };
 
 /** A page's module fails to load if the node is down, or if an upgrade changed the asset URLs. */
-const LOST = { problem: new ApiError("FAULT", "This part could not be loaded. The node does not answer, or was upgraded after the page was opened."), retryAt: 0, retry: () => location.reload() };
+const LOST = { problem: new ApiError("FAULT", "This page could not be loaded. The node is not responding, or was upgraded since the dashboard was opened."), retryAt: 0, retry: () => location.reload() };
 
 const LoadFailure = () => html`<${Layout} title="Statehouse"><${ErrorState} response=${LOST} /><//>`;
 

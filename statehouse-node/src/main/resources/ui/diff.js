@@ -252,7 +252,7 @@ function addChildren(out, part, position, isFolded) {
             same++;
         }
         if (isFolded && same - i > most) {
-            out.push({ state: "fold", depth: position.depth, label: "", text: `${same - i} ${kind} as before` });
+            out.push({ state: "fold", depth: position.depth, label: "", text: `${same - i} ${kind} unchanged` });
             i = same - 1;
         } else {
             const { name, mark: child } = all[i];

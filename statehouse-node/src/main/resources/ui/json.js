@@ -206,7 +206,7 @@ class Reader {
     }
 
     fault() {
-        return new SyntaxError(`no JSON at character ${this.at + 1}`);
+        return new SyntaxError(`invalid JSON at character ${this.at + 1}`);
     }
 }
 

@@ -26,7 +26,7 @@ export function Chart({ calls, start, end, chosen }) {
         line += `V${HEIGHT - (paid / total) * (HEIGHT - 12)}`;
     }
     const scale = (HEIGHT - 8) / most;
-    return html`<div ref=${ref}><svg class="chart" width=${width} height="76" role="img" aria-label="Tokens of each call, and the cost of all until then">
+    return html`<div ref=${ref}><svg class="chart" width=${width} height="76" role="img" aria-label="Tokens per model call and cumulative cost">
         <path class="base" d=${`M0 ${HEIGHT + 0.5}H${width}`} />
         ${calls.map(call => html`<g><rect class="in" x=${x(call.ms)} y=${HEIGHT - call.tokensIn * scale} width=${BAR_PX} height=${call.tokensIn * scale} />
             <rect class="out" x=${x(call.ms)} y=${HEIGHT - (call.tokensIn + call.tokensOut) * scale} width=${BAR_PX} height=${call.tokensOut * scale} /></g>`)}

@@ -48,7 +48,7 @@ export function CopyFallback() {
         toCopy.value = "";
     };
     return html`<div class="banner" role="dialog" aria-label="Copy">
-        <label class="grow">This browser gives pages no clipboard here: press Ctrl+C.
+        <label class="grow">The clipboard is unavailable. Press Ctrl+C to copy.
             <input class="mono" readonly value=${toCopy.value} ref=${input} onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Escape" && close()} /></label>
         <button class="button" onClick=${close}>Close</button>
     </div>`;

@@ -19,7 +19,7 @@ import { Lines, Value, ValueStart } from "./value.js";
 /** Versions per page. */
 const PAGE = 50;
 
-const VIEWS = { diff: "Difference", value: "Value", versions: "Versions" };
+const VIEWS = { diff: "Diff", value: "Value", versions: "Versions" };
 
 /** @param {{ mark: import("../diff.js").Mark }} props */
 function Changes({ mark }) {
@@ -45,14 +45,14 @@ export function Key({ who, name, response, view, at }) {
     /** @type {KeyAtCommit | undefined} */
     const found = hasData(response) ? response.data : undefined;
     useKeys({
-        d: { description: "difference or value", run: () => setQuery({ view: view === "diff" ? "value" : undefined }, false) },
-        v: { description: "versions of the key", run: () => setQuery({ view: "versions" }, false) },
+        d: { description: "switch between diff and value", run: () => setQuery({ view: view === "diff" ? "value" : undefined }, false) },
+        v: { description: "show the key's versions", run: () => setQuery({ view: "versions" }, false) },
     });
     return html`<section class="card panel value">
         <header><h2 class="mono cut">${printable(name)}</h2>${found && html`<span class="soft number">${versionsOf(found)}</span>`}${found && found.state.bytes > READ_BYTES_MAX && html`<span class="soft">${bytes(found.state.bytes)}</span>`}
             ${view === "diff" && found?.mark && html`<${Changes} mark=${found.mark} />`}<span class="grow" />
             ${found?.state.json && html`<${CopyButton} text=${found.state.json}>Copy value<//>`}
-            <span class="segments" role="group" aria-label="What is shown">${Object.entries(VIEWS).map(([id, title]) => html`<button aria-pressed=${view === id} onClick=${() => setQuery({ view: id === "diff" ? undefined : id }, false)}>${title}</button>`)}</span></header>
+            <span class="segments" role="group" aria-label="View">${Object.entries(VIEWS).map(([id, title]) => html`<button aria-pressed=${view === id} onClick=${() => setQuery({ view: id === "diff" ? undefined : id }, false)}>${title}</button>`)}</span></header>
         ${view === "versions" ? html`<${Versions} key=${JSON.stringify([who, name, route.value.query.timeline, route.value.query.at])} who=${who} name=${name} at=${at} />` : html`<${Loaded} response=${response}>${(/** @type {KeyAtCommit} */ data) => html`<${Content} found=${data} who=${who} name=${name} isDiff=${view === "diff"} at=${at} />`}<//>`}
     </section>`;
 }
@@ -62,11 +62,11 @@ function Content({ found, who, name, isDiff, at }) {
     const { state, before, beforeVersion, mark, isChangedInRange } = found;
     const when = state.commitTs.toLocaleString("en");
     if (!state.exists && !(isDiff && mark)) {
-        return html`<${Empty}>${state.version > 0 ? `It was deleted, or its deadline came, at commit ${when}; its older versions are still there.` : "This key held nothing at this moment."}<//>`;
+        return html`<${Empty}>${state.version > 0 ? `This key was deleted or expired at commit ${when}. Its earlier versions are under Versions.` : "This key had no value at this commit."}<//>`;
     }
     if (isDiff && mark) {
         const isCompared = route.value.query.from !== undefined;
-        return html`${!isChangedInRange && before && html`<div class="note">Not changed ${isCompared ? "between the two moments" : "by the agent's last commit"}. This is what version ${state.version} changed, at commit ${when}.</div>`}${!before && beforeVersion > 0 && html`<div class="note">Retention has let version ${beforeVersion} go; this is all of version ${state.version}.</div>`}<${Lines} mark=${mark} isFolded=${true} />`;
+        return html`${!isChangedInRange && before && html`<div class="note">Not changed ${isCompared ? "between the two commits" : "by the agent's last commit"}. Showing the changes of version ${state.version}, from commit ${when}.</div>`}${!before && beforeVersion > 0 && html`<div class="note">Retention has erased version ${beforeVersion}. Showing all of version ${state.version}.</div>`}<${Lines} mark=${mark} isFolded=${true} />`;
     }
     return state.json ? html`<${Value} text=${state.json} />` : html`<${Large} who=${who} name=${name} state=${state} at=${at} />`;
 }
@@ -79,7 +79,7 @@ function Content({ found, who, name, isDiff, at }) {
 function Large({ who, name, state, at }) {
     const response = useRequest(JSON.stringify([who, name, at]), signal => valueStart(who, name, at, signal));
     const text = shell(...wordsOfWhole(who.agent, name, state.version));
-    return html`<div class="note row">This is how it begins. All ${bytes(state.bytes)}: <code class="cut">${text}</code> <${CopyButton} text=${text} /></div>
+    return html`<div class="note row">Showing the start of the value. All ${bytes(state.bytes)}: <code class="cut">${text}</code> <${CopyButton} text=${text} /></div>
         <${Loaded} response=${response}>${(/** @type {string} */ start) => html`<${ValueStart} text=${start} />`}<//>`;
 }
 
@@ -111,6 +111,6 @@ function Versions({ who, name, at }) {
             <td><button class="link number" onClick=${() => setQuery({ at: version.commitTs, view: undefined })}>${dateTime(Number(version.wallTimeMs), zone.value, now.value)}</button></td>
             <td class="soft cut">${printable(version.origin.actor)} ${labelsOf(version)}</td>
             <td class="mono cut">${version.exists ? briefStart(version, 120) : html`<span class="faint">${version.txnId === `expiry-${version.commitTs}` ? "expired" : "deleted"}</span>`}</td>
-            <td>${!isSystem && version.exists && (token || route.value.query.at || index > 0) && html`<${CopyButton} text=${shell("revert", [who.agent, name], { "to-version": version.version })}>Copy restore command<//>`}</td></tr>`)}</tbody></table>${data.versions.length === 0 && html`<${Empty}>No older version is kept.<//>`}
+            <td>${!isSystem && version.exists && (token || route.value.query.at || index > 0) && html`<${CopyButton} text=${shell("revert", [who.agent, name], { "to-version": version.version })}>Copy restore command<//>`}</td></tr>`)}</tbody></table>${data.versions.length === 0 && html`<${Empty}>No older versions are retained.<//>`}
         ${(token || data.nextPageToken) && html`<div class="steps">${token && html`<button class="button" onClick=${() => setToken("")}>Newest</button>`}<button class="button" disabled=${!data.nextPageToken} onClick=${() => setToken(data.nextPageToken)}>Older</button></div>`}</div>`}<//>`;
 }

@@ -66,12 +66,12 @@ export function Keys({ rows, chosen, filter, onFilter, changed, onEnd }) {
     useKeys({
         j: { description: "next key", run: () => step(1) },
         k: { description: "previous key", run: () => step(-1) },
-        x: { description: "only keys that changed, or all", run: toggle },
+        x: { description: "show only changed keys, or all", run: toggle },
     });
     return html`<section class="card panel keys">
-        <header><h2>Keys</h2>${changed && html`<button class="chip" aria-pressed=${isOnlyChanged} title="Only these (x)" onClick=${toggle}>${changed} changed</button>`}<span class="grow" />
+        <header><h2>Keys</h2>${changed && html`<button class="chip" aria-pressed=${isOnlyChanged} title="Show only changed keys (x)" onClick=${toggle}>${changed} changed</button>`}<span class="grow" />
             <${Prefix} names="keys" onType=${onFilter} /></header>
         <${List} label="Keys" count=${shown.length} height=${ROW_PX} chosen=${index} onEnd=${isOnlyChanged ? undefined : onEnd} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at].name} row=${shown[at]} isChosen=${at === index} />`} />
-        ${shown.length === 0 && html`<${Empty}>${isOnlyChanged ? "No key changed." : filter ? html`No key begins with “${printable(filter)}”.` : "No key held a value at this moment."}<//>`}
+        ${shown.length === 0 && html`<${Empty}>${isOnlyChanged ? "No key changed." : filter ? html`No key starts with “${printable(filter)}”.` : "No key had a value at this commit."}<//>`}
     </section>`;
 }

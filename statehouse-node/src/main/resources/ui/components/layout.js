@@ -46,7 +46,7 @@ function Health() {
     const state = !leader ? "bad" : healthy < all.length ? "warn" : "";
     return html`<a class="health" href=${to}>
         <span class=${`dot ${state}`} /><span>${healthy} of ${plural(all.length, "node")}</span>
-        <span class="faint number">${leader ? `${leader} leads` : "no leader"}</span>
+        <span class="faint number">${leader ? `leader ${leader}` : "no leader"}</span>
     </a>`;
 }
 
@@ -57,13 +57,13 @@ function Banners() {
     const others = members.filter(member => member.nodeId !== nodeId && isReachable(member.httpAddress, addresses, location.host));
     if (since) {
         return html`<div class="banner bad" role="alert">
-            This node has not answered since ${dateTime(since, zone.value, Date.now())}; what is shown is from then.
-            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/${route.value.page}${location.search}`}>Go on with ${member.nodeId}</a>`)}
+            This node has not responded since ${dateTime(since, zone.value, Date.now())}. The data shown may be out of date.
+            ${others.map(member => html` <a target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/${route.value.page}${location.search}`}>Switch to ${member.nodeId}</a>`)}
         </div>`;
     }
     const applied = members.find(member => member.nodeId === nodeId)?.status?.appliedCommitTs;
     return isLeaderless.value
-        ? html`<div class="banner" role="status">No leader: ${nodeId || "this node"} answers alone${applied && `, as of commit ${Number(applied).toLocaleString("en")}`}. That may be old.</div>`
+        ? html`<div class="banner" role="status">No leader: ${nodeId || "this node"} is serving local reads${applied && `, as of commit ${Number(applied).toLocaleString("en")}`}. They may be stale.</div>`
         : null;
 }
 
@@ -97,8 +97,8 @@ function Help({ close = () => {} }) {
     const known = new Map(bound.value.toReversed().flatMap(keys => Object.entries(keys).map(([key, { description }]) => [key, description])));
     const dialog = useRef(/** @type {any} */ (null));
     useEffect(() => dialog.current.showModal(), []);
-    return html`<dialog ref=${dialog} onClose=${close} aria-label="Keys">
-        <h2>Keys</h2>
+    return html`<dialog ref=${dialog} onClose=${close} aria-label="Keyboard shortcuts">
+        <h2>Keyboard shortcuts</h2>
         <dl>${[...known].map(([key, description]) => html`<dt><kbd>${key.replace("ArrowLeft", "←").replace("ArrowRight", "→")}</kbd></dt><dd>${description}</dd>`)}</dl>
         <button class="button" autofocus onClick=${() => dialog.current.close()}>Close</button>
     </dialog>`;
@@ -125,7 +125,7 @@ export function Layout({ title, head, words, link, children }) {
         document.documentElement.style.colorScheme = theme.value || "light dark";
     }, [theme.value]);
     useKeys({
-        "?": { description: "show these keys", run: () => setHelpOpen(true) },
+        "?": { description: "show keyboard shortcuts", run: () => setHelpOpen(true) },
         ...(address && { y: { description: "copy the link to this view", run: () => copy(address) } }),
     });
     return html`<div class="page">
@@ -134,15 +134,15 @@ export function Layout({ title, head, words, link, children }) {
             <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${href(String(page), { ns })} aria-current=${own.includes(route.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
             <${Search} />
             <${Health} />
-            <button class="icon" onClick=${switchZone} title="Times in UTC, or local">${zone.value === "UTC" ? "UTC" : "local"}</button>
-            <button class="icon" onClick=${switchTheme} aria-label="Light or dark"><svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="5" /><path class="full" d="M8 3a5 5 0 0 1 0 10z" /></svg></button>
-            <button class="icon" onClick=${() => setHelpOpen(true)} aria-label="Keys">?</button>
-            ${caller.value?.asksForTokens === false && html`<a class="icon" href=${href("cluster", { ns })} aria-label="No tokens are asked for" title="This node asks for no tokens: everybody who reaches this port sees everything"><${Icon} d="M4 7.5h8v5.5H4zM5.7 7.5V5a2.3 2.3 0 0 1 4.5-.7" /></a>`}
+            <button class="icon" onClick=${switchZone} title="Switch between UTC and local time">${zone.value === "UTC" ? "UTC" : "local"}</button>
+            <button class="icon" onClick=${switchTheme} aria-label="Switch theme"><svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="5" /><path class="full" d="M8 3a5 5 0 0 1 0 10z" /></svg></button>
+            <button class="icon" onClick=${() => setHelpOpen(true)} aria-label="Keyboard shortcuts">?</button>
+            ${caller.value?.asksForTokens === false && html`<a class="icon" href=${href("cluster", { ns })} aria-label="Authentication is off" title="Authentication is off: anyone who can reach this port has full access"><${Icon} d="M4 7.5h8v5.5H4zM5.7 7.5V5a2.3 2.3 0 0 1 4.5-.7" /></a>`}
             ${token.value && html`<button class="icon" onClick=${signOut} title=${`Signed in as ${caller.value?.token?.name ?? "unknown"}`}>Sign out</button>`}
         </header>
         <${Banners} />
         ${(head || address) &&
-        html`<div class="head">${head}${ON_TIMELINES.test(route.value.page) && html`<${OnTimeline} />`}<span class="grow" />${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link to this view<//>`}</div>`}
+        html`<div class="head">${head}${ON_TIMELINES.test(route.value.page) && html`<${OnTimeline} />`}<span class="grow" />${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link<//>`}</div>`}
         <main class="main">${children}</main>
         <${CopyFallback} />
         ${words ? html`<${CommandLine} asked=${words} />` : html`<footer />`}

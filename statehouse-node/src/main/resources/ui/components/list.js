@@ -75,9 +75,9 @@ export function useRows(name, count) {
  */
 export function Prefix({ names, onType }) {
     const input = useRef(/** @type {any} */ (null));
-    const description = `filter ${names} by how they begin`;
+    const description = `filter ${names} by prefix`;
     useKeys({ f: { description, run: () => input.current.focus() } });
-    return html`<input class="filter" ref=${input} value=${route.value.query.prefix ?? ""} placeholder="Begins with" aria-label=${description} onInput=${(/** @type {any} */ event) => (onType(), setQuery({ prefix: event.currentTarget.value }, false))} onKeyDown=${(/** @type {any} */ event) => (event.key === "Escape" || event.key === "Enter") && event.currentTarget.blur()} /><kbd>f</kbd>`;
+    return html`<input class="filter" ref=${input} value=${route.value.query.prefix ?? ""} placeholder="Prefix" aria-label=${description} onInput=${(/** @type {any} */ event) => (onType(), setQuery({ prefix: event.currentTarget.value }, false))} onKeyDown=${(/** @type {any} */ event) => (event.key === "Escape" || event.key === "Enter") && event.currentTarget.blur()} /><kbd>f</kbd>`;
 }
 
 /**

@@ -39,11 +39,11 @@ const keyAt = (ref, at, from) => href("agent", { ns: ref.namespace, agent: ref.a
 function describeSource(source, event) {
     const late = lateness(source, event);
     if (late !== 0) {
-        const what = source.next.exists ? `v${Number(source.ref.version) + 1} came` : "was deleted";
+        const what = source.next.exists ? `v${Number(source.ref.version) + 1} was written` : "was deleted";
         return late > 0 ? `${what} ${duration(late)} later` : `${what} ${duration(-late)} before`;
     }
     if (Number(source.ref.version) === 0) {
-        return "had never been written";
+        return "did not exist";
     }
     return source.made ? `${duration(Number(event.wallTimeMs) - Number(source.made.wallTimeMs))} old` : "erased by retention";
 }
@@ -81,7 +81,7 @@ function Self({ event, name, version }) {
     const labels = labelsOf(event);
     const actor = event.origin?.actor;
     return html`<div class="node self"><b class="mono cut">${printable(name)}</b><span class="mono faint">${version}</span>
-        <small class="cut">${actor ? `by ${printable(actor)}` : event.operations[0]?.expired ? "its deadline had come" : "no actor recorded"}${labels && `, ${labels}`}</small>
+        <small class="cut">${actor ? `by ${printable(actor)}` : event.operations[0]?.expired ? "expired by its TTL" : "no actor recorded"}${labels && `, ${labels}`}</small>
         <small class="mono faint cut">txn ${printable(event.txnId)}</small></div>`;
 }
 
@@ -100,7 +100,7 @@ function Lines({ explained, width, height }) {
     </svg>`;
 }
 
-const Unrecorded = () => html`<p class="faint">No reads were recorded. <code class="mono">transact</code> of the clients records them; a plain commit lists them in <code class="mono">read_set</code>.</p>`;
+const Unrecorded = () => html`<p class="faint">No reads were recorded. The clients' <code class="mono">transact</code> records them automatically; a plain commit can list them in <code class="mono">read_set</code>.</p>`;
 
 /**
  * @param {{ explained: Explained, name: string, version: string }} props
@@ -110,9 +110,9 @@ function Graph({ explained, name, version }) {
     const { event, sources, readers } = explained;
     return html`<div class="graph" ref=${ref}>
         ${width >= LINES_MIN_PX && html`<${Lines} explained=${explained} width=${width} height=${height} />`}
-        <div class="stack" aria-label="Had read">${sources.map(source => html`<${SourceNode} source=${source} event=${event} />`)}${sources.length === 0 && html`<${Unrecorded} />`}</div>
+        <div class="stack" role="group" aria-label="Read">${sources.map(source => html`<${SourceNode} source=${source} event=${event} />`)}${sources.length === 0 && html`<${Unrecorded} />`}</div>
         <div class="stack"><${Self} event=${event} name=${name} version=${version} /></div>
-        <div class="stack" aria-label="Read later by">${readers.map(reader => html`<${ReaderNode} reader=${reader} event=${event} />`)}${readers.length === 0 && html`<p class="faint">No later transaction recorded a read of it.</p>`}</div>
+        <div class="stack" role="group" aria-label="Read later by">${readers.map(reader => html`<${ReaderNode} reader=${reader} event=${event} />`)}${readers.length === 0 && html`<p class="faint">No later transaction recorded reading this.</p>`}</div>
     </div>`;
 }
 
@@ -141,8 +141,8 @@ export function Provenance({ subject, name = "", most = 3, isWhole = false }) {
     const known = response.data;
     const own = known?.event.operations.find((/** @type {any} */ operation) => operation.key === name) ?? known?.event.operations[0];
     return html`<section class="card panel why">
-        <header><h2>What it knew when it decided</h2>${known && warning(known)}<span class="grow" />
-            ${namespacesOf(caller.value?.token).length > 0 && html`<span class="faint">as far as your token grants it</span>`}
+        <header><h2>What this commit read</h2>${known && warning(known)}<span class="grow" />
+            ${namespacesOf(caller.value?.token).length > 0 && html`<span class="faint">limited to your token's namespaces</span>`}
             ${known?.sourceCount > most && html`<span class="faint">${most} of ${known.sourceCount} sources</span>`}
             ${known?.hasMoreReaders && html`<span class="faint">first ${known.readers.length} readers</span>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>

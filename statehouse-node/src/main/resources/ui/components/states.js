@@ -33,18 +33,18 @@ function sentence(problem) {
     const own = caller.value?.token;
     switch (kind) {
         case "PERMISSION_DENIED":
-            return `This needs ${details.role?.toLowerCase() ?? "a role"} in ${details.namespace ?? "some namespace"}; your token ${
+            return `This requires ${details.role?.toLowerCase() ?? "additional"} access to ${details.namespace ?? "some namespace"}; your token ${
                 own ? `${own.name} is ${grantsOf(own)}` : "does not grant it"
             }.`;
         case "COMPACTED":
-            return `Let go before commit ${Number(details.oldest_commit_ts).toLocaleString("en")}: this namespace keeps no older past.`;
+            return `History before commit ${Number(details.oldest_commit_ts).toLocaleString("en")} was erased by retention.`;
         case "FUTURE_POINT":
-            return `This has not happened yet; the latest commit is ${Number(details.latest_commit_ts).toLocaleString("en")}.`;
+            return `This commit does not exist yet; the latest commit is ${Number(details.latest_commit_ts).toLocaleString("en")}.`;
         case "NOT_READY":
         case "NOT_LEADER":
-            return "There is no leader at the moment; this part cannot be answered without one.";
+            return "The cluster has no leader, and this request requires one.";
         case "UNREACHABLE":
-            return "This node does not answer.";
+            return "This node is not responding.";
         default:
             return message;
     }
@@ -66,13 +66,13 @@ export function ErrorState({ response }) {
     return html`<div class="trouble">
         <p role="alert">${sentence(problem)}</p>
         <div class="steps">
-            ${kind === "COMPACTED" && html`<button class="button" onClick=${() => setQuery({ at: details.oldest_commit_ts, from: undefined })}>Go to the oldest moment</button>`}
+            ${kind === "COMPACTED" && html`<button class="button" onClick=${() => setQuery({ at: details.oldest_commit_ts, from: undefined })}>Go to the oldest commit</button>`}
             ${kind === "FUTURE_POINT" && html`<button class="button" onClick=${() => setQuery({ at: undefined, from: undefined })}>Go to now</button>`}
             ${details.field === "timeline" && html`<button class="button" onClick=${() => setQuery({ timeline: undefined })}>Go to main</button>`}
             ${(kind === "PERMISSION_DENIED" || kind === "UNAUTHENTICATED") &&
             html`<button class="button" onClick=${signInAgain}>Sign in with another token</button>`}
-            ${retryAt > 0 && html`<span class="faint number">tries again in ${left} s</span>`}
-            ${!EXPLAINED.has(kind) && html`<button class="button" onClick=${retry}>Try now</button>`}
+            ${retryAt > 0 && html`<span class="faint number">retrying in ${left} s</span>`}
+            ${!EXPLAINED.has(kind) && html`<button class="button" onClick=${retry}>Retry now</button>`}
             ${trace && !EXPLAINED.has(kind) && html`<span class="faint mono cut">${kind} · trace ${trace}</span><${CopyButton} text=${`${kind}: ${problem.message} (trace ${trace})`} />`}
         </div>
     </div>`;

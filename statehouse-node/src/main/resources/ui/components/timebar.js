@@ -109,23 +109,23 @@ export function TimeBar({ ns, agent, at, from, newest, onDrag }) {
         }
     };
     useKeys({
-        ArrowLeft: { description: "the agent's commit before", run: () => step(-1) },
-        ArrowRight: { description: "the agent's commit after", run: () => step(1) },
-        m: { description: "compare other moments with this one", run: compare },
+        ArrowLeft: { description: "previous commit of the agent", run: () => step(-1) },
+        ArrowRight: { description: "next commit of the agent", run: () => step(1) },
+        m: { description: "compare with this commit", run: compare },
         n: { description: "back to now", run: back },
     });
     const titles = { hour: "Hour", day: "Day", week: "Week", all: "All" };
     return html`<section class=${`card time ${isPast ? "past" : ""}`} aria-label="Time">
         <div class="row">
-            <span class="step"><button aria-label="Commit before" onClick=${() => step(-1)}>‹</button><button aria-label="Commit after" disabled=${!isPast} onClick=${() => step(1)}>›</button></span>
+            <span class="step"><button aria-label="Previous commit" onClick=${() => step(-1)}>‹</button><button aria-label="Next commit" disabled=${!isPast} onClick=${() => step(1)}>›</button></span>
             <span class="moment number" aria-live="polite">${isPast ? (atMs ? dateTime(atMs, zone.value, now.value) : "") : "Now"}</span>
-            <span class="soft cut">${atMs ? `${ago(atMs, now.value)}, ` : ""}${isPast ? html`commit <span class="number">${at.toLocaleString("en")}</span>` : "drag along the bars to look back, or find a time such as 14:30"}${from !== undefined && html`, compared with <span class="number">${from.toLocaleString("en")}</span>`}</span>
+            <span class="soft cut">${atMs ? `${ago(atMs, now.value)}, ` : ""}${isPast ? html`commit <span class="number">${at.toLocaleString("en")}</span>` : "drag the bar to view the past, or search for a time such as 14:30"}${from !== undefined && html`, compared with <span class="number">${from.toLocaleString("en")}</span>`}</span>
             <span class="grow" />
-            <span class="segments" role="group" aria-label="How much time">${Object.entries(titles).map(([name, title]) => html`<button aria-pressed=${chosen === name} onClick=${() => setQuery({ span: name === "all" ? undefined : name }, false)}>${title}</button>`)}</span>
+            <span class="segments" role="group" aria-label="Time range">${Object.entries(titles).map(([name, title]) => html`<button aria-pressed=${chosen === name} onClick=${() => setQuery({ span: name === "all" ? undefined : name }, false)}>${title}</button>`)}</span>
             <button class="button" onClick=${compare}>Compare with this</button>
             <button class="button" disabled=${!isPast && from === undefined} onClick=${back}><${Icon} d="M4 4l4 4-4 4M12 3.5v9" />Back to now</button>
         </div>
-        <div ref=${ref} class="rail-box" aria-busy=${response.isStale}>${response.problem && !response.data && html`<span class="faint">no commits can be counted: ${response.problem.message}</span>`}${width > 0 && response.data && html`<${Drawing} ...${{ ns, agent, width, at, from, atMs, fromMs, onDrag }} data=${response.data} isAll=${!part} spans=${spans} />`}</div>
+        <div ref=${ref} class="rail-box" aria-busy=${response.isStale}>${response.problem && !response.data && html`<span class="faint">Cannot load the commit history: ${response.problem.message}</span>`}${width > 0 && response.data && html`<${Drawing} ...${{ ns, agent, width, at, from, atMs, fromMs, onDrag }} data=${response.data} isAll=${!part} spans=${spans} />`}</div>
     </section>`;
 }
 
@@ -215,7 +215,7 @@ function Drawing({ ns, agent, data, width, spans, isAll, at, from, atMs, fromMs,
         const left = Math.round(middle - ((middle - start) / (end - start)) * length);
         setQuery({ span: `${left}-${Math.round(left + length)}` }, false);
     };
-    return html`<svg class="rail" ref=${svg} width=${width} height="72" role="slider" tabindex="0" aria-label="Moment" aria-valuemin=${data.floorTs} aria-valuemax=${data.readTs} aria-valuenow=${at ?? data.readTs} aria-valuetext=${at === undefined ? "now" : `commit ${at}`}
+    return html`<svg class="rail" ref=${svg} width=${width} height="72" role="slider" tabindex="0" aria-label="Point in history" aria-valuemin=${data.floorTs} aria-valuemax=${data.readTs} aria-valuenow=${at ?? data.readTs} aria-valuetext=${at === undefined ? "now" : `commit ${at}`}
         onPointerDown=${down} onPointerMove=${(/** @type {PointerEvent} */ event) => drag && move(event, drag.name)} onPointerUp=${up} onPointerCancel=${() => (setDrag(null), onDrag(null))} onWheel=${zoom}>
         <defs><pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0 0v6" /></pattern></defs>
         ${floor > start && html`<rect class="gone" x="0" y=${TOP} width=${Math.min(width, x(floor))} height=${BASE - TOP} /><text x="0" y="69">erased before ${Number(data.floorTs).toLocaleString("en")}</text>`}

@@ -54,7 +54,7 @@ export function Value({ text }) {
  */
 export function ValueStart({ text }) {
     const lines = useMemo(() => text.match(LINE) ?? [], [text]);
-    return html`<${List} kind="lines" label="How the value begins" count=${lines.length} height=${LINE_PX} row=${(/** @type {number} */ index) => html`<div class="line" role="listitem" key=${index}><i /><code>${printable(lines[index])}</code></div>`} />`;
+    return html`<${List} kind="lines" label="Start of the value" count=${lines.length} height=${LINE_PX} row=${(/** @type {number} */ index) => html`<div class="line" role="listitem" key=${index}><i /><code>${printable(lines[index])}</code></div>`} />`;
 }
 
 /** @param {{ text: string, name: string }} props */
@@ -78,7 +78,7 @@ export function Download({ text, name }) {
  */
 export function Box({ text, name }) {
     if (text === undefined || text === "null") {
-        return html`<p class="faint">nothing</p>`;
+        return html`<p class="faint">None</p>`;
     }
     const isLarge = !isShownWhole(text);
     const lines = isLarge ? [] : rows(unchanged(parseValue(text)), false, SHOWN_CHARS);

@@ -90,14 +90,14 @@ export function Agent({ query }) {
     const subject = shown.version > 0 ? { version: { namespace: who.ns, agentId: who.agent, key: shown.name, version: String(shown.version) } } : null;
     const rail = html`<${TimeBar} ns=${who.ns} agent=${who.agent} at=${query.at ? Number(query.at) : undefined} from=${query.from ? Number(query.from) : undefined} newest=${newest} onDrag=${setPreview} />`;
     if (failed || isNothing || !last.data) {
-        return html`<${Layout} ...${frame}>${rail}<section class="card panel">${failed ? html`<${ErrorState} response=${failed} />` : isNothing ? html`<${Empty}>Nothing was written to this agent until this moment.<//>` : html`<${Loading} />`}</section><//>`;
+        return html`<${Layout} ...${frame}>${rail}<section class="card panel">${failed ? html`<${ErrorState} response=${failed} />` : isNothing ? html`<${Empty}>This agent had no writes up to this commit.<//>` : html`<${Loading} />`}</section><//>`;
     }
     const count = isKnown || changes.size > 0 ? `${changes.size}${changed.data?.hasMore ? "+" : ""}` : "";
     return html`<${Layout} ...${frame}>${rail}
         <div class="agent" aria-busy=${[last, keys, changed, key].some(response => response.isStale)}>
             <${Keys} rows=${rows} chosen=${name} filter=${prefix} onFilter=${() => setPages(1)} changed=${count} onEnd=${more} />
             <div class="right">
-                ${name ? html`<${Key} who=${who} name=${name} response=${key} view=${view} at=${shownAt} />` : html`<section class="card panel"><${Empty}>Choose a key to see what it held.<//></section>`}
+                ${name ? html`<${Key} who=${who} name=${name} response=${key} view=${view} at=${shownAt} />` : html`<section class="card panel"><${Empty}>Select a key to see its value.<//></section>`}
                 <${Provenance} subject=${subject} name=${shown.name} />
             </div>
         </div><//>`;
@@ -114,7 +114,7 @@ function Facts({ who, keys, newest, last, at }) {
     const all = useActivity({ namespace: who.ns, agentId: who.agent }, newest);
     const span = all.data?.spans[0];
     return html`<div class="facts">${keys && last && html`<${Count} text=${plural(keys.items.length, "key", keys.hasMore)} />`}
-        ${span && html`<a class="link" title="All that it did" href=${href("live", { ns: who.ns, agent: who.agent, until: at })}><${Count} text=${commitsOf([span])} /></a><span>last written ${ago(Number(span.lastTimeMs), now.value)}</span>`}</div>`;
+        ${span && html`<a class="link" title="Show its commits" href=${href("live", { ns: who.ns, agent: who.agent, until: at })}><${Count} text=${commitsOf([span])} /></a><span>last written ${ago(Number(span.lastTimeMs), now.value)}</span>`}</div>`;
 }
 
 /**
@@ -132,14 +132,14 @@ function useStepsOfKey({ ns, agent }, { name: key, version }) {
         }
     };
     useKeys({
-        "Shift+ArrowLeft": { description: "the key's version before", run: () => step(-1) },
-        "Shift+ArrowRight": { description: "the key's version after", run: () => step(1) },
+        "Shift+ArrowLeft": { description: "previous version of the key", run: () => step(-1) },
+        "Shift+ArrowRight": { description: "next version of the key", run: () => step(1) },
     });
 }
 
 /** @param {{ who: AgentRef }} props */
 const Nothing = ({ who }) =>
-    html`<${Empty}>Nothing was ever written to an agent of this name in ${printable(who.ns)}. <a class="button" href=${href("agents", { ns: who.ns })}>All agents</a><//>`;
+    html`<${Empty}>There is no agent with this name in ${printable(who.ns)}. <a class="button" href=${href("agents", { ns: who.ns })}>All agents</a><//>`;
 
 /**
  * Returns the shell command that shows the same data.

@@ -74,7 +74,7 @@ function Latest({ ns }) {
     if (!response.data?.length) {
         return null;
     }
-    return html`<section class="card panel latest"><header><h2>Written to last</h2></header>
+    return html`<section class="card panel latest"><header><h2>Recently updated</h2></header>
         <ul>${response.data.map((/** @type {any} */ last) => html`<li><a href=${href("agent", { ns, agent: last.id, key: last.key })}><span class="mono cut">${printable(last.id)}</span><span class="mono cut soft">${printable(last.key)}</span><${Ago} ms=${last.ms} /></a></li>`)}</ul></section>`;
 }
 
@@ -85,10 +85,10 @@ function First({ ns, choice }) {
         return html`<${Loading} />`;
     }
     if (kept.data?.agentIds.length > 0) {
-        return html`<${Empty}><p>In ${printable(ns)} there is only what Statehouse keeps for agents, such as sessions and leases.</p>${choice}<//>`;
+        return html`<${Empty}><p>Namespace ${printable(ns)} has only system agents, which store data such as sessions and leases.</p>${choice}<//>`;
     }
     return html`<${Empty}>
-        <p>No agent has written anything in ${printable(ns)} yet. This makes a first one:</p>
+        <p>No agents in ${printable(ns)} yet. Writing a key creates one:</p>
         <${CodeBlock} text=${shell("put", ["ada", "plan", '{"goal": "book a flight"}'])} /><//>`;
 }
 
@@ -107,13 +107,13 @@ export function Agents({ query }) {
     const index = useRows("agent", shown.length);
     const head = html`<h1>Agents</h1><${Namespaces} value=${ns} />
         <label class="pick"><${Prefix} names="agents" onType=${() => setPages(1)} /></label>`;
-    const choice = html`<label class="check"><input type="checkbox" checked=${showsSystem} onChange=${() => setQuery({ kept: showsSystem ? undefined : "yes" }, false)} /> with what Statehouse keeps for agents</label>`;
+    const choice = html`<label class="check"><input type="checkbox" checked=${showsSystem} onChange=${() => setQuery({ kept: showsSystem ? undefined : "yes" }, false)} /> Show system agents</label>`;
     return html`<${Layout} title="Agents" head=${head} words=${["agents", [], { prefix, all: showsSystem }]}>
         <div class="agents">
             <${Loaded} response=${response}>${() =>
                 shown.length === 0
                     ? prefix
-                        ? html`<${Empty}>No agent begins with “${printable(prefix)}”.<//>`
+                        ? html`<${Empty}>No agent starts with “${printable(prefix)}”.<//>`
                         : html`<${First} ns=${ns} choice=${choice} />`
                     : html`<section class="card panel"><header><h2>${plural(shown.length, "agent", response.data.hasMore)}</h2><span class="grow" />${choice}</header>
                         <div class="row-agent names" aria-hidden="true"><span>Agent</span><span>Commits over time</span><span /><span>Last written</span></div>

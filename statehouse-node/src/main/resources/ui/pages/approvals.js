@@ -68,7 +68,7 @@ function Approval({ approval }) {
         ? html`<${CopyButton} text=${deciding(approval, "approve")}>Copy the command that approves<//>`
         : html`<${CopyButton} text=${shell("approval show", [id])}>Copy the command that shows all arguments<//>`;
     return html`<section class="card panel"><header><h2 class="mono whole">${printable(action)}</h2><span class=${`chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (status)]}`}>${status === "pending" ? "waits" : status}</span><span class="soft cut">${printable(id)}</span>
-            <span class="grow" />${isOpen && html`<span class="soft">${left > 0 ? `ends in ${duration(left)}` : "about to end"}</span>`}</header>
+            <span class="grow" />${isOpen && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
         <div class="ask"><p>${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${reason && `: ${printable(reason)}`}</p>
             <${Source} timeline=${approval.timeline} session=${approval.session} />
             <${Box} text=${approval.arguments} name=${action} />

@@ -46,7 +46,7 @@ function Amount({ budget, unit }) {
     }
     const used = Number(spent[unit] ?? 0) + Number(reserved[unit] ?? 0);
     return html`<td class="number"><b>${digits(spent[unit] ?? 0)}</b> of ${digits(limit)} <meter min="0" max=${Number(limit) || 1} high=${Number(limit) * 0.8} optimum="0" value=${used} aria-hidden="true" />
-        ${isSome(reserved[unit]) && html`<div class="soft">${digits(reserved[unit])} reserved</div>`}${Number(left[unit]) <= 0 && html` <span class="chip minus">nothing left</span>`}</td>`;
+        ${isSome(reserved[unit]) && html`<div class="soft">${digits(reserved[unit])} reserved</div>`}${Number(left[unit]) <= 0 && html` <span class="chip minus">exhausted</span>`}</td>`;
 }
 
 /**
@@ -60,10 +60,10 @@ const setting = ({ budget, period, limits }) =>
 /** @param {{ ns: string, budgets: any[] }} props */
 const Table = ({ ns, budgets }) => html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Budget</th><th>Per</th>${UNITS.map(unit => html`<th>${unit}</th>`)}<th /></tr></thead>
     <tbody>${budgets.map(budget => html`<tr key=${budget.budget + budget.period}><td><${Subject} ns=${ns} subject=${budget.budget} /></td><td>${budget.period} <span class="faint">${budget.period === "total" ? "" : budget.span}</span></td>
-        ${UNITS.map(unit => html`<${Amount} budget=${budget} unit=${unit} />`)}<td><${CopyButton} text=${setting(budget)}>Copy the command that sets it<//></td></tr>`)}</tbody></table></div></section>`;
+        ${UNITS.map(unit => html`<${Amount} budget=${budget} unit=${unit} />`)}<td><${CopyButton} text=${setting(budget)}>Copy set command<//></td></tr>`)}</tbody></table></div></section>`;
 
 /** @param {{ ns: string }} props */
-const First = ({ ns }) => html`<${Empty}><p>No budget is set in ${printable(ns)}: agents may spend without a limit. An operator sets one like this:</p>
+const First = ({ ns }) => html`<${Empty}><p>Namespace ${printable(ns)} has no budgets, so spending is unlimited. An operator can set one:</p>
     <${CodeBlock} text=${shell("budget set", ["namespace"], { per: "month", money: "500" })} /><//>`;
 
 /** @param {{ name: "from" | "to", value: string | undefined }} props */
@@ -75,11 +75,11 @@ function Usage({ ns, by }) {
     const response = useQuery(ns, "budget.usage", { by: [by], from, to }, USAGE_MS);
     const ordered = (/** @type {any[]} */ sums) =>
         by === "day" ? sums.toReversed() : sums.toSorted((one, other) => Number(other.money) - Number(one.money) || Number(other.tokens) - Number(one.tokens));
-    return html`<section class="card panel"><header><h2>Spent on days in UTC</h2><${Day} name="from" value=${from} /><${Day} name="to" value=${to} /><span class="segments" role="group" aria-label="Told apart by">${Object.entries(GROUPS).map(([id, title]) => html`<button aria-pressed=${by === id} onClick=${() => setQuery({ by: id === "agent" ? undefined : id }, false)}>${title}</button>`)}</span><span class="grow" /><${CopyButton} text=${shell("budget usage", [], { by, from, to })}>Copy command<//></header>
+    return html`<section class="card panel"><header><h2>Spending (UTC days)</h2><${Day} name="from" value=${from} /><${Day} name="to" value=${to} /><span class="segments" role="group" aria-label="Group by">${Object.entries(GROUPS).map(([id, title]) => html`<button aria-pressed=${by === id} onClick=${() => setQuery({ by: id === "agent" ? undefined : id }, false)}>${title}</button>`)}</span><span class="grow" /><${CopyButton} text=${shell("budget usage", [], { by, from, to })}>Copy command<//></header>
         <${Loaded} response=${response}>${(/** @type {any[]} */ sums) =>
             sums.length === 0
-                ? html`<${Empty}>Nothing was charged. An agent's spending is known when it settles what it has reserved: <code class="mono">budget.reserve</code>, <code class="mono">budget.settle</code>.<//>`
-                : html`<div class="scroll"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">not said</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command tells all.</p>`}</div>`}<//></section>`;
+                ? html`<${Empty}>Nothing was charged in this period. Agents record spending with <code class="mono">budget.reserve</code> and <code class="mono">budget.settle</code>.<//>`
+                : html`<div class="scroll"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">unspecified</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command lists all of them.</p>`}</div>`}<//></section>`;
 }
 
 /** @param {{ query: Record<string, string> }} props */

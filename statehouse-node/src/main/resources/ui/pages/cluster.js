@@ -24,7 +24,7 @@ const LOST = /^cannot reach |^no answer within |: UNAVAILABLE\b/;
 /** @param {any} member a MemberReport */
 function advice(member) {
     if (isOlderRelease(member)) {
-        return "answers; its release is too old to tell more here";
+        return "responding; its release is too old to report its status";
     }
     return !member.status && LOST.test(member.problem)
         ? `${member.problem}. Start it; if its disk is lost: ${shell("cluster replace", [member.nodeId])}`
@@ -34,14 +34,14 @@ function advice(member) {
 /** @param {{ member: any, lag: string | undefined, here: boolean, isLinked: boolean }} props */
 function Row({ member, lag, here, isLinked }) {
     const { status } = member;
-    return html`<tr><td><span class=${`dot ${isHealthy(member) ? "" : "bad"}`} /> <b>${member.nodeId}</b>${here && html` <span class="faint">this one</span>`}</td>
-        <td>${status ? status.role.replace("MEMBER_ROLE_", "").toLowerCase() : isOlderRelease(member) ? "" : "silent"}</td>
+    return html`<tr><td><span class=${`dot ${isHealthy(member) ? "" : "bad"}`} /> <b>${member.nodeId}</b>${here && html` <span class="faint">this node</span>`}</td>
+        <td>${status ? status.role.replace("MEMBER_ROLE_", "").toLowerCase() : isOlderRelease(member) ? "" : "unreachable"}</td>
         <td class="number">${status ? Number(status.appliedCommitTs).toLocaleString("en") : ""}</td>
         <td class="number">${lag === undefined ? "" : `${Number(lag).toLocaleString("en")} entries`}</td>
         <td>${status?.version ?? ""}</td>
         <td class="mono">${member.httpAddress && (here || !isLinked ? member.httpAddress : html`<a class="link" target="_self" href=${`${location.protocol}//${member.httpAddress}/ui/cluster`}>${member.httpAddress}</a>`)}</td>
-        <td class="soft long">${printable(member.problem ? advice(member) : "serves")}</td>
-        <td>${isOperator() && status?.role === "MEMBER_ROLE_FOLLOWER" && html`<${CopyButton} text=${shell("cluster transfer", [member.nodeId])}>Copy the command that makes it lead<//>`}</td></tr>`;
+        <td class="soft long">${printable(member.problem ? advice(member) : "healthy")}</td>
+        <td>${isOperator() && status?.role === "MEMBER_ROLE_FOLLOWER" && html`<${CopyButton} text=${shell("cluster transfer", [member.nodeId])}>Copy transfer command<//>`}</td></tr>`;
 }
 
 /** Whether the caller is an operator of all namespaces. */
@@ -52,15 +52,15 @@ const isOperator = () =>
 function ThisNode() {
     const response = useCall("examine", isOperator() ? {} : null, LIVE_MS);
     if (!isOperator()) {
-        return html`<section class="card panel"><header><h2>This node</h2></header><p class="note">Disk, clock and certificates are shown to an operator of all namespaces.</p></section>`;
+        return html`<section class="card panel"><header><h2>This node</h2></header><p class="note">Disk, clock and certificates are visible only to an operator of all namespaces.</p></section>`;
     }
     return html`<section class="card panel"><header><h2>This node</h2></header><${Loaded} response=${response}>${(/** @type {any} */ node) => {
         const off = Number(node.clockUnixMillis) - Date.now();
         const total = Number(node.diskTotalBytes);
         return html`<dl class="facts-list">
-            <dt>Disk</dt><dd>${total ? `${(Number(node.diskFreeBytes) / GIB).toFixed(1)} of ${(total / GIB).toFixed(1)} GiB free; below ${(Number(node.diskReserveBytes) / GIB).toFixed(1)} GiB only deletes are taken` : "none: everything is in memory"}</dd>
-            <dt>Clock</dt><dd>${Math.abs(off) < CLOCK_MS ? "agrees with this browser's" : `${duration(Math.abs(off))} ${off > 0 ? "ahead of" : "behind"} this browser's`}</dd>
-            ${node.certificates.map((/** @type {any} */ certificate) => html`<dt>${certificate.name}</dt><dd>${Number(certificate.validUntilUnixMillis) ? `valid until ${date(Number(certificate.validUntilUnixMillis), zone.value)}` : "cannot be read any more"}</dd>`)}</dl>`;
+            <dt>Disk</dt><dd>${total ? `${(Number(node.diskFreeBytes) / GIB).toFixed(1)} of ${(total / GIB).toFixed(1)} GiB free; below ${(Number(node.diskReserveBytes) / GIB).toFixed(1)} GiB only deletes are accepted` : "none; this node runs in memory"}</dd>
+            <dt>Clock</dt><dd>${Math.abs(off) < CLOCK_MS ? "in sync with this browser's" : `${duration(Math.abs(off))} ${off > 0 ? "ahead of" : "behind"} this browser's`}</dd>
+            ${node.certificates.map((/** @type {any} */ certificate) => html`<dt>${certificate.name}</dt><dd>${Number(certificate.validUntilUnixMillis) ? `valid until ${date(Number(certificate.validUntilUnixMillis), zone.value)}` : "unreadable"}</dd>`)}</dl>`;
     }}<//></section>`;
 }
 
@@ -68,7 +68,7 @@ function ThisNode() {
 function Caller() {
     const { asksForTokens, token } = caller.value ?? {};
     if (asksForTokens === false) {
-        return html`<p class="soft">This node asks for no tokens: everybody who reaches this port sees everything. <code class="mono">--auth</code> changes that.</p>`;
+        return html`<p class="soft">Authentication is off: anyone who can reach this port has full access. Start the nodes with <code class="mono">--auth</code> to require tokens.</p>`;
     }
     const ends = Number(token?.expiresTimeMs);
     return token && html`<p class="soft">You are signed in as <b>${token.name}</b>: ${grantsOf(token)}${ends > 0 && `, for another ${duration(ends - Date.now())}`}.</p>`;
@@ -82,7 +82,7 @@ export function Cluster() {
             const leader = members.find((/** @type {any} */ member) => member.nodeId === leaderOf(members));
             const healthy = members.filter(isHealthy).length;
             const lagOf = (/** @type {any} */ member) => leader?.status?.members.find((/** @type {any} */ one) => one.nodeId === member.nodeId)?.lagEntries;
-            return html`<p>${leader ? html`<span class="chip plus">${leader.nodeId} leads</span>` : html`<span class="chip minus">no leader</span> Writes wait until a majority of the members reach each other.`} ${healthy} of ${plural(members.length, "member")} ${healthy === 1 ? "answers" : "answer"}.</p>
-                <section class="card panel"><div class="scroll"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Behind</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
+            return html`<p>${leader ? html`<span class="chip plus">leader ${leader.nodeId}</span>` : html`<span class="chip minus">no leader</span> Writes are blocked until a majority of members can reach each other.`} ${healthy} of ${plural(members.length, "member")} responding.</p>
+                <section class="card panel"><div class="scroll"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Lag</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
         }}<//><${ThisNode} /><${Caller} /></div><//>`;
 }

@@ -31,7 +31,7 @@ function Row({ ns, lease }) {
     const left = Date.parse(lease.expires_at) - now.value - aheadMs.value;
     return html`<tr><td class="mono"><a href=${href("agent", { ns, agent: AGENT, key: `token/${lease.resource}` })}>${printable(lease.resource)}</a></td>
         <td>${printable(lease.holder)}</td><td class="number">${String(lease.token)}</td>
-        <td><span class=${left < SOON_MS ? "chip past" : "soft"}>${left > 0 ? `ends in ${duration(left)}` : "about to end"}</span></td>
+        <td><span class=${left < SOON_MS ? "chip past" : "soft"}>${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span></td>
         <td>${String(lease.waiting)} <span class="soft">${(lease.queue ?? []).map(printable).join(", ")}</span></td></tr>`;
 }
 
@@ -42,6 +42,6 @@ export function Leases({ query }) {
     return html`<${Layout} title="Leases" head=${html`<h1>Leases</h1><${Namespaces} value=${ns} />`} words=${["leases"]}>
         <${Loaded} response=${response}>${(/** @type {any} */ { leases, hasMore }) =>
             leases.length === 0
-                ? html`<${Empty}>No leases are held in ${printable(ns)}. An agent takes one by <code class="mono">lease.acquire</code>.<//>`
-                : html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Resource</th><th>Held by</th><th>Token</th><th>Until</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">The first ${SHOWN_MAX}; there are more.</p>`}</div></section>`}<//><//>`;
+                ? html`<${Empty}>No leases are held in ${printable(ns)}. An agent acquires one with <code class="mono">lease.acquire</code>.<//>`
+                : html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Resource</th><th>Holder</th><th>Fencing token</th><th>Expiry</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">Showing the first ${SHOWN_MAX}.</p>`}</div></section>`}<//><//>`;
 }

@@ -155,11 +155,11 @@ function Row({ row, ns }) {
  */
 function nothing(until, before) {
     if (before > 0) {
-        return `Since commit ${before.toLocaleString("en")} nothing that matches was committed${until ? " until then" : ""}. “Earlier” looks further back.`;
+        return `No matching commits after commit ${before.toLocaleString("en")}${until ? " up to this point" : ""}. Select “Earlier” to search further back.`;
     }
     return until
-        ? "Nothing that matches was committed until then."
-        : "Quiet: nothing that matches was committed yet. The number above moves on while the node is heard.";
+        ? "No matching commits up to this point."
+        : "No matching commits yet. New ones appear here as they happen.";
 }
 
 /** @param {{ query: Record<string, string> }} props */
@@ -226,12 +226,12 @@ export function Live({ query }) {
     // The oldest rows may have been dropped since the page was opened.
     const earlier = rows.length < ROWS_MAX ? state.before : Number(rows[0].at) - 1;
     const pause = () => setPaused(!isPaused);
-    useKeys({ " ": { description: "pause and go on", run: pause } });
+    useKeys({ " ": { description: "pause or resume", run: pause } });
     const set = (/** @type {string} */ name) => (/** @type {any} */ event) => setQuery({ [name]: event.currentTarget.value }, false);
     const head = html`<h1>${until ? "Commits" : "Live"}</h1><${Namespaces} value=${ns} />
         <label class="pick"><span class="faint">Agent</span><input class="filter" value=${agent} placeholder="all" onChange=${set("agent")} /></label>
         <label class="pick"><span class="faint">Keys</span><input class="filter" value=${prefix} placeholder="all" onChange=${set("prefix")} /></label>
-        <label class="pick"><span class="faint">What</span><select value=${kind} onChange=${set("kind")}>${["", "put", "delete", "expiry"].map(name => html`<option value=${name} selected=${name === kind}>${name || "all"}</option>`)}</select></label>`;
+        <label class="pick"><span class="faint">Operation</span><select value=${kind} onChange=${set("kind")}>${["", "put", "delete", "expiry"].map(name => html`<option value=${name} selected=${name === kind}>${name || "all"}</option>`)}</select></label>`;
     const keep = () => setQuery({ kept: query.kept ? undefined : "yes" }, false);
     const words = until
         ? ["replay", [agent], { "all-agents": !agent, prefix, kind, "end-ts": until, reverse: true, limit: BEFORE }]
@@ -239,7 +239,7 @@ export function Live({ query }) {
     const isBegun = state.mark > 0 || rows.length > 0;
     const text = until ? `until commit ${Number(until).toLocaleString("en")}` : isPaused ? `paused, ${newer.toLocaleString("en")} newer` : state.problem ? "not connected" : !isBegun ? "connecting" : `live, up to ${state.mark.toLocaleString("en")}`;
     return html`<${Layout} title=${until ? "Commits" : "Live"} head=${head} words=${words}>
-        <section class="card panel"><header><span class=${`chip ${isPaused || until ? "past" : state.problem ? "minus" : "plus"}`}><span class="dot" />${text}</span><span class="soft">${state.skipped}</span><span class="grow" /><label class="check"><input type="checkbox" checked=${Boolean(query.kept)} onChange=${keep} /> with what Statehouse keeps for agents</label><button class="button" disabled=${earlier <= 0} onClick=${() => setQuery({ until: earlier })}>Earlier</button>${until ? html`<button class="button" onClick=${() => setQuery({ until: undefined })}>Back to now</button>` : html`<button class="button" onClick=${pause}>${isPaused ? "Go on" : "Pause"}</button>`}</header>
+        <section class="card panel"><header><span class=${`chip ${isPaused || until ? "past" : state.problem ? "minus" : "plus"}`}><span class="dot" />${text}</span><span class="soft">${state.skipped}</span><span class="grow" /><label class="check"><input type="checkbox" checked=${Boolean(query.kept)} onChange=${keep} /> Show system agents</label><button class="button" disabled=${earlier <= 0} onClick=${() => setQuery({ until: earlier })}>Earlier</button>${until ? html`<button class="button" onClick=${() => setQuery({ until: undefined })}>Back to now</button>` : html`<button class="button" onClick=${pause}>${isPaused ? "Resume" : "Pause"}</button>`}</header>
             ${state.problem && html`<${ErrorState} response=${{ problem: state.problem, retryAt: state.retryAt, retry: () => location.reload() }} />`}
             ${rows.length === 0 && !state.problem && (isBegun ? html`<${Empty}>${nothing(until, state.before)}<//>` : html`<${Loading} />`)}
             <${List} kind="events" label="Commits" count=${rows.length} height=${ROW_PX} isAtEnd=${!isPaused} row=${(/** @type {number} */ at) => html`<${Row} key=${rows[at].id} row=${rows[at]} ns=${ns} />`} /></section><//>`;

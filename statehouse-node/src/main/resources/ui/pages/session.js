@@ -43,7 +43,7 @@ const KINDS = {
 /** @typedef {keyof typeof KINDS} Kind */
 
 /** Returns the display name of an event type. */
-const titleOf = (/** @type {string} */ type) => type.replace(/^llm_request$/, "model asked").replace(/^llm_response$/, "model answer").replaceAll("_", " ");
+const titleOf = (/** @type {string} */ type) => type.replace(/^llm_request$/, "model request").replace(/^llm_response$/, "model response").replaceAll("_", " ");
 
 /** @param {string} type */
 const kindOf = type => /** @type {Kind} */ (Object.keys(KINDS).find(kind => /** @type {string[]} */ (KINDS[/** @type {Kind} */ (kind)].types).includes(type)) ?? "custom");
@@ -150,7 +150,7 @@ function Events({ data, query, count, begun }) {
     return html`<section class="card panel"><header><div class="filters grow">${counts.filter(({ count }) => count > 0).map(({ kind, count }) => html`<button class=${`chip t-${kind} ${off.has(kind) ? "off" : ""}`} aria-pressed=${!off.has(kind)} onClick=${() => toggle(kind)}><i /><b>${KINDS[/** @type {Kind} */ (kind)].title}</b> ${count}</button>`)}
             ${counts.some(({ kind, count }) => kind === "error" && count > 0) && html`<button class="button small" onClick=${onlyErrors}>${query.hide ? "Show all" : "Only errors"}</button>`}</div>
             ${count > PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === 1} onClick=${() => select(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => select(first + PAGE)}>Later</button>`}</header>
-        <div class="event names" aria-hidden="true"><span class="at">since start</span><span /><span>event</span><span /><span class="many">took</span><span class="many">tokens</span></div>
+        <div class="event names" aria-hidden="true"><span class="at">since start</span><span /><span>event</span><span /><span class="many">duration</span><span class="many">tokens</span></div>
         <${List} kind="events" label="Events" count=${rows.length} height=${ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => {
             const row = rows[at];
             return row.gap ? html`<div class="gap" key=${`gap ${at}`}>${duration(row.gap)} without an event</div>` : html`<${EventRow} key=${row.sequence_number} event=${row} start=${start} isChosen=${at === chosen} />`;
@@ -179,16 +179,16 @@ function Goals({ goals, chosen }) {
                 <span class="own mono cut">${printable(execution.idempotency_key ?? "")}</span></button>`;
         });
     return html`<section class="card panel goals"><header><h2>Goals</h2><span class="faint">${done} of ${goals.length} completed</span></header>
-        <div class="scroll">${open.length > 0 && html`<div class="goal">${plural(open.length, "call")} not ended</div>${runs(open)}`}
+        <div class="scroll">${open.length > 0 && html`<div class="goal">${plural(open.length, "call")} unfinished</div>${runs(open)}`}
             ${goals.map(({ goal, executions }) => html`<div class="goal"><span class="cut">${printable(goal.title)}</span><span class=${`chip ${STATES[/** @type {keyof typeof STATES} */ (goal.status)]}`}>${goal.status.replace("_", " ")}</span></div>${runs(executions)}`)}</div></section>`;
 }
 
 /** Explanations of the statuses of a tool call. */
 const EFFECTS = {
-    running: "A worker has claimed it and shows signs of life.",
-    ambiguous: "Its worker ended without saying whether the effect happened, so it is not repeated until an operator has checked and records the outcome.",
-    succeeded: "It happened, and its outcome is kept.",
-    failed: "It failed; whether it is tried again is for those who ask.",
+    running: "A worker holds the claim and is sending heartbeats.",
+    ambiguous: "The worker stopped without reporting an outcome. The call is not repeated until someone checks and records what happened.",
+    succeeded: "The call succeeded, and its result is stored.",
+    failed: "The call failed. The caller decides whether to retry.",
 };
 
 /** The outcomes that an operator can record for an ambiguous call. */
@@ -201,7 +201,7 @@ function Effect({ ns, name }) {
         return null;
     }
     const { status, attempt, holder } = response.data;
-    return html`<div><h3>What became of it</h3><p><b>${status}</b>, attempt ${String(attempt)} by ${printable(holder)}</p><p class="soft">${EFFECTS[/** @type {keyof typeof EFFECTS} */ (status)]}</p>
+    return html`<div><h3>Outcome</h3><p><b>${status}</b>, attempt ${String(attempt)} by ${printable(holder)}</p><p class="soft">${EFFECTS[/** @type {keyof typeof EFFECTS} */ (status)]}</p>
         ${status === "ambiguous" && html`<div class="steps">${Object.entries(FOUND).map(([outcome, title]) => html`<${CopyButton} text=${shell("tool reconcile", [name], { [outcome]: true })}>${title}: copy the command<//>`)}</div>`}</div>`;
 }
 
@@ -215,8 +215,8 @@ function MomentOf({ ns, event, agent }) {
     const response = useCall("commit", { version: ref });
     const at = response.isCurrent ? response.data.commitTs : undefined;
     return agent
-        ? html`<a class="button moment" href=${href("agent", { ns, agent, at })}>What it knew at this moment</a>`
-        : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>This event as it was committed</a>`;
+        ? html`<a class="button moment" href=${href("agent", { ns, agent, at })}>Agent state at this point</a>`
+        : html`<a class="button moment" href=${href("agent", { ns, agent: ref.agentId, key: ref.key, at })}>View the stored event</a>`;
 }
 
 /** @param {any} event only these types count toward the node's totals */
@@ -307,7 +307,7 @@ export function Session({ query }) {
             ${goals.length > 0 && html`<${Goals} goals=${goals} chosen=${query.run ?? ""} />`}
             <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">$${String(tokens.cost_usd)}</b> <span class="soft">cost</span></span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>
                     <${Chart} calls=${calls} start=${data.events[0].ms} end=${data.events.at(-1).ms} chosen=${event?.ms} /></section>`}
-                ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No session of events has the label <code class="mono">session_id</code> with this id.<//>` : html`<${Loading} />`}</div>
-            ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Choose an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
+                ${data ? html`<${Events} ...${{ data, query, count, begun: about.data?.begun }} />` : failed ? html`<${ErrorState} response=${failed} />` : own.isCurrent && !own.data ? html`<${Empty}>No event session has this id as its <code class="mono">session_id</code> label.<//>` : html`<${Loading} />`}</div>
+            ${event ? html`<${EventDetail} ns=${ns} event=${event} agent=${about.data?.labels?.agent} spent=${data.first === 1 ? spentUntil(data.events, event) : ""} />` : execution ? html`<${RunDetail} ns=${ns} execution=${execution} />` : html`<section class="card panel detail"><${Empty}>Select an event: <kbd>j</kbd> <kbd>k</kbd><//></section>`}
         </div><//>`;
 }

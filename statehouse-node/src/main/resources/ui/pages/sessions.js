@@ -92,6 +92,6 @@ export function Sessions({ query }) {
         <${Loaded} response=${[events, goals, status ? chosen : goals].find(response => response.problem || response.data === undefined) ?? goals}>${() =>
             all.length === 0
                 ? html`<${First} ns=${ns} />`
-                : html`<section class="card panel"><header><h2>${plural(shown.length, "session", hasMore)}</h2>${hasMore && limit === LISTED_MAX && html`<span class="soft">these are the newest; there are more</span>`}</header>
+                : html`<section class="card panel"><header><h2>${plural(shown.length, "session", hasMore)}</h2>${hasMore && limit === LISTED_MAX && html`<span class="soft">showing the newest</span>`}</header>
                     <${List} label="Sessions" count=${shown.length} height=${ROW_PX} chosen=${index} onEnd=${more} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at].id} ns=${ns} row=${shown[at]} index=${at} />`} /></section>`}<//><//>`;
 }

@@ -20,17 +20,17 @@ export function SignIn() {
         } catch (e) {
             const { message } = /** @type {Error} */ (e);
             const isRefused = e instanceof ApiError && e.kind === "UNAUTHENTICATED";
-            setProblem(isRefused ? `${message}: it is wrong, has expired or was revoked` : message);
+            setProblem(isRefused ? `${message}: the token is wrong, expired or revoked` : message);
         }
     };
     return html`<${Layout} title="Sign in" head=${html`<h1>Sign in</h1>`}>
         <form class="card signin" onSubmit=${submit}>
-            <p>This node answers callers who show a token. A reader's is enough for this page, which changes nothing.</p>
+            <p>This node requires an access token. A reader token is enough to view the dashboard.</p>
             ${isUnencrypted() && html`<p class="banner" role="alert">This connection is not encrypted: others on the network can read the token. Use https, or a tunnel to this machine.</p>`}
             <label>Token <input type="password" autocomplete="off" autofocus value=${text} placeholder="sh1.NAME.SECRET" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /></label>
             ${problem && html`<p class="bad" role="alert">${problem}.</p>`}
             <button class="button first" disabled=${!text}>Sign in</button>
-            <p class="soft">An admin makes one like this:</p><${CodeBlock} text=${shell("token create", ["viewer"], { grant: "reader:*", "expires-in": "30d" })} />
-            <p class="faint">It is kept until this tab is closed, and shown to no other site.</p>
+            <p class="soft">An admin can create one:</p><${CodeBlock} text=${shell("token create", ["viewer"], { grant: "reader:*", "expires-in": "30d" })} />
+            <p class="faint">The token is kept until you close this tab, and is sent only to this node.</p>
         </form><//>`;
 }

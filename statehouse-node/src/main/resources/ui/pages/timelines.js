@@ -24,7 +24,7 @@ function Row({ ns, rows, index, isChosen }) {
     return html`<a class="row-agent branches" role="listitem" aria-current=${isChosen ? "true" : undefined} href=${href("timelines", { ns, timeline: number || undefined })}>
         <span class="mono cut">${name}</span>
         <svg viewBox="0 0 100 32" preserveAspectRatio="none" aria-hidden="true"><path d=${pathOf(rows, index)} /><path class="dot" d=${`M${x} 16h0`} /></svg>
-        <span class="soft">${Number(endsTimeMs) > 0 ? `ends in ${duration(Math.max(0, Number(endsTimeMs) - now.value - aheadMs.value))}` : number > 0 && html`<${Ago} ms=${Number(createdTimeMs)} />`}</span>
+        <span class="soft">${Number(endsTimeMs) > 0 ? `expires in ${duration(Math.max(0, Number(endsTimeMs) - now.value - aheadMs.value))}` : number > 0 && html`<${Ago} ms=${Number(createdTimeMs)} />`}</span>
         <span class="soft number">${number > 0 && `${parentName} up to ${Number(forkTs).toLocaleString("en")}`}</span></a>`;
 }
 
@@ -59,12 +59,12 @@ function Changes({ ns, timeline, query }) {
     const timelineCommand = (/** @type {string} */ verb) => shell(`timeline ${verb}`, [name]);
     return html`<${Loaded} response=${response}>${() =>
         keys.length === 0
-            ? html`<${Empty}>${parentName} holds all that was changed on ${name}. <${CopyButton} text=${timelineCommand("delete")}>Copy the command that deletes it<//><//>`
+            ? html`<${Empty}>${name} has no unmerged changes. <${CopyButton} text=${timelineCommand("delete")}>Copy delete command<//><//>`
             : html`<div class="agent"><section class="card panel keys"><header><h2>Changed on ${name}</h2><span class="soft">${plural(keys.length, "key")}</span></header>
                 <${List} label="Changed keys" count=${keys.length} height=${KEY_PX} chosen=${index} row=${(/** @type {number} */ at) => html`<${Key} key=${at} ns=${ns} query=${query} change=${keys[at]} isChosen=${at === index} />`} /></section>
-                <section class="card panel value"><header><h2 class="mono cut">${printable(chosen.key)}</h2><span class="soft">${parentName} → ${name}</span>${chosen.conflict && html`<span class="chip minus">${parentName} has changed it too</span>`}<span class="grow" />
-                    <a class="soft" href=${href("agent", { ns, timeline: number, agent: chosen.agentId, key: chosen.key })}>Open agent</a><${CopyButton} text=${timelineCommand("merge")}>Copy the command that merges<//></header>
-                    <${Loaded} response=${diff}>${(/** @type {any} */ { mark }) => (mark ? html`<${Lines} mark=${mark} isFolded=${true} />` : html`<${Empty}>It is too large to be compared here.<//>`)}<//></section></div>`}<//>`;
+                <section class="card panel value"><header><h2 class="mono cut">${printable(chosen.key)}</h2><span class="soft">${parentName} → ${name}</span>${chosen.conflict && html`<span class="chip minus">${parentName} also changed it</span>`}<span class="grow" />
+                    <a class="soft" href=${href("agent", { ns, timeline: number, agent: chosen.agentId, key: chosen.key })}>Open agent</a><${CopyButton} text=${timelineCommand("merge")}>Copy merge command<//></header>
+                    <${Loaded} response=${diff}>${(/** @type {any} */ { mark }) => (mark ? html`<${Lines} mark=${mark} isFolded=${true} />` : html`<${Empty}>This value is too large to diff here.<//>`)}<//></section></div>`}<//>`;
 }
 
 /** @param {{ query: Record<string, string> }} props */
@@ -77,8 +77,8 @@ export function Timelines({ query }) {
     const words = chosen > 0 ? ["timeline compare", [rows[chosen].name]] : ["timeline list"];
     return html`<${Layout} title="Timelines" head=${html`<h1>Timelines</h1><${Namespaces} value=${ns} />`} words=${words}><${Loaded} response=${response}>${() =>
         rows.length === 1 && !query.timeline
-            ? html`<${Empty}><p>All of ${printable(ns)} is on the timeline main. This makes another one, to try something and merge it or throw it away:</p>
+            ? html`<${Empty}><p>Namespace ${printable(ns)} has only the main timeline. Fork it to try a change that you can later merge or discard:</p>
                 <${CodeBlock} text=${shell("timeline create", ["try"])} /><//>`
             : html`<section class="card panel lineage"><${List} label="Timelines" count=${rows.length} height=${ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => html`<${Row} key=${rows[at].number} ns=${ns} rows=${rows} index=${at} isChosen=${at === chosen} />`} /></section>
-                ${chosen > 0 ? html`<${Changes} key=${query.timeline} ns=${ns} timeline=${rows[chosen]} query=${query} />` : html`<${Empty}>${chosen < 0 ? "The timeline that was looked at is deleted." : "Choose a timeline to see what it has changed."}<//>`}`}<//><//>`;
+                ${chosen > 0 ? html`<${Changes} key=${query.timeline} ns=${ns} timeline=${rows[chosen]} query=${query} />` : html`<${Empty}>${chosen < 0 ? "This timeline was deleted." : "Select a timeline to see its changes."}<//>`}`}<//><//>`;
 }

@@ -14,15 +14,15 @@ import { html } from "../vendor/preact.js";
 const SOURCES_MAX = 12;
 
 const WORDS = {
-    UNKNOWN: "No outcome is known for this id: it was never seen, is still on its way, or was forgotten.",
-    STAGED: "It is staged: begun, and neither committed nor aborted yet.",
-    ABORTED: "It was aborted; nothing of it was applied.",
-    REFUSED: "It was refused; nothing of it was applied.",
+    UNKNOWN: "No outcome is known for this id: it was never seen, is still in flight, or is past the retention period for ids.",
+    STAGED: "The transaction is staged: it has begun, but is neither committed nor aborted.",
+    ABORTED: "The transaction was aborted; nothing was applied.",
+    REFUSED: "The transaction was refused; nothing was applied.",
 };
 
 /** @param {{ event: any }} props */
 function Written({ event }) {
-    return html`<section class="card panel"><header><h2>What it wrote</h2><span class="faint">${plural(event.operations.length, "key")}</span></header>
+    return html`<section class="card panel"><header><h2>Writes</h2><span class="faint">${plural(event.operations.length, "key")}</span></header>
         <div class="scroll"><table><tbody>${event.operations.map((/** @type {any} */ operation) => html`<tr>
             <td class="mono"><a href=${href("agent", { ns: operation.namespace || event.namespace, agent: operation.agentId || event.agentId, key: operation.key, at: event.commitTs, timeline: operation.timeline || undefined })}>${printable(operation.agentId || event.agentId)} <b>${printable(operation.key)}</b></a></td>
             <td class="mono faint">v${operation.version}</td>
@@ -58,6 +58,6 @@ export function Transaction({ query }) {
             }
             return html`<${Empty}><p>${WORDS[/** @type {keyof typeof WORDS} */ (state)]}</p>
                 ${refusal && html`<p class="mono">${refusal.code}: ${printable(refusal.message)}</p>`}
-                ${state === "UNKNOWN" && html`<p>To settle it for good:</p><${CodeBlock} text=${shell("txn resolve", [id])} />`}<//>`;
+                ${state === "UNKNOWN" && html`<p>To get a final outcome, aborting the transaction if it has none:</p><${CodeBlock} text=${shell("txn resolve", [id])} />`}<//>`;
         }}<//></div><//>`;
 }

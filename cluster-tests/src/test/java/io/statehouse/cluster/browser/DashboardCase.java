@@ -74,7 +74,7 @@ class DashboardCase extends BrowserCase {
         browser.awaitTrue("document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))"
                 + "?.innerText.startsWith('" + AGENT + "')");
         browser.press("Enter");
-        browser.await("What it knew when it decided");
+        browser.await("What this commit read");
 
         browser.awaitSettled();
 
@@ -279,13 +279,13 @@ class DashboardCase extends BrowserCase {
             });
         }
         open("agent?ns=short&agent=forgetful&at=1");
-        browser.await("this namespace keeps no older past");
+        browser.await("was erased by retention");
         // The oldest moment moves on meanwhile, and then the page leads to the next.
         browser.awaitTrue("(document.querySelector('.trouble button')?.click(),"
                 + " document.body.innerText.includes('still here'))");
 
         open("agent?ns=short&agent=forgetful&at=999999");
-        browser.await("This has not happened yet");
+        browser.await("This commit does not exist yet");
         browser.ask("document.querySelector('.trouble button').click()");
         browser.await("still here");
 
@@ -297,9 +297,9 @@ class DashboardCase extends BrowserCase {
         open("agent?ns=short&agent=idle&view=versions");
         browser.awaitTrue("document.querySelector('.versions')?.innerText.includes('as it was')");
         browser.ask("document.querySelector('.versions + .steps button').click()");
-        browser.await("No older version is kept");
+        browser.await("No older versions are retained");
         open("agent?ns=short&agent=unknown");
-        browser.await("Nothing was ever written to an agent of this name in short");
+        browser.await("There is no agent with this name in short");
     }
 
     @Test
@@ -307,26 +307,26 @@ class DashboardCase extends BrowserCase {
         try (var secured = TestNode.start(Map.of(Setting.AUTH, "true", Setting.AUTH_BOOTSTRAP, BOOTSTRAP))) {
             String token = token(secured);
             browser.open("http://127.0.0.1:" + secured.httpPort() + "/ui/");
-            browser.await("This node answers callers who show a token");
+            browser.await("This node requires an access token");
             browser.ask("document.querySelector('.signin input').focus()");
             browser.type("sh1.viewer.wrong");
             browser.press("Enter");
-            browser.await("it is wrong, has expired or was revoked");
+            browser.await("the token is wrong, expired or revoked");
 
             browser.ask("document.querySelector('.signin input').select()");
             browser.type(token);
             browser.press("Enter");
 
-            browser.await("No agent has written anything in billing yet");
+            browser.await("No agents in billing yet");
             assertThat(browser.ask(
                             "location.href + document.cookie + JSON.stringify(localStorage) + document.body.innerHTML"))
                     .doesNotContain(token);
             browser.ask("document.querySelector('a.health').click()");
             browser.await("You are signed in as viewer: reader in billing.");
             browser.ask("document.querySelector('nav a').click()");
-            browser.await("No agent has written anything in billing yet");
+            browser.await("No agents in billing yet");
             browser.open("http://127.0.0.1:" + secured.httpPort() + "/ui/agents?ns=other");
-            browser.await("This needs reader in other; your token viewer is reader in billing");
+            browser.await("This requires reader access to other; your token viewer is reader in billing");
             browser.press("/");
             browser.type("order-7");
             browser.await("transaction with the id");
@@ -334,7 +334,7 @@ class DashboardCase extends BrowserCase {
             try (var client = connect(secured, Access.OPEN.token(BOOTSTRAP))) {
                 client.access().revokeToken("viewer");
             }
-            browser.await("This node answers callers who show a token");
+            browser.await("This node requires an access token");
         }
     }
 
@@ -349,26 +349,26 @@ class DashboardCase extends BrowserCase {
         try (var cluster = ProcessCluster.start("dashboard")) {
             var served = cluster.nodes().getFirst();
             browser.open("http://127.0.0.1:" + served.httpPort() + "/ui/cluster");
-            browser.await("3 of 3 members answer");
+            browser.await("3 of 3 members responding");
             // The links lead where the page's head has heard of others.
             browser.await("3 of 3 nodes");
             // Beside each follower.
-            browser.awaitTrue("document.body.innerText.split('Copy the command that makes it lead').length === 3");
+            browser.awaitTrue("document.body.innerText.split('Copy transfer command').length === 3");
             served.kill();
-            browser.await("This node has not answered since");
+            browser.await("This node has not responded since");
 
             browser.ask("[...document.querySelectorAll('.banner a')].at(-1).click()");
 
-            browser.await("2 of 3 members answer");
+            browser.await("2 of 3 members responding");
             browser.await("cluster replace " + served.id());
 
             String left = browser.ask("location.port");
             cluster.nodes().stream()
                     .filter(other -> other != served && !left.equals(Integer.toString(other.httpPort())))
                     .forEach(NodeProcess::kill);
-            browser.await(" answers alone, as of commit ");
+            browser.await(" is serving local reads, as of commit ");
             browser.ask("document.querySelector('nav a').click()");
-            browser.await("No agent has written anything in default yet");
+            browser.await("No agents in default yet");
         }
     }
 }

@@ -160,7 +160,7 @@ class DashboardCommitsCase extends BrowserCase {
 
         open("agent?agent=gus&key=code&view=versions");
         browser.awaitTrue("document.querySelector('.versions')?.innerText.includes('expired')");
-        browser.await("its deadline had come");
+        browser.await("expired by its TTL");
     }
 
     @Test
@@ -206,7 +206,7 @@ class DashboardCommitsCase extends BrowserCase {
         commit("kept", "@notes", "note-", 1);
 
         open("agents?ns=kept");
-        browser.await("there is only what Statehouse keeps for agents");
+        browser.await("has only system agents");
         browser.ask("document.querySelector('.empty input').click()");
         browser.await("@notes");
         assertThat(command()).contains(" agents --all --namespace kept ");

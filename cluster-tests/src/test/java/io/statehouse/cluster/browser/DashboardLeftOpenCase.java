@@ -82,7 +82,7 @@ class DashboardLeftOpenCase extends BrowserCase {
 
         browser.ask(VANISH);
 
-        browser.await("This node has not answered since");
+        browser.await("This node has not responded since");
         browser.await("cluster unknown");
     }
 
@@ -129,7 +129,7 @@ class DashboardLeftOpenCase extends BrowserCase {
         browser.connect(false);
         try {
             browser.ask("[...document.querySelectorAll('nav a')].find(link => link.textContent === 'Leases').click()");
-            browser.await("This part could not be loaded");
+            browser.await("This page could not be loaded");
         } finally {
             browser.connect(true);
         }

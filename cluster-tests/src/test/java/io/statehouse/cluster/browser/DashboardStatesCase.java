@@ -86,7 +86,7 @@ class DashboardStatesCase extends BrowserCase {
     /** What is said aloud whenever it changes, although it does so all the time. */
     private static final String CHATTER = """
         [...document.querySelectorAll("[role=alert], [role=status], [aria-live]")]
-          .map(one => one.innerText).filter(text => /tries again in|up to/.test(text)).join()
+          .map(one => one.innerText).filter(text => /retrying in|up to/.test(text)).join()
         """;
 
     /** Answers calls about data like a node that refuses them with an error; null = like one that takes its time. */
@@ -222,12 +222,12 @@ class DashboardStatesCase extends BrowserCase {
         everyPage(
                 "denied",
                 error("PERMISSION_DENIED", "\"role\": \"READER\", \"namespace\": \"billing\""),
-                says("This needs reader in billing"));
+                says("This requires reader access to billing"));
     }
 
     @Test
     void aBusyNodeIsAskedAgain() throws Exception {
-        everyPage("overloaded", error("OVERLOADED", "\"retry_after_ms\": \"3000\""), says("tries again in"));
+        everyPage("overloaded", error("OVERLOADED", "\"retry_after_ms\": \"3000\""), says("retrying in"));
     }
 
     @Test
@@ -240,12 +240,12 @@ class DashboardStatesCase extends BrowserCase {
         everyPage(
                 "compacted",
                 error("COMPACTED", "\"oldest_commit_ts\": \"39204\""),
-                says("Let go before commit 39,204") + " || " + says("retention"));
+                says("History before commit 39,204") + " || " + says("retention"));
     }
 
     @Test
     void withoutALeaderThePageSaysWhoAnswersAndAsOfWhen() throws Exception {
-        everyPageAfter(LEADERLESS, "leaderless", says("No leader: n1 answers alone, as of commit "));
+        everyPageAfter(LEADERLESS, "leaderless", says("No leader: n1 is serving local reads, as of commit "));
     }
 
     @Test
@@ -255,7 +255,7 @@ class DashboardStatesCase extends BrowserCase {
             browser.awaitSettled();
             browser.connect(false);
             try {
-                browser.await("This node has not answered since");
+                browser.await("This node has not responded since");
                 look(path, "silent");
             } finally {
                 browser.connect(true);
@@ -272,10 +272,10 @@ class DashboardStatesCase extends BrowserCase {
         browser.ask(SILENCE);
         browser.awaitTrue("tried.some(address => address.endsWith('/Replay'))");
         browser.awaitDrawn();
-        assertThat(browser.text()).contains("This node has not answered since", "book a train");
+        assertThat(browser.text()).contains("This node has not responded since", "book a train");
 
         browser.press("k");
-        browser.await("This node does not answer.");
+        browser.await("This node is not responding.");
         assertThat(browser.text()).contains("mood").doesNotContain("book a train");
     }
 
@@ -305,7 +305,7 @@ class DashboardStatesCase extends BrowserCase {
         look(call, "ambiguous");
         assertThat(browser.ask("document.querySelector('.goals .scroll').innerText"))
                 .as("one of two has ended")
-                .startsWith("1 call not ended")
+                .startsWith("1 call unfinished")
                 .contains("mail-6");
 
         String command = copiedBy(".detail .steps .button");

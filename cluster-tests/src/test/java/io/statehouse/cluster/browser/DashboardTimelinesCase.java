@@ -48,18 +48,18 @@ class DashboardTimelinesCase extends BrowserCase {
     @Test
     void aTimelineIsComparedWithItsParentByKeyboardAlone() {
         open("timelines?ns=shop");
-        browser.await("Choose a timeline");
+        browser.await("Select a timeline");
         assertThat(browser.text()).contains("main up to 2", "try up to 5");
 
         browser.press("t");
-        browser.await("main has changed it too");
+        browser.await("main also changed it");
         browser.await("\"run\" \"rest\"");
         assertThat(command()).contains(" timeline compare try --namespace shop --timeline main ");
         browser.press("j");
         browser.await("100 50");
 
         browser.press("t");
-        browser.await("try holds all that was changed on again");
+        browser.await("again has no unmerged changes");
         assertThat(browser.complaints()).isEmpty();
     }
 }

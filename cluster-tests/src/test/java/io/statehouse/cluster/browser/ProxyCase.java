@@ -93,7 +93,7 @@ class ProxyCase {
 
             browser.ask("document.querySelector('a[href*=\"/cluster\"]').click()");
 
-            browser.await("3 of 3 members answer");
+            browser.await("3 of 3 members responding");
             assertThat(browser.ask("location.pathname")).isEqualTo("/statehouse/ui/cluster");
         }
     }

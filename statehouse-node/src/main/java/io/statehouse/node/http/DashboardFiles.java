@@ -157,7 +157,7 @@ final class DashboardFiles {
         }
         File file = path.startsWith(FILES) ? files.get(path) : index;
         if (file == null) {
-            RpcPage.say(response, callback, HttpStatus.NOT_FOUND_404, "there is no such file; load the page anew\n");
+            RpcPage.say(response, callback, HttpStatus.NOT_FOUND_404, "no such file; reload the page\n");
             return;
         }
         send(request, response, callback, file);
