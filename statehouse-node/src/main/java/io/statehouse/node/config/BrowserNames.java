@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads lists of hosts and origins as people write them, into the form in which browsers send them. */
+/** Normalizes configured hosts and origins to the form that browsers send. */
 final class BrowserNames {
     private static final Pattern URL = Pattern.compile("([a-z][a-z0-9+.-]*)://([^/?#@\\s]+)([/?#]\\S*)?");
     private static final Pattern HOST = Pattern.compile("(\\*\\.)?[a-z0-9_-]+(\\.[a-z0-9_-]+)*|\\[?[0-9a-f:.]+]?");
@@ -22,7 +22,7 @@ final class BrowserNames {
                 .toList();
     }
 
-    /** A host without scheme, port and the dot of the root; empty when it is none. */
+    /** Returns the host without scheme, port and trailing dot, or empty if it is invalid. */
     static Optional<String> host(String text) {
         Matcher url = URL.matcher(text.toLowerCase(Locale.ROOT));
         String address = url.matches() ? url.group(2) : text.toLowerCase(Locale.ROOT);
@@ -30,7 +30,7 @@ final class BrowserNames {
         return HOST.matcher(host).matches() ? Optional.of(host) : Optional.empty();
     }
 
-    /** An origin without path and without the port that its scheme has anyway; empty when it is none. */
+    /** Returns the origin without path and default port, or empty if it is invalid. */
     static Optional<String> origin(String text) {
         if (text.equals("*") || text.equals("null")) {
             return Optional.of(text);
@@ -39,11 +39,12 @@ final class BrowserNames {
         if (!url.matches()) {
             return Optional.empty();
         }
-        String usualPort = url.group(1).equals("https") ? ":443" : url.group(1).equals("http") ? ":80" : "";
+        String defaultPort =
+                url.group(1).equals("https") ? ":443" : url.group(1).equals("http") ? ":80" : "";
         String address = url.group(2);
         return Optional.of(url.group(1) + "://"
-                + (!usualPort.isEmpty() && address.endsWith(usualPort)
-                        ? address.substring(0, address.length() - usualPort.length())
+                + (!defaultPort.isEmpty() && address.endsWith(defaultPort)
+                        ? address.substring(0, address.length() - defaultPort.length())
                         : address));
     }
 }

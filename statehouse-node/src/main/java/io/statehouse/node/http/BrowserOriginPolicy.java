@@ -12,13 +12,13 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which web pages may call this node, by headers that a page cannot forge.
+ * Decides which web pages may call this node, using headers that a page cannot forge.
  *
- * <p>A page of any site can send to this port, and a site can have its own name lead here. So the Host must be a name of this
- * node, and a page must be of this node or of an origin that the operator allows.
+ * <p>Any site can send requests to this port, and can point its own DNS name at it. The Host header must therefore name this
+ * node, and the Origin must be this node or one that the operator allows.
  *
- * @param hosts names by which this node may be called, beside addresses and localhost; {@code *.x} = any name below x
- * @param origins those of pages that may call; {@code *} = all of them, {@code null} = files; all in small letters
+ * @param hosts host names accepted in addition to IP addresses and localhost; {@code *.x} matches any subdomain of x
+ * @param origins allowed origins in lowercase; {@code *} allows all, and {@code null} allows local files
  */
 record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
     private static final Pattern IP_LITERAL =
@@ -26,10 +26,10 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
     private static final Pattern PORT = Pattern.compile(":[0-9]{1,5}$");
     private static final String ANY = "*";
 
-    /** Browsers hide others from a page: how a stream is compressed, when to try again, and the trace of a failed call. */
-    private static final String PAGES_MAY_READ = "connect-content-encoding, retry-after, trailer-statehouse-trace";
+    /** Response headers that cross-origin pages may read. */
+    private static final String EXPOSED_HEADERS = "connect-content-encoding, retry-after, trailer-statehouse-trace";
 
-    /** Whether a request may call; one that may not is answered, and a page that may is told so. */
+    /** Adds CORS headers to an allowed request and returns true, or responds with 403 and returns false. */
     boolean admit(Request request, Response response, Callback callback) {
         String host = request.getHeaders().get(HttpHeader.HOST);
         String origin = request.getHeaders().get(HttpHeader.ORIGIN);
@@ -51,7 +51,7 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
         }
         if (origin != null) {
             response.getHeaders().put("Access-Control-Allow-Origin", origin);
-            response.getHeaders().put("Access-Control-Expose-Headers", PAGES_MAY_READ);
+            response.getHeaders().put("Access-Control-Expose-Headers", EXPOSED_HEADERS);
             response.getHeaders().put(HttpHeader.VARY, "Origin");
         }
         return true;
@@ -66,7 +66,7 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
         if (host == null || host.isEmpty()) {
             return false;
         }
-        // A name may end with the dot of the root.
+        // A fully qualified name may end with a dot.
         String name =
                 PORT.matcher(host).replaceFirst("").toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         return IP_LITERAL.matcher(name).matches()
@@ -79,7 +79,7 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
         return host.startsWith("*.") ? name.endsWith(host.substring(1)) : name.equals(host);
     }
 
-    /** Whether a page may call; without the header it is no page of another site. */
+    /** Whether the origin may call. A request without the header does not come from another site. */
     boolean isWelcome(@Nullable String origin, @Nullable String host) {
         return origin == null
                 || origins.contains(ANY)
