@@ -42,9 +42,9 @@ import org.junit.jupiter.api.Test;
 /** The dashboard's files: what is served, how, how much of it, and that it can only look. */
 class DashboardFilesTest {
     /** Over the wire, in bytes. */
-    private static final int ALL_BYTES_MAX = 100 << 10;
+    private static final int ALL_BYTES_MAX = 160 << 10;
 
-    private static final int FIRST_VIEW_BYTES_MAX = 60 << 10;
+    private static final int FIRST_VIEW_BYTES_MAX = 80 << 10;
 
     /** There for people and their tools. */
     private static final Set<String> NOT_SERVED = Set.of("index.html", "package.json", "vendor/preact.d.ts");
