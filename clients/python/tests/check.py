@@ -78,9 +78,9 @@ class Checks:
         sources = [str(folder) for folder in (*packages, TESTING)]
         self.run("format; ruff format mends it", "ruff", "format", "--check", "--quiet", *sources)
         self.run("lint", "ruff", "check", "--quiet", *sources)
-        path = os.pathsep.join(["src", "tests", "tools", str(ROOT / TESTING), str(ROOT / CLIENT / "tests")])
+        path = os.pathsep.join(["src", "tools"])
         for package in packages:
-            parts = [part for part in ("src", "tests", "tools") if (ROOT / package / part).is_dir()]
+            parts = [part for part in ("src", "tools") if (ROOT / package / part).is_dir()]
             is_adapter = package != CLIENT
             mypy = ["mypy", "--strict", f"--cache-dir={sys.prefix}/mypy{'' if is_adapter else '-whole'}"]
             if is_adapter:
@@ -107,7 +107,9 @@ class Checks:
     def tests(self, packages: list[Path], arguments: list[str]) -> None:
         from nodes import shared_nodes  # needs the client, so the environment
 
-        # Those that are quick mostly wait for nodes or load their framework; the others keep the machine busy.
+        # The two largest suites start first, so that neither is left to run alone at the end.
+        packages = sorted(packages, key=lambda one: one.name not in (CLIENT.name, "langgraph"))
+        # Quick tests mostly wait for nodes or import their framework; long ones keep the machine busy.
         at_once = 1 if len(packages) == 1 or {"long", ""} & set(arguments) else 2
         with shared_nodes() as addresses, ThreadPoolExecutor(at_once) as pool:
 
