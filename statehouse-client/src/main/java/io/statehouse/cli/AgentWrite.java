@@ -13,7 +13,7 @@ final class AgentWrite {
     String transactionId = "";
 
     /** Calls a method and returns the JSON that it answers. */
-    String execute(Session session, String method, Map<String, ? extends @Nullable Object> params) {
+    String execute(CommandContext session, String method, Map<String, ? extends @Nullable Object> params) {
         var agents = session.client().agentLayer();
         return (transactionId.isEmpty()
                         ? agents.execute(method, params)

@@ -16,7 +16,7 @@ import java.util.function.Function;
 abstract class CliCommand implements Callable<Integer> {
     // Statehousectl sets it before the command runs.
     @SuppressWarnings("NullAway.Init")
-    Session session;
+    CommandContext session;
 
     /** How the program ends unless an exception is thrown. */
     CommandExit exit = CommandExit.OK;

@@ -63,7 +63,7 @@ public final class Commands {
     }
 
     /** Every command. */
-    static CommandLine all(Session session) {
+    static CommandLine all(CommandContext session) {
         return of(session, List.copyOf(ALL.keySet()));
     }
 
@@ -71,7 +71,7 @@ public final class Commands {
      * The commands that these arguments can mean: picocli reads a command's annotations when it is added, and reading
      * all of them takes longer than a call to the server.
      */
-    static CommandLine meantBy(Session session, String... args) {
+    static CommandLine meantBy(CommandContext session, String... args) {
         List<String> words = Arrays.asList(args);
         List<String> named = ALL.keySet().stream().filter(words::contains).toList();
         boolean isAboutOne = !named.isEmpty()
@@ -81,7 +81,7 @@ public final class Commands {
         return isAboutOne ? of(session, named) : all(session);
     }
 
-    private static CommandLine of(Session session, List<String> names) {
+    private static CommandLine of(CommandContext session, List<String> names) {
         var root = new CommandLine(session.options());
         for (var command : ALL.entrySet()) {
             if (names.contains(command.getKey())) {

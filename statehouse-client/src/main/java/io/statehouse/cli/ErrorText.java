@@ -27,7 +27,7 @@ final class ErrorText {
         AT_ONCE
     }
 
-    static String of(Throwable failure, Session session, Repetition repetition) {
+    static String of(Throwable failure, CommandContext session, Repetition repetition) {
         if (failure instanceof OutcomeUnknown unknown) {
             return of(unknown, repetition);
         }
@@ -64,7 +64,7 @@ final class ErrorText {
                 };
     }
 
-    private static String of(StatehouseException failure, Session session) {
+    private static String of(StatehouseException failure, CommandContext session) {
         if (failure instanceof Refused refused) {
             String next = nextAfter(refused, session);
             return refused.code() + ": " + refused.getMessage() + (next.isEmpty() ? "" : "; " + next);
@@ -78,7 +78,7 @@ final class ErrorText {
                 + "? See --address and --timeout" + session.whereTheAddressIsFrom();
     }
 
-    private static String nextAfter(Refused refused, Session session) {
+    private static String nextAfter(Refused refused, CommandContext session) {
         return switch (refused.code()) {
             case CONFLICT -> since(refused, "current_version", "its version is ") + "read it again and decide anew";
             case TRANSACTION_ID_REUSED -> "leave --txn-id out, or repeat exactly what was sent under it";
@@ -113,7 +113,7 @@ final class ErrorText {
     }
 
     /** Every node tells its version, so what does not is no node's API. */
-    private static String afterUnsupported(Session session) {
+    private static String afterUnsupported(CommandContext session) {
         try {
             return "the server is of version " + session.client().version().version()
                     + " and older than this statehousectl";

@@ -26,7 +26,7 @@ final class EventImport {
     private static final String COMMITTED_AT = "import.committed_at";
     private static final String TXN_ID = "import.txn_id";
 
-    private final Session session;
+    private final CommandContext session;
     private final ProgressOutput remarks;
     private boolean isOntoTimeline;
 
@@ -49,7 +49,7 @@ final class EventImport {
 
     private long clusterTimeNanos;
 
-    EventImport(Session session) {
+    EventImport(CommandContext session) {
         this.session = session;
         this.remarks = new ProgressOutput(session);
     }

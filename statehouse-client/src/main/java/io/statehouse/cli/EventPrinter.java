@@ -4,11 +4,11 @@ import io.statehouse.client.Event;
 
 /** Prints events in the form that was asked for, and counts them. */
 final class EventPrinter {
-    private final Session session;
+    private final CommandContext session;
     private final boolean isVerbose;
     private long printed;
 
-    EventPrinter(Session session, boolean isVerbose) {
+    EventPrinter(CommandContext session, boolean isVerbose) {
         this.session = session;
         this.isVerbose = isVerbose;
     }

@@ -16,7 +16,7 @@ final class EventSessions {
     private final AgentClient agents;
 
     /** Refuses wrong options of every command, before any file is looked at. */
-    EventSessions(Session session) {
+    EventSessions(CommandContext session) {
         this.agents = session.client().agentLayer();
     }
 

@@ -13,7 +13,7 @@ final class JoiningProgress implements AutoCloseable {
     private static final long MIB = 1L << 20;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Session session;
+    private final CommandContext session;
     private final CountDownLatch isOver = new CountDownLatch(1);
     private final Thread thread;
     private @Nullable Sample first;
@@ -34,13 +34,13 @@ final class JoiningProgress implements AutoCloseable {
         }
     }
 
-    private JoiningProgress(Session session) {
+    private JoiningProgress(CommandContext session) {
         this.session = session;
         this.thread = new Thread(this::run, "progress");
         thread.setDaemon(true);
     }
 
-    static JoiningProgress watch(Session session) {
+    static JoiningProgress watch(CommandContext session) {
         var progress = new JoiningProgress(session);
         progress.thread.start();
         return progress;

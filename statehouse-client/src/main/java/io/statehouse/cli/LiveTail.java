@@ -12,13 +12,13 @@ final class LiveTail {
     /** How long a reader that has gone is not noticed while nothing happens. */
     private static final Duration LOOK_UP = Duration.ofMillis(500);
 
-    private final Session session;
+    private final CommandContext session;
     private final EventPrinter printer;
     private final long eventsMax;
     private boolean isConnected = true;
 
     /** @param eventsMax ends after this many */
-    LiveTail(Session session, EventPrinter printer, long eventsMax) {
+    LiveTail(CommandContext session, EventPrinter printer, long eventsMax) {
         this.session = session;
         this.printer = printer;
         this.eventsMax = eventsMax;

@@ -6,10 +6,10 @@ import java.util.function.Supplier;
 final class ProgressOutput {
     private static final long NANOS_BETWEEN = 2_000_000_000L;
 
-    private final Session session;
+    private final CommandContext session;
     private long saidNanos = System.nanoTime();
 
-    ProgressOutput(Session session) {
+    ProgressOutput(CommandContext session) {
         this.session = session;
     }
 

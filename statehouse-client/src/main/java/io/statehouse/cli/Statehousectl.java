@@ -41,7 +41,7 @@ public final class Statehousectl {
     }
 
     static CommandExit run(CommandEnvironment surroundings, String... args) {
-        try (var session = new Session(surroundings)) {
+        try (var session = new CommandContext(surroundings)) {
             int code = commandLine(session, surroundings, args).execute(args);
             session.output().flush();
             IOException unwritten = surroundings.out().failure();
@@ -55,7 +55,7 @@ public final class Statehousectl {
         }
     }
 
-    private static CommandLine commandLine(Session session, CommandEnvironment surroundings, String[] args) {
+    private static CommandLine commandLine(CommandContext session, CommandEnvironment surroundings, String[] args) {
         var line = Commands.meantBy(session, args);
         line.setOut(new PrintWriter(surroundings.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(surroundings.err(), true, StandardCharsets.UTF_8));
@@ -109,7 +109,7 @@ public final class Statehousectl {
                 .orElseThrow(() -> new TypeConversionException("'" + text + "' is neither true nor false"));
     }
 
-    private static int explain(Session session, ParameterException e) {
+    private static int explain(CommandContext session, ParameterException e) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName();
         session.output().failure(mistake(e) + "; see " + command + " --help");
         return CommandExit.ERROR.number();

@@ -47,7 +47,7 @@ final class TxnCommand {
         }
     }
 
-    private static void show(TransactionFate fate, Session session) {
+    private static void show(TransactionFate fate, CommandContext session) {
         var output = session.output();
         var result = fate.result();
         var refusal = fate.refusal();

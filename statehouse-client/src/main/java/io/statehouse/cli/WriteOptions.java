@@ -53,12 +53,12 @@ final class WriteOptions {
     }
 
     /** Says that a transaction is committed. */
-    static void report(CommitResult result, boolean isIdChosen, Session session) {
+    static void report(CommitResult result, boolean isIdChosen, CommandContext session) {
         report(result, isIdChosen, session, "nothing to do");
     }
 
     /** @param ifNoVersion what its one operation came to if it made no version */
-    static void report(CommitResult result, boolean isIdChosen, Session session, String ifNoVersion) {
+    static void report(CommitResult result, boolean isIdChosen, CommandContext session, String ifNoVersion) {
         if (session.isJson()) {
             session.output().line(json(result));
             return;

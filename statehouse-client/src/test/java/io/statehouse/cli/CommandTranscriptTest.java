@@ -71,7 +71,7 @@ class CommandTranscriptTest {
     void theTranscriptAndTheManualShowEveryCommand() throws IOException {
         String transcript = Files.readString(ROOT.resolve(TRANSCRIPT));
         String manual = Files.readString(ROOT.resolve(MANUAL));
-        try (var session = new Session(CommandEnvironment.ofProcess())) {
+        try (var session = new CommandContext(CommandEnvironment.ofProcess())) {
             assertThat(Commands.all(session).getSubcommands().keySet()).allSatisfy(name -> {
                 assertThat(transcript).contains(PROMPT + " " + name);
                 assertThat(manual).containsPattern("`" + name + "[ `]");

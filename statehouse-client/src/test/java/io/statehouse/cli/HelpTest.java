@@ -16,7 +16,7 @@ class HelpTest {
 
     @Test
     void everyCommandHasAHelpThatDescribesEverythingAndShowsAnExample() {
-        try (var session = new Session(CommandEnvironment.ofProcess())) {
+        try (var session = new CommandContext(CommandEnvironment.ofProcess())) {
             List<CommandLine> commands = new ArrayList<>();
             collect(Commands.all(session), commands);
 

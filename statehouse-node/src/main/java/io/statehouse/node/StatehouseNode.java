@@ -6,6 +6,7 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.config.NodeSecurity;
 import io.statehouse.node.config.SpanTarget;
+import io.statehouse.node.grpc.CallDependencies;
 import io.statehouse.node.grpc.GrpcServer;
 import io.statehouse.node.grpc.LeaderForwarding;
 import io.statehouse.node.grpc.Services;
@@ -141,10 +142,10 @@ public final class StatehouseNode implements AutoCloseable {
                 reducers,
                 config.agents().isStrict());
         Services services = services(state, core, engine);
-        var foundations = new GrpcServer.Foundations(
-                log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
-        grpc = new GrpcServer(grpcSetup(config, door, build), services, peers, foundations);
-        http = new HttpServer(config, door, services, foundations, grpc.served());
+        var dependencies =
+                new CallDependencies(log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
+        grpc = new GrpcServer(grpcSetup(config, door, build), services, peers, dependencies);
+        http = new HttpServer(config, door, services, dependencies, grpc.served());
     }
 
     private static @Nullable Path diskOf(NodeConfig config) {

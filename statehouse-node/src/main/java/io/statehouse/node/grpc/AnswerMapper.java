@@ -73,7 +73,7 @@ final class AnswerMapper {
         if (value != null && form.isStart()) {
             response.setStart(form.start(key.agent().namespace(), value)).setValueBytes(value.size());
         } else if (value != null && value.isInParts() && form.takesParts()) {
-            response.setParts(LargeValueEndpoint.parts(value));
+            response.setParts(PartsMapper.parts(value));
         } else if (value != null && value.isInParts()) {
             throw Refusals.inParts(value.size());
         } else if (value != null && form.isStruct()) {
@@ -121,7 +121,7 @@ final class AnswerMapper {
                 response.setValueError(listed.error());
             }
             if (value.isInParts()) {
-                response.setParts(LargeValueEndpoint.parts(value));
+                response.setParts(PartsMapper.parts(value));
             }
         } else if (value != null) {
             Data data = form.data(value);

@@ -125,10 +125,9 @@ final class ApiMapper {
             case PUT_IF_ABSENT ->
                 new KeyOperation.PutIfAbsent(key, content(operation.getPutIfAbsent()), lifetime(operation));
             case TOUCH -> new KeyOperation.Touch(key, lifetime(operation));
-            case PARTS ->
-                new KeyOperation.Put(key, LargeValueEndpoint.value(operation.getParts()), lifetime(operation));
+            case PARTS -> new KeyOperation.Put(key, PartsMapper.value(operation.getParts()), lifetime(operation));
             case APPEND_PARTS ->
-                new KeyOperation.Append(key, LargeValueEndpoint.value(operation.getAppendParts()), lifetime(operation));
+                new KeyOperation.Append(key, PartsMapper.value(operation.getAppendParts()), lifetime(operation));
             case DELETE_PREFIX -> new KeyOperation.DeletePrefix(key.agent(), key.name());
             case ACTION_NOT_SET -> throw Refusals.invalid("operations", "an operation without an action");
         };
@@ -139,7 +138,7 @@ final class ApiMapper {
             case JSON -> json("put_if_absent.json", put.getJson());
             case VALUE -> structs.toJson(put.getValue());
             case DATA -> DataUrl.toJson(put.getData());
-            case PARTS -> LargeValueEndpoint.value(put.getParts());
+            case PARTS -> PartsMapper.value(put.getParts());
             case CONTENT_NOT_SET -> throw Refusals.invalid("put_if_absent", "without a value");
         };
     }

@@ -99,15 +99,15 @@ final class Calls implements ServerInterceptor {
     /** Calls under way that end with one answer. */
     private final AtomicInteger unaryUnderWay = new AtomicInteger();
 
-    Calls(NodeLimits limits, GrpcServer.Foundations foundations) {
-        this.log = foundations.log();
+    Calls(NodeLimits limits, CallDependencies dependencies) {
+        this.log = dependencies.log();
         this.limits = limits;
-        this.policy = foundations.policy();
-        this.metrics = foundations.metrics();
-        this.turns = new CallTurns(policy, foundations.threads());
-        this.tracing = foundations.tracing();
-        this.shares = foundations.shares();
-        this.feeds = foundations.feeds();
+        this.policy = dependencies.policy();
+        this.metrics = dependencies.metrics();
+        this.turns = new CallTurns(policy, dependencies.threads());
+        this.tracing = dependencies.tracing();
+        this.shares = dependencies.shares();
+        this.feeds = dependencies.feeds();
         this.awaited = new PendingRequests(callsOnAConnectionMax(limits), limits.callTimeout());
         metrics.watchCalls(shares.calls()::taken);
     }

@@ -126,7 +126,7 @@ record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytesMax) {
                     .setValueBytes(put.value().size());
         } else if (put.value().isInParts()) {
             setListed(operation, ValueForm.inParts(put.value()));
-            operation.setParts(LargeValueEndpoint.parts(put.value()));
+            operation.setParts(PartsMapper.parts(put.value()));
         } else if (form.isStruct()) {
             setListed(operation, form.listed(put.value()));
         } else {

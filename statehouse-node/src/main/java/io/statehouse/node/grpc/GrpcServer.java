@@ -9,39 +9,14 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.statehouse.node.config.NodeLimits;
-import io.statehouse.node.mcp.McpServer;
-import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
-import io.statehouse.node.service.AccessPolicy;
-import io.statehouse.node.service.ActivityService;
 import io.statehouse.node.service.CallThreads;
-import io.statehouse.node.service.JsonGuard;
-import io.statehouse.node.service.LargeValueService;
-import io.statehouse.node.service.LimitGuard;
 import io.statehouse.node.service.NodeShares;
-import io.statehouse.node.service.StateService;
 import io.statehouse.node.service.ValueStarts;
-import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.address.HostPort;
-import io.statehouse.proto.v1.AccessServiceGrpc;
-import io.statehouse.proto.v1.ActivityServiceGrpc;
-import io.statehouse.proto.v1.AdminServiceGrpc;
 import io.statehouse.proto.v1.AgentServiceGrpc;
-import io.statehouse.proto.v1.CallerServiceGrpc;
-import io.statehouse.proto.v1.ClusterServiceGrpc;
-import io.statehouse.proto.v1.CommitStreamServiceGrpc;
-import io.statehouse.proto.v1.HistoryServiceGrpc;
-import io.statehouse.proto.v1.LargeValueServiceGrpc;
-import io.statehouse.proto.v1.McpServiceGrpc;
-import io.statehouse.proto.v1.MemberServiceGrpc;
-import io.statehouse.proto.v1.QuotaServiceGrpc;
-import io.statehouse.proto.v1.ReadStreamServiceGrpc;
-import io.statehouse.proto.v1.StatehouseServiceGrpc;
-import io.statehouse.proto.v1.TimelineServiceGrpc;
 import io.statehouse.proto.v1.VersionResponse;
-import io.statehouse.proto.v1.WatchServiceGrpc;
-import io.statehouse.raft.ReplicatedLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -82,39 +57,24 @@ public final class GrpcServer implements AutoCloseable {
             String version,
             String gitSha) {}
 
-    /**
-     * What the server stands on.
-     *
-     * @param threads run calls
-     * @param feeds run watches and replays, so that no call waits behind them
-     */
-    public record Foundations(
-            ReplicatedLog log,
-            LimitGuard guard,
-            NodeMetrics metrics,
-            AccessPolicy policy,
-            NodeShares shares,
-            Tracing tracing,
-            CallThreads threads,
-            CallThreads feeds) {}
-
-    public GrpcServer(Setup setup, Services services, LeaderForwarding forwarding, Foundations foundations) {
+    public GrpcServer(Setup setup, Services services, LeaderForwarding forwarding, CallDependencies dependencies) {
         NodeLimits limits = setup.limits();
-        NodeShares shares = foundations.shares();
+        NodeShares shares = dependencies.shares();
         int depthMax = limits.core().jsonDepthMax();
-        calls = new Calls(limits, foundations);
-        threads = foundations.threads();
+        calls = new Calls(limits, dependencies);
+        threads = dependencies.threads();
         health = new HealthReporter(services.health());
-        var starts = new ValueStarts(foundations.log());
+        var starts = new ValueStarts(dependencies.log());
         watches = new WatchEndpoint(calls, services.history(), limits, starts, ConcurrentHashMap.newKeySet());
-        streams = new OpenStreams(limits, shares.requestBytes(), foundations.metrics());
+        streams = new OpenStreams(limits, shares.requestBytes(), dependencies.metrics());
         connections = new ApiConnections(shares.apiConnections(), ApiConnections.IDLE_MAX);
-        List<ServerServiceDefinition> all = endpoints(setup, services, forwarding, foundations).stream()
+        var endpoints = new Endpoints(services, forwarding, dependencies, limits, version(setup));
+        List<ServerServiceDefinition> all = endpoints.bind(calls, watches, streams).stream()
                 .map(endpoint -> ServerInterceptors.intercept(ruled(endpoint), calls))
                 .toList();
         served = new ServedMethods(
                 all, calls.turns()::account, CallBytes.factory(shares), limits.requestBytesMax(), depthMax);
-        var builder = connections.serve(listening(setup, foundations).callExecutor(calls.turns()));
+        var builder = connections.serve(listening(setup, dependencies).callExecutor(calls.turns()));
         WireFormat wire = new WireFormat(depthMax);
         all.forEach(service -> builder.addService(wire.reading(service)));
         builder.addService(ServerInterceptors.intercept(health.service(), new HealthCalls(shares, calls.awaited())));
@@ -124,60 +84,11 @@ public final class GrpcServer implements AutoCloseable {
         server = builder.build();
     }
 
-    private List<ServerServiceDefinition> endpoints(
-            Setup setup, Services services, LeaderForwarding forwarding, Foundations foundations) {
-        NodeLimits limits = setup.limits();
-        StateService state = services.state();
-        Services.Past past = services.past();
-        Services.AgentLayer agents = services.agents();
-        ReplicatedLog log = foundations.log();
-        LimitGuard guard = foundations.guard();
-        var json = new JsonGuard(limits.core().jsonDepthMax());
-        var api = new ApiMapper(limits.core().jsonDepthMax());
-        var starts = new ValueStarts(log);
-        var leader = new LeaderCalls(calls, state, forwarding);
-        var reads = new StateReads(state, services.transactions(), guard, limits, starts);
-        var homes = new HomeForwarding(log, forwarding.peers(), services.transactions());
-        var cluster = new ClusterEndpoint(calls, leader, services.cluster(), setup.version());
-        var parts = new LargeValueService(state, log, foundations.policy(), guard);
-        return List.of(
-                StatehouseServiceGrpc.bindService(
-                        new StateEndpoint(calls, services, reads, api, homes, version(setup))),
-                HistoryServiceGrpc.bindService(new HistoryEndpoint(calls, leader, past, limits, threads, starts)),
-                WatchServiceGrpc.bindService(watches),
-                CommitStreamServiceGrpc.bindService(new CommitStreamEndpoint(state, api, streams)),
-                ReadStreamServiceGrpc.bindService(new ReadStreamEndpoint(state, reads, streams)),
-                ClusterServiceGrpc.bindService(cluster),
-                AdminServiceGrpc.bindService(new AdminEndpoint(services.backups(), limits, threads)),
-                AccessServiceGrpc.bindService(new AccessEndpoint(calls, leader, services.tokens())),
-                QuotaServiceGrpc.bindService(new QuotaEndpoint(calls, leader, past.namespaces())),
-                LargeValueServiceGrpc.bindService(new LargeValueEndpoint(calls, leader, parts, api)),
-                TimelineServiceGrpc.bindService(
-                        new TimelineEndpoint(calls, leader, past.timelines(), past.merges(), json)),
-                ActivityServiceGrpc.bindService(
-                        new ActivityEndpoint(calls, new ActivityService(state, guard), past.provenance())),
-                CallerServiceGrpc.bindService(new CallerEndpoint(calls, foundations.policy(), log)),
-                McpServiceGrpc.bindService(new McpEndpoint(calls, mcp(setup, services, log), state, agents.waiters())),
-                MemberServiceGrpc.bindService(
-                        new MemberEndpoint(calls, cluster, services.cluster(), services.health(), forwarding.peers())),
-                AgentServiceGrpc.bindService(new AgentEndpoint(calls, agents.engine(), json, agents.waiters())));
-    }
-
     private static VersionResponse version(Setup setup) {
         return VersionResponse.newBuilder()
                 .setVersion(setup.version())
                 .setGitSha(setup.gitSha())
                 .build();
-    }
-
-    private static McpServer mcp(Setup setup, Services services, ReplicatedLog log) {
-        var foundations = new McpServer.Foundations(
-                services.state(),
-                services.agents().engine(),
-                services.history(),
-                services.past().provenance(),
-                () -> log.cluster().clusterId());
-        return new McpServer(foundations, setup.limits().core().jsonDepthMax(), setup.version());
     }
 
     /** Its calls, for other transports. */
@@ -193,12 +104,12 @@ public final class GrpcServer implements AutoCloseable {
         return service;
     }
 
-    private static NettyServerBuilder listening(Setup setup, Foundations foundations) {
+    private static NettyServerBuilder listening(Setup setup, CallDependencies dependencies) {
         HostPort address = setup.address();
         return NettyServerBuilder.forAddress(
                         new InetSocketAddress(address.host(), address.port()), credentials(setup.door()))
-                .executor(foundations.threads().arrivals())
-                .addStreamTracerFactory(CallBytes.factory(foundations.shares()))
+                .executor(dependencies.threads().arrivals())
+                .addStreamTracerFactory(CallBytes.factory(dependencies.shares()))
                 .maxInboundMessageSize(setup.limits().requestBytesMax())
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(Calls.callsOnAConnectionMax(setup.limits()))

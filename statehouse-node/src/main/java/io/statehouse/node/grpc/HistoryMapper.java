@@ -110,7 +110,7 @@ final class HistoryMapper {
                 version.setValueError(listed.error());
             }
             if (value.isInParts()) {
-                version.setParts(LargeValueEndpoint.parts(value));
+                version.setParts(PartsMapper.parts(value));
             }
         } else if (value != null) {
             version.setJson(AnswerMapper.bytes(value));
@@ -183,7 +183,7 @@ final class HistoryMapper {
         }
         @Nullable JsonBytes large = difference.large();
         if (large != null) {
-            key.setParts(LargeValueEndpoint.parts(large));
+            key.setParts(PartsMapper.parts(large));
         }
         return key.setDeleted(difference.versionAfter() == 0).build();
     }

@@ -14,17 +14,12 @@ import io.statehouse.proto.v1.LargeValueServiceGrpc;
 import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.PutPartResponse;
 import io.statehouse.proto.v1.Transaction;
-import io.statehouse.proto.v1.ValueParts;
-import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.LargeValue;
-import io.statehouse.statemachine.PartId;
-import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.StorePart;
 import java.util.List;
 
-/** The calls that carry large values part by part, and what other calls say of such values. */
+/** Uploads and downloads the parts of large values, and commits bulk transactions. */
 record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService values, ApiMapper api)
         implements LargeValueServiceGrpc.AsyncService {
     @Override
@@ -35,7 +30,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
                 request,
                 () -> values.put(Calls.caller(), part(request))
                         .thenApply(part -> PutPartResponse.newBuilder()
-                                .setSha256(bytes(part))
+                                .setSha256(PartsMapper.bytes(part))
                                 .build()));
     }
 
@@ -55,7 +50,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
                 () -> values.get(
                                 Calls.caller(),
                                 ApiMapper.namespace(request.getNamespace()),
-                                part("sha256", request.getSha256()))
+                                PartsMapper.part("sha256", request.getSha256()))
                         .thenApply(content -> GetPartResponse.newBuilder()
                                 .setContent(UnsafeByteOperations.unsafeWrap(content))
                                 .build()));
@@ -68,7 +63,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
                     new TxnId(request.getTxnId()),
                     ApiMapper.namespace(request.getNamespace()),
                     request.getSha256List().stream()
-                            .map(hash -> part("sha256", hash))
+                            .map(hash -> PartsMapper.part("sha256", hash))
                             .toList());
             return values.commit(
                             Calls.caller(), uploaded, contents -> api.transaction(uploaded.txnId(), parse(contents)))
@@ -83,33 +78,5 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
         } catch (InvalidProtocolBufferException e) {
             throw Refusals.invalid("sha256", "the parts are not a serialized Transaction: " + e.getMessage());
         }
-    }
-
-    /** How the wire says where a value is. */
-    static ValueParts parts(JsonBytes value) {
-        LargeValue large = value.parts();
-        ValueParts.Builder parts = ValueParts.newBuilder().setBytes(large.bytes());
-        large.parts().forEach(part -> parts.addSha256(bytes(part)));
-        return parts.build();
-    }
-
-    /** What stands for a value that the wire says so of. */
-    static JsonBytes value(ValueParts parts) {
-        return JsonBytes.of(new LargeValue(
-                ApiMapper.unsigned(parts.getBytes()),
-                parts.getSha256List().stream()
-                        .map(part -> part("parts.sha256", part))
-                        .toList()));
-    }
-
-    private static ByteString bytes(PartId part) {
-        return UnsafeByteOperations.unsafeWrap(part.toHash());
-    }
-
-    private static PartId part(String field, ByteString hash) {
-        if (hash.size() != Sha256.BYTES) {
-            throw Refusals.invalid(field, "has " + hash.size() + " bytes, and a SHA-256 has " + Sha256.BYTES);
-        }
-        return PartId.ofHash(hash.toByteArray());
     }
 }

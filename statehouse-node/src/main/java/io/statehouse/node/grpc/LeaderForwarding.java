@@ -122,14 +122,14 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
                 lasting(
                                 put.lifetime(),
                                 put.value().isInParts()
-                                        ? message.setParts(LargeValueEndpoint.parts(put.value()))
+                                        ? message.setParts(PartsMapper.parts(put.value()))
                                         : message.setJson(AnswerMapper.bytes(put.value())))
                         .build();
             case KeyOperation.Append append ->
                 lasting(
                                 append.lifetime(),
                                 append.value().isInParts()
-                                        ? message.setAppendParts(LargeValueEndpoint.parts(append.value()))
+                                        ? message.setAppendParts(PartsMapper.parts(append.value()))
                                         : message.setAppend(AnswerMapper.bytes(append.value())))
                         .build();
             case KeyOperation.Edit edit -> operation(edit, message).build();
@@ -148,7 +148,7 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
 
     private static PutIfAbsent.Builder content(JsonBytes value) {
         return value.isInParts()
-                ? PutIfAbsent.newBuilder().setParts(LargeValueEndpoint.parts(value))
+                ? PutIfAbsent.newBuilder().setParts(PartsMapper.parts(value))
                 : PutIfAbsent.newBuilder().setJson(AnswerMapper.bytes(value));
     }
 

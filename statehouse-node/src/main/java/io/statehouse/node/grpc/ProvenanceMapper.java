@@ -91,7 +91,7 @@ final class ProvenanceMapper {
             String namespace = read.record().key().agent().namespace();
             message.setStart(form.start(namespace, value)).setValueBytes(value.size());
         } else if (value != null && value.isInParts()) {
-            message.setJson(ValueForm.inParts(value).json()).setParts(LargeValueEndpoint.parts(value));
+            message.setJson(ValueForm.inParts(value).json()).setParts(PartsMapper.parts(value));
         } else if (value != null) {
             message.setJson(AnswerMapper.bytes(value));
         }

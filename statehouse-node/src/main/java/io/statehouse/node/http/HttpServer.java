@@ -3,7 +3,7 @@ package io.statehouse.node.http;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.connect.ConnectCalls;
 import io.statehouse.node.connect.McpCalls;
-import io.statehouse.node.grpc.GrpcServer;
+import io.statehouse.node.grpc.CallDependencies;
 import io.statehouse.node.grpc.ServedMethods;
 import io.statehouse.node.grpc.Services;
 import io.statehouse.node.metrics.NodeMetrics;
@@ -59,7 +59,7 @@ public final class HttpServer implements AutoCloseable {
             NodeConfig config,
             @Nullable ApiTls door,
             Services services,
-            GrpcServer.Foundations foundations,
+            CallDependencies dependencies,
             ServedMethods served) {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX);
         threads.setName("statehouse-http");
@@ -75,10 +75,10 @@ public final class HttpServer implements AutoCloseable {
         connector.setIdleTimeout(IDLE_MAX.toMillis());
         connector
                 .getSelectorManager()
-                .addEventListener(new HttpConnections(foundations.shares().httpConnections()));
+                .addEventListener(new HttpConnections(dependencies.shares().httpConnections()));
         server.addConnector(connector);
         connect = new ConnectCalls(served, services.agents().waiters());
-        server.setHandler(new Pages(config, services, foundations, connect));
+        server.setHandler(new Pages(config, services, dependencies, connect));
         server.setErrorHandler(new OneLineErrors());
         server.setStopTimeout(config.limits().shutdownGrace().toMillis());
     }
@@ -119,14 +119,14 @@ public final class HttpServer implements AutoCloseable {
     private static final class Pages extends Handler.Abstract {
         private final NodeConfig config;
         private final Services services;
-        private final GrpcServer.Foundations node;
+        private final CallDependencies node;
         private final BrowserOriginPolicy originPolicy;
         private final @Nullable DashboardFiles dashboard;
         private final ConnectCalls connect;
         private final @Nullable McpCalls mcp;
         private final RpcPage rpc;
 
-        private Pages(NodeConfig config, Services services, GrpcServer.Foundations node, ConnectCalls connect) {
+        private Pages(NodeConfig config, Services services, CallDependencies node, ConnectCalls connect) {
             this.config = config;
             this.services = services;
             this.node = node;

@@ -2,7 +2,7 @@ package io.statehouse.node.http;
 
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.connect.ConnectCalls;
-import io.statehouse.node.grpc.GrpcServer;
+import io.statehouse.node.grpc.CallDependencies;
 import io.statehouse.node.grpc.Services;
 import io.statehouse.node.service.AccessPolicy;
 import io.statehouse.node.service.Authority;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** JSON-RPC over HTTP: POST to any path that is no page of its own. */
-record RpcPage(Services.AgentLayer agents, GrpcServer.Foundations node, NodeLimits limits) {
+record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits limits) {
     static final int BODY_BYTES_MAX = 10 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcPage.class);

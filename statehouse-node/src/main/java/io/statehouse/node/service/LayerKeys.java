@@ -36,6 +36,9 @@ public final class LayerKeys {
 
     public static final String CHECKPOINTS = "checkpoint/";
 
+    /** The agent that records up to which commit a timeline has been merged. */
+    static final String MERGE_MARKS = "@timeline";
+
     private LayerKeys() {}
 
     static boolean isOfLayer(Agent agent) {
@@ -49,7 +52,7 @@ public final class LayerKeys {
     /** Whether a key means something on its own timeline alone: how far that is merged, or a commit of it. */
     static boolean isOfOneTimeline(Key key) {
         String agent = key.agent().id();
-        return agent.equals(MergeService.MARKS)
+        return agent.equals(MERGE_MARKS)
                 || (agent.startsWith(GUILD) && key.name().startsWith(CHECKPOINTS));
     }
 

@@ -163,7 +163,7 @@ final class MergeOperations {
             return new KeyOperation.Edit(parents, KeyOperation.Change.ADD, added);
         }
         JsonBytes put = LayerKeys.isDocument(key) ? LayerValues.counted(value, valueOf(then.find(parents))) : value;
-        return new KeyOperation.Put(parents, put, lifetime(own));
+        return new KeyOperation.Put(parents, put, PastViews.lifetime(own));
     }
 
     /** The number of a list's item is a version of the list, so an item is appended again and not put. */
@@ -178,7 +178,8 @@ final class MergeOperations {
             return;
         }
         boolean isEvent = LayerKeys.isOfSession(parents.agent()) && !value.isInParts();
-        add(new KeyOperation.Append(parents, isEvent ? LayerValues.timed(item, value) : value, lifetime(item)));
+        add(new KeyOperation.Append(
+                parents, isEvent ? LayerValues.timed(item, value) : value, PastViews.lifetime(item)));
     }
 
     /** Returns the id that an item of the list of event sessions holds; null for an item of another list. */
@@ -214,10 +215,6 @@ final class MergeOperations {
 
     private static @Nullable JsonBytes valueOf(@Nullable StoredEntry entry) {
         return entry == null ? null : entry.value();
-    }
-
-    static Lifetime lifetime(StoredEntry entry) {
-        return entry.expiresMillis() == 0 ? new Lifetime.Unbounded() : new Lifetime.Until(entry.expiresMillis());
     }
 
     /** Notes on the timeline up to where it is merged, unless another merge has done so since. */

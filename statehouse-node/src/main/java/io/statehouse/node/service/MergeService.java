@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class MergeService {
     public static final String LABEL = "statehouse.merge";
 
-    /** The agent that notes up to where a timeline is merged. */
-    static final String MARKS = "@timeline";
-
     private static final String MARK = "merged";
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
@@ -202,7 +199,7 @@ public final class MergeService {
 
     /** @param agent the one that was merged by itself; null = all were */
     static Key markOf(LivingTimeline timeline, @Nullable String agent) {
-        Agent marks = new Agent(timeline.timeline(), timeline.namespace(), MARKS);
+        Agent marks = new Agent(timeline.timeline(), timeline.namespace(), LayerKeys.MERGE_MARKS);
         if (agent == null) {
             return marks.key(MARK);
         }

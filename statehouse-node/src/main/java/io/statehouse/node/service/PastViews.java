@@ -5,10 +5,12 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.journal.JournalPage;
 import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import org.jspecify.annotations.Nullable;
 
@@ -97,5 +99,10 @@ final class PastViews {
 
     StateMachine machine() {
         return machine;
+    }
+
+    /** Returns the lifetime that keeps an entry's expiry time when the entry is written again. */
+    static Lifetime lifetime(StoredEntry entry) {
+        return entry.expiresMillis() == 0 ? new Lifetime.Unbounded() : new Lifetime.Until(entry.expiresMillis());
     }
 }

@@ -10,7 +10,6 @@ import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.ValueInPartsException;
-import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.Reply;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -54,15 +53,12 @@ public final class Refusals {
     }
 
     /** Deletes are still taken. */
-    static ServiceException storageFull(DiskGauge.Space space) {
+    static ServiceException storageFull(long freeBytes, long reserveBytes) {
         return new ServiceException(
                 ErrorKind.STORAGE_FULL,
-                "the leader's disk has " + space.freeBytes() + " bytes free, less than the " + space.reserveBytes()
+                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes
                         + " that are kept for deletes (disk.reserve.bytes); nothing was applied",
-                with(
-                        limit("diskReserveBytes", space.reserveBytes(), space.freeBytes()),
-                        "retry_after_ms",
-                        STORAGE_RETRY_AFTER_MILLIS));
+                with(limit("diskReserveBytes", reserveBytes, freeBytes), "retry_after_ms", STORAGE_RETRY_AFTER_MILLIS));
     }
 
     static Map<String, String> limit(String limit, long max, long actual) {
@@ -214,15 +210,7 @@ public final class Refusals {
                 Map.of("key", key.name(), "version", Long.toString(version)));
     }
 
-    /** The same of a transaction: a lease that is lost is told from any other conflict. */
-    static ServiceException of(CommitTransaction transaction, Reply reply) {
-        return reply instanceof Reply.Conflict conflict && LeaseKeys.isFence(transaction, conflict.condition())
-                ? fenced(conflict)
-                : of(transaction.txnId(), reply);
-    }
-
-    private static ServiceException fenced(Reply.Conflict conflict) {
-        String resource = LeaseKeys.resourceOf(conflict.key());
+    static ServiceException fenced(String resource) {
         return new ServiceException(
                 ErrorKind.FENCED,
                 "the lease on " + resource

@@ -16,7 +16,7 @@ public final class ReservedAgents {
 
     /** Reserved agents that have separate keys on each timeline; the others are in {@link SharedAgents}. */
     private static final Set<String> PER_TIMELINE = Set.of(
-            MergeService.MARKS,
+            LayerKeys.MERGE_MARKS,
             "@event-sessions",
             LayerKeys.GLOBAL,
             "@users",

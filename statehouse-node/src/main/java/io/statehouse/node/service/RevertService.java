@@ -209,7 +209,7 @@ public final class RevertService {
             JsonBytes value = old == null ? null : old.value();
             return old == null || value == null
                     ? new KeyOperation.Delete(key)
-                    : new KeyOperation.Put(key, value, MergeOperations.lifetime(old));
+                    : new KeyOperation.Put(key, value, PastViews.lifetime(old));
         }
 
         /** A revert is made of what it restored, not of what was there before. */

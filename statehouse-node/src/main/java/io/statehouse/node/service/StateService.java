@@ -178,9 +178,15 @@ public final class StateService {
 
     /** Says of an approval that could not be used what has become of it. */
     private ServiceException refusal(CommitTransaction transaction, Reply reply) {
-        return reply instanceof Reply.Conflict conflict && StoredApproval.idOfGrant(conflict.key()) != null
-                ? log.query(machine -> StoredApproval.refusal(machine.view(), conflict.key()))
-                : Refusals.of(transaction, reply);
+        if (reply instanceof Reply.Conflict conflict) {
+            if (StoredApproval.idOfGrant(conflict.key()) != null) {
+                return log.query(machine -> StoredApproval.refusal(machine.view(), conflict.key()));
+            }
+            if (LeaseKeys.isFence(transaction, conflict.condition())) {
+                return Refusals.fenced(LeaseKeys.resourceOf(conflict.key()));
+            }
+        }
+        return Refusals.of(transaction.txnId(), reply);
     }
 
     /** The same of what this node has decided, for a caller who hears of the outcome by this future alone, within his time. */
@@ -199,7 +205,8 @@ public final class StateService {
     /** Only the leader's disk decides here: a follower's is no reason to keep a write from the others. */
     void requireRoom() {
         if (disk.isFull() && log.leadership().role() == ClusterView.Role.LEADER) {
-            throw Refusals.storageFull(disk.space());
+            DiskGauge.Space space = disk.space();
+            throw Refusals.storageFull(space.freeBytes(), space.reserveBytes());
         }
     }
 

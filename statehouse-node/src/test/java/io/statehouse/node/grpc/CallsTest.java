@@ -101,7 +101,7 @@ class CallsTest {
                 new Random(1));
         return new Calls(
                 NodeLimits.DEFAULT,
-                new GrpcServer.Foundations(
+                new CallDependencies(
                         log,
                         new LimitGuard(Limits.DEFAULT),
                         new NodeMetrics(),

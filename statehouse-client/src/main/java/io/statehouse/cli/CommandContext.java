@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 
 /** What one run of statehousectl shares: its options once they are parsed, its output, its client once it is needed. */
-final class Session implements AutoCloseable {
+final class CommandContext implements AutoCloseable {
     private final CommandEnvironment surroundings;
     private final GlobalOptions options = new GlobalOptions();
     private @Nullable ClientOptions clientOptions;
@@ -24,7 +24,7 @@ final class Session implements AutoCloseable {
     private boolean isLasting;
     private @Nullable Output output;
 
-    Session(CommandEnvironment surroundings) {
+    CommandContext(CommandEnvironment surroundings) {
         this.surroundings = surroundings;
     }
 
