@@ -1,5 +1,6 @@
 package io.statehouse.cli;
 
+import io.statehouse.cli.command.CliCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,7 +29,7 @@ final class CompletionCommand extends CliCommand {
     CommandSpec spec = CommandSpec.create();
 
     @Override
-    void run() {
+    public void run() {
         // zsh reads bash's completion: the script switches that on there.
         String script = AutoComplete.bash("statehousectl", spec.root().commandLine());
         script.lines().forEach(session.output()::rawLine);

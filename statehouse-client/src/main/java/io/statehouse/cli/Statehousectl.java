@@ -1,5 +1,14 @@
 package io.statehouse.cli;
 
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.command.CommandContext;
+import io.statehouse.cli.command.CommandEnvironment;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.cli.command.ErrorText;
+import io.statehouse.cli.data.CommitCommand;
+import io.statehouse.cli.input.InputText;
+import io.statehouse.cli.input.OptionValues;
+import io.statehouse.cli.output.UnwrittenException;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.proto.text.YesOrNo;

@@ -2,6 +2,8 @@ package io.statehouse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.cli.transfer.ExportLines;
 import io.statehouse.client.Event;
 import io.statehouse.client.Json;
 import io.statehouse.client.Operation;

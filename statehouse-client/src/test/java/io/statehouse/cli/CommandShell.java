@@ -1,5 +1,8 @@
 package io.statehouse.cli;
 
+import io.statehouse.cli.command.CommandEnvironment;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.cli.output.DataStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -8,30 +11,30 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Runs statehousectl in this JVM as a shell would: variables in, text and exit code out. */
-final class CommandShell {
+public final class CommandShell {
     private final Map<String, String> environment;
 
-    CommandShell(Map<String, String> environment) {
+    public CommandShell(Map<String, String> environment) {
         this.environment = environment;
     }
 
     /** Patient: a node may be slow to answer on a busy machine. */
-    static CommandShell on(String address) {
+    public static CommandShell on(String address) {
         return new CommandShell(Map.of("STATEHOUSE_ADDRESS", address, "STATEHOUSE_TIMEOUT", "60", "NO_COLOR", "1"));
     }
 
     /** What a run left: stdout, stderr, both as a terminal shows them, and the exit code. */
-    record Run(String out, String err, String screen, CommandExit code) {}
+    public record Run(String out, String err, String screen, CommandExit code) {}
 
-    Run run(String... args) {
+    public Run run(String... args) {
         return runWith("", args);
     }
 
-    Run runWith(String stdin, String... args) {
+    public Run runWith(String stdin, String... args) {
         return runWith(stdin.getBytes(StandardCharsets.UTF_8), args);
     }
 
-    Run runWith(byte[] stdin, String... args) {
+    public Run runWith(byte[] stdin, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var screen = new ByteArrayOutputStream();

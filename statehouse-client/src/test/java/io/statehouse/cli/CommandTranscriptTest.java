@@ -2,6 +2,9 @@ package io.statehouse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.cli.command.CommandContext;
+import io.statehouse.cli.command.CommandEnvironment;
+import io.statehouse.cli.command.CommandExit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

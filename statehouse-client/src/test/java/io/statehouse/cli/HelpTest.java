@@ -2,6 +2,9 @@ package io.statehouse.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.cli.command.CommandContext;
+import io.statehouse.cli.command.CommandEnvironment;
+import io.statehouse.cli.command.CommandExit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

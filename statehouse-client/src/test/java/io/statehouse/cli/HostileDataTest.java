@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.statehouse.cli.output.ShellWord;
 import io.statehouse.client.Json;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.v1.ErrorCode;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.statehouse.cli.command.CommandExit;
 import io.statehouse.proto.v1.AccessGrant;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.ActivityServiceGrpc;

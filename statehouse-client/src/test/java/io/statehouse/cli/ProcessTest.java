@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.statehouse.cli.command.CommandExit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

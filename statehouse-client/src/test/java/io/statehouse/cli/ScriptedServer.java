@@ -24,14 +24,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC server on a loopback port that answers each method as the test says. */
-final class ScriptedServer implements AutoCloseable {
+public final class ScriptedServer implements AutoCloseable {
     private static final Duration STOPPED_WITHIN = Duration.ofSeconds(10);
 
     private final Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
     private @Nullable Server server;
 
     /** Answers a call with what {@code script} makes of the request, or with the status it throws. */
-    <Q, R> ScriptedServer answer(MethodDescriptor<Q, R> method, Function<Q, R> script) {
+    public <Q, R> ScriptedServer answer(MethodDescriptor<Q, R> method, Function<Q, R> script) {
         service(method).addMethod(method, ServerCalls.asyncUnaryCall((request, caller) -> {
             act(caller, () -> caller.onNext(script.apply(request)));
         }));
@@ -39,7 +39,7 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     /** Answers a call with a stream. */
-    <Q, R> ScriptedServer stream(MethodDescriptor<Q, R> method, Function<Q, List<R>> script) {
+    public <Q, R> ScriptedServer stream(MethodDescriptor<Q, R> method, Function<Q, List<R>> script) {
         service(method).addMethod(method, ServerCalls.asyncServerStreamingCall((request, caller) -> {
             act(caller, () -> script.apply(request).forEach(caller::onNext));
         }));
@@ -47,7 +47,7 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     /** Never answers a call. */
-    <Q, R> ScriptedServer ignore(MethodDescriptor<Q, R> method) {
+    public <Q, R> ScriptedServer ignore(MethodDescriptor<Q, R> method) {
         service(method).addMethod(method, ServerCalls.asyncUnaryCall((request, caller) -> {}));
         return this;
     }
@@ -70,7 +70,7 @@ final class ScriptedServer implements AutoCloseable {
         return services.computeIfAbsent(name, ServerServiceDefinition::builder);
     }
 
-    ScriptedServer start() {
+    public ScriptedServer start() {
         var builder = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create());
         services.values().forEach(service -> builder.addService(service.build()));
         try {
@@ -81,7 +81,7 @@ final class ScriptedServer implements AutoCloseable {
         return this;
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + running().getPort();
     }
 
@@ -105,7 +105,7 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     /** An error as a real node sends it. */
-    static StatusRuntimeException error(
+    public static StatusRuntimeException error(
             Status.Code status, ErrorCode code, String message, Map<String, String> details) {
         var error = StatehouseError.newBuilder()
                 .setCode(code)

@@ -3,6 +3,7 @@ package io.statehouse.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.statehouse.cli.command.CommandExit;
 import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;

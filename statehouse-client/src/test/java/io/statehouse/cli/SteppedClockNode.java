@@ -22,7 +22,7 @@ import java.util.Random;
 import org.awaitility.Awaitility;
 
 /** A real node in this JVM that keeps everything in memory. By its clock each commit is made a second after the last. */
-final class SteppedClockNode implements AutoCloseable {
+public final class SteppedClockNode implements AutoCloseable {
     private static final Instant BEGINNING = Instant.parse("2026-11-21T10:15:00Z");
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final String ANY_PORT = "127.0.0.1:0";
@@ -33,7 +33,7 @@ final class SteppedClockNode implements AutoCloseable {
         this.node = node;
     }
 
-    static SteppedClockNode start() {
+    public static SteppedClockNode start() {
         var settings = new EnumMap<Setting, String>(
                 Map.of(Setting.USE_MEMORY, "true", Setting.ADDR, ANY_PORT, Setting.HTTP_ADDR, ANY_PORT));
         NodeConfig config = NodeConfig.from(Settings.resolve(settings, Map.of(), null));
@@ -54,7 +54,7 @@ final class SteppedClockNode implements AutoCloseable {
         return new SteppedClockNode(node);
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + node.apiPort();
     }
 

@@ -3,6 +3,9 @@ package io.statehouse.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.cli.command.CommandEnvironment;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.cli.output.DataStream;
 import io.statehouse.proto.v1.AccessServiceGrpc;
 import io.statehouse.proto.v1.CreateTokenResponse;
 import io.statehouse.proto.v1.RevokeTokenResponse;

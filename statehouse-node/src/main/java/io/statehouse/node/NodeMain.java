@@ -6,7 +6,7 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;

@@ -1,7 +1,7 @@
 package io.statehouse.node;
 
-import io.statehouse.node.service.CallThreads;
-import io.statehouse.node.service.WaiterThreads;
+import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.limit.CallThreads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 

@@ -21,7 +21,8 @@ final class EdgeMutations {
             new Mutation(
                     "M13",
                     "a watch drops what its reader has no room for",
-                    List.of(new Change("io.statehouse.node.grpc.WatchStream", "send", EdgeMutations::sendOrDrop)),
+                    List.of(new Change(
+                            "io.statehouse.node.grpc.stream.WatchStream", "send", EdgeMutations::sendOrDrop)),
                     Trap.inTest("io.statehouse.node.WatchTest", "aSlowReaderGetsEveryCommitOnceAndInOrder")),
             new Mutation(
                     "M14",

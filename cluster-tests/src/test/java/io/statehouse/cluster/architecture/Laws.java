@@ -41,6 +41,16 @@ final class Laws {
             "settings",
             "tls");
 
+    /** From top to bottom, as in statehouse-node/README.md. */
+    private static final List<String> SERVICE_LAYERS = List.of(
+            "history", "timeline", "admin", "staging", "decision", "service", "reserved", "limit", "caller", "error");
+
+    private static final List<String> GRPC_LAYERS = List.of("endpoint", "stream", "forward", "mapping", "call");
+
+    /** From top to bottom, as in statehouse-client/README.md. */
+    private static final List<String> CLI_LAYERS =
+            List.of("bench", "doctor", "cluster", "transfer", "agent", "history", "data", "command", "input", "output");
+
     private static final String NODE = "io.statehouse.node..";
     private static final String CLIENT = "io.statehouse.client..";
     private static final String CLI = "io.statehouse.cli..";
@@ -127,6 +137,21 @@ final class Laws {
                     "package io.statehouse.raft.disk; class A { io.statehouse.raft.peer.B b; } "
                             + "// package io.statehouse.raft.peer; public class B {}"),
             new Law(
+                    "no service package of the node uses one above it",
+                    layers("io.statehouse.node", SERVICE_LAYERS),
+                    "package io.statehouse.node.error; class A { io.statehouse.node.limit.B b; } "
+                            + "// package io.statehouse.node.limit; public class B {}"),
+            new Law(
+                    "no gRPC package of the node uses one above it",
+                    layers("io.statehouse.node.grpc", GRPC_LAYERS),
+                    "package io.statehouse.node.grpc.call; class A { io.statehouse.node.grpc.stream.B b; } "
+                            + "// package io.statehouse.node.grpc.stream; public class B {}"),
+            new Law(
+                    "no package of the CLI uses one above it",
+                    layers("io.statehouse.cli", CLI_LAYERS),
+                    "package io.statehouse.cli.output; class A { io.statehouse.cli.data.B b; } "
+                            + "// package io.statehouse.cli.data; public class B {}"),
+            new Law(
                     "packages have no circle, not even between one and those inside it",
                     slices().matching("io.statehouse.(**)").should().beFreeOfCycles(),
                     "package io.statehouse.raft; class A { io.statehouse.raft.peer.B b; } "
@@ -156,7 +181,13 @@ final class Laws {
                     "package io.statehouse.node.service; class A { io.opentelemetry.api.trace.Span span; }"),
             new Law(
                     "the node's services know no transport",
-                    no("io.statehouse.node.service..", "io.statehouse.node.grpc..", "io.statehouse.node.http.."),
+                    noClasses()
+                            .that()
+                            .resideInAnyPackage(packages("io.statehouse.node", SERVICE_LAYERS)
+                                    .toArray(String[]::new))
+                            .should()
+                            .dependOnClassesThat()
+                            .resideInAnyPackage("io.statehouse.node.grpc..", "io.statehouse.node.http.."),
                     "package io.statehouse.node.service; class A extends io.statehouse.node.grpc.B {} "
                             + "// package io.statehouse.node.grpc; public class B {}"),
             new Law(
@@ -229,12 +260,15 @@ final class Laws {
     }
 
     private static ArchRule layers(String parent, List<String> topToBottom) {
-        List<String> packages =
-                topToBottom.stream().map(name -> parent + "." + name + "..").toList();
+        List<String> packages = packages(parent, topToBottom);
         return CompositeArchRule.of(IntStream.range(1, packages.size())
                 .mapToObj(at -> no(packages.get(at), packages.subList(0, at).toArray(String[]::new))
                         .allowEmptyShould(true))
                 .toList());
+    }
+
+    private static List<String> packages(String parent, List<String> names) {
+        return names.stream().map(name -> parent + "." + name + "..").toList();
     }
 
     private static ArchRule soleImporter(String what, String... who) {

@@ -85,7 +85,11 @@ final class Tidiness extends TreePathScanner<@Nullable Void, @Nullable Void> {
     @Override
     public @Nullable Void visitClass(ClassTree type, @Nullable Void nothing) {
         boolean isShipped = !file.isTest() && type.getModifiers().getFlags().contains(Modifier.PUBLIC);
-        if (isShipped && !opensWithASentence()) {
+        // A CLI command is described by its help text.
+        boolean isCommand = type.getModifiers().getAnnotations().stream()
+                .anyMatch(annotation ->
+                        annotation.getAnnotationType().toString().equals("Command"));
+        if (isShipped && !isCommand && !opensWithASentence()) {
             complain(
                     lineOf(type), "the public type " + type.getSimpleName() + " does not say its idea in one sentence");
         }

@@ -1,8 +1,8 @@
 package io.statehouse.cluster.simulation;
 
-import io.statehouse.node.service.EventAccess;
-import io.statehouse.node.service.HistoryFilter;
-import io.statehouse.node.service.WatchCursor;
+import io.statehouse.node.caller.EventAccess;
+import io.statehouse.node.history.HistoryFilter;
+import io.statehouse.node.history.WatchCursor;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.TimelineId;

@@ -2,7 +2,7 @@ package io.statehouse.node.connect;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import java.io.IOException;
 
 /** Protobuf's own encoding. */

@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.text.TextInput;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonParser;

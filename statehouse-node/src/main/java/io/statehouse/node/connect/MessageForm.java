@@ -1,7 +1,7 @@
 package io.statehouse.node.connect;
 
 import com.google.protobuf.Message;
-import io.statehouse.node.service.ServiceException;
+import io.statehouse.node.error.ServiceException;
 
 /** How messages are encoded in the bodies of requests and responses. */
 interface MessageForm {

@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
-import io.statehouse.node.grpc.StructJson;
+import io.statehouse.node.grpc.mapping.StructJson;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.util.Base64;

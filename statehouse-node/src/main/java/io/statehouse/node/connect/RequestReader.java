@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

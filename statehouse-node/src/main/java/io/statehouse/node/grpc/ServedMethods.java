@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
+import io.statehouse.node.grpc.call.WireFormat;
 import java.util.List;
 import java.util.function.BiFunction;
 

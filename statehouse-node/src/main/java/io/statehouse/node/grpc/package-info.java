@@ -1,4 +1,4 @@
-/** The gRPC surface of a node, the only place that knows the wire messages. */
+/** The gRPC servers of a node. Only this package and its subpackages convert wire messages. */
 @NullMarked
 package io.statehouse.node.grpc;
 

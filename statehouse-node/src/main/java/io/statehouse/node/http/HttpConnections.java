@@ -1,7 +1,7 @@
 package io.statehouse.node.http;
 
-import io.statehouse.node.service.ServiceException;
-import io.statehouse.node.service.Shares;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.Shares;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SocketChannel;

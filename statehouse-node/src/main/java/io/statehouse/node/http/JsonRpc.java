@@ -2,11 +2,11 @@ package io.statehouse.node.http;
 
 import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.service.CallContext;
-import io.statehouse.node.service.ErrorKind;
-import io.statehouse.node.service.FaultLog;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.ServiceException;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.FaultLog;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.text.TextInput;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;

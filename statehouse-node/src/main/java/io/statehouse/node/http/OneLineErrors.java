@@ -1,6 +1,6 @@
 package io.statehouse.node.http;
 
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;

@@ -1,6 +1,6 @@
 package io.statehouse.node.http;
 
-import io.statehouse.node.service.Shares;
+import io.statehouse.node.limit.Shares;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

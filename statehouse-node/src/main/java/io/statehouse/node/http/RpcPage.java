@@ -1,17 +1,17 @@
 package io.statehouse.node.http;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.connect.ConnectCalls;
-import io.statehouse.node.grpc.CallDependencies;
-import io.statehouse.node.grpc.Services;
-import io.statehouse.node.service.AccessPolicy;
-import io.statehouse.node.service.Authority;
-import io.statehouse.node.service.CallContext;
-import io.statehouse.node.service.FaultLog;
-import io.statehouse.node.service.NodeShares;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.ServiceException;
-import io.statehouse.node.service.Trace;
+import io.statehouse.node.error.FaultLog;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.grpc.call.CallDependencies;
+import io.statehouse.node.grpc.endpoint.Services;
+import io.statehouse.node.limit.NodeShares;
 import io.statehouse.raft.LogException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;

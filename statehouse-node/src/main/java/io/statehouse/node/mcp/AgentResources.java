@@ -1,12 +1,12 @@
 package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.service.CallContext;
-import io.statehouse.node.service.Decisions;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.OwnAgents;
 import io.statehouse.node.service.ReadPoint;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.SharedAgents;
 import io.statehouse.node.service.StateService;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;

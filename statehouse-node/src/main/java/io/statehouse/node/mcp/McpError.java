@@ -1,8 +1,8 @@
 package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.service.ErrorKind;
-import io.statehouse.node.service.ServiceException;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.json.JsonNode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.statehouse.node.mcp;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.service.LimitGuard;
+import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonString;

@@ -4,9 +4,9 @@ import io.statehouse.node.audit.AuditFile;
 import io.statehouse.node.audit.AuditPlace;
 import io.statehouse.node.audit.AuditStream;
 import io.statehouse.node.audit.AuditWriter;
-import io.statehouse.node.service.AccessPolicy;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.Subject;
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Sha256;
@@ -114,7 +114,7 @@ final class AuditLog {
 
     /**
      * Completes when the line would survive the end of the machine: only then may be done what it is about. Fails with a
-     * {@link io.statehouse.node.service.ServiceException} when it would not.
+     * {@link io.statehouse.node.error.ServiceException} when it would not.
      *
      * @param isRead whether it changes nothing: repeated reads get one line, and later another that counts them
      */

@@ -1,11 +1,11 @@
 package io.statehouse.node.security;
 
 import io.statehouse.node.audit.AuditPlace;
-import io.statehouse.node.service.AccessPolicy;
-import io.statehouse.node.service.Authority;
-import io.statehouse.node.service.CallContext;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.Subject;
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.ReplicatedLog;

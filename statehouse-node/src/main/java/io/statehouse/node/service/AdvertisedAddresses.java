@@ -1,5 +1,6 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.error.Refusals;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import java.util.Map;

@@ -1,5 +1,12 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.caller.KeyGrants;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.ReservedAgents;
+import io.statehouse.node.reserved.ToolResultPieces;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
@@ -13,7 +20,7 @@ import io.statehouse.statemachine.command.RecordedRead;
 import java.util.List;
 
 /** Checks that a caller has the roles that a transaction needs. Every commit passes through here, whatever its route. */
-final class CommitAccess {
+public final class CommitAccess {
     private final ReplicatedLog log;
     private final AccessPolicy policy;
     private final int prefixDeletesMax;
@@ -51,7 +58,7 @@ final class CommitAccess {
     }
 
     /** Throws PERMISSION_DENIED unless the caller may add the operation to a staged transaction. */
-    void requireStaged(CallContext caller, TxnId id, KeyOperation operation) {
+    public void requireStaged(CallContext caller, TxnId id, KeyOperation operation) {
         new KeyGrants(policy, caller, Role.WRITER, id).require(operation.key());
         requireUnprotected(caller, id, operation, List.of(), CommitSource.CLIENT);
     }

@@ -15,33 +15,33 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Walks two agents, or one at two moments, side by side: what each key held there and holds here. */
-final class EntryPairs {
+public final class EntryPairs {
     private static final int NAMES_PER_STEP = 256;
     private static final long BYTES_PER_STEP = 1 << 20;
-    static final Comparator<String> BYTE_ORDER =
+    public static final Comparator<String> BYTE_ORDER =
             (a, b) -> Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
     private EntryPairs() {}
 
-    record Side(StateView view, Agent agent) {
+    /** One side of the comparison: an agent in a view. */
+    public record Side(StateView view, Agent agent) {
         private ListPage<NamedEntry> scan(@Nullable String after) {
             return view.scan(agent, new PageRequest("", after, NAMES_PER_STEP, BYTES_PER_STEP));
         }
 
         /** What the key holds; null when it holds nothing. */
-        @Nullable
-        StoredEntry find(String name) {
+        public @Nullable StoredEntry find(String name) {
             StoredEntry entry = view.find(agent.key(name));
             return isNothing(entry) ? null : entry;
         }
     }
 
-    static boolean isNothing(@Nullable StoredEntry entry) {
+    public static boolean isNothing(@Nullable StoredEntry entry) {
         return entry == null || entry.isTombstone();
     }
 
     /** Whether two keys hold the same, with the same deadline, or both nothing. */
-    static boolean isSame(@Nullable StoredEntry one, @Nullable StoredEntry other) {
+    public static boolean isSame(@Nullable StoredEntry one, @Nullable StoredEntry other) {
         if (one == null || other == null || one.isTombstone() || other.isTombstone()) {
             return isNothing(one) && isNothing(other);
         }
@@ -49,12 +49,12 @@ final class EntryPairs {
     }
 
     /** What a key held on both sides; null = nothing. */
-    record Pair(
+    public record Pair(
             String name,
             @Nullable StoredEntry before,
             @Nullable StoredEntry after) {
         /** Whether both sides hold the same bytes, or nothing. */
-        boolean isSame() {
+        public boolean isSame() {
             if (before == null || after == null) {
                 return before == null && after == null;
             }
@@ -63,7 +63,7 @@ final class EntryPairs {
     }
 
     /** The pairs that are wanted among the next few names, in byte order. Bounded work. */
-    static ListPage<Pair> step(Side before, Side after, @Nullable String from, Predicate<Pair> isWanted) {
+    public static ListPage<Pair> step(Side before, Side after, @Nullable String from, Predicate<Pair> isWanted) {
         ListPage<NamedEntry> left = before.scan(from);
         ListPage<NamedEntry> right = after.scan(from);
         String last = smaller(left.next(), right.next());

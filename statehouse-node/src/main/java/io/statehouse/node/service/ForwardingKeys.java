@@ -1,5 +1,7 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,9 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.LogException;

@@ -1,5 +1,11 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;

@@ -1,5 +1,9 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;

@@ -1,5 +1,8 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.limit.Shares;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.NotReady;

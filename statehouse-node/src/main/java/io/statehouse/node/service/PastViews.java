@@ -1,5 +1,7 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
@@ -15,21 +17,21 @@ import io.statehouse.statemachine.view.StateView;
 import org.jspecify.annotations.Nullable;
 
 /** The views that one request reads at several commits. Must not be kept longer than the request. */
-final class PastViews {
+public final class PastViews {
     private final StateMachine machine;
     private final StateView present;
 
-    PastViews(StateMachine machine) {
+    public PastViews(StateMachine machine) {
         this.machine = machine;
         this.present = machine.view();
     }
 
-    StateView present() {
+    public StateView present() {
         return present;
     }
 
     /** The state at a moment; a {@link ServiceException} says so when there is none. */
-    StateView at(ReadPoint.Moment moment) {
+    public StateView at(ReadPoint.Moment moment) {
         return switch (moment) {
             case ReadPoint.Moment.Present now -> present;
             case ReadPoint.Moment.AtCommit at -> at(at.commitTs());
@@ -38,7 +40,7 @@ final class PastViews {
     }
 
     /** The state as of a commit; a {@link ServiceException} says so when there is none. */
-    StateView at(CommitTs commitTs) {
+    public StateView at(CommitTs commitTs) {
         if (commitTs.isAfter(present.at())) {
             throw Refusals.future(commitTs, present.at());
         }
@@ -46,7 +48,7 @@ final class PastViews {
     }
 
     /** The oldest commit as of which what is in scope can be read. */
-    CommitTs floor(JournalQuery.Scope scope) {
+    public CommitTs floor(JournalQuery.Scope scope) {
         return switch (scope) {
             case JournalQuery.Scope.Whole whole -> CommitTs.ZERO;
             case JournalQuery.Scope.OfNamespace of ->
@@ -57,7 +59,7 @@ final class PastViews {
     }
 
     /** The timeline of a name; refused where there is none. */
-    LivingTimeline requireTimeline(String namespace, String name) {
+    public LivingTimeline requireTimeline(String namespace, String name) {
         LivingTimeline found = machine.timeline(namespace, name);
         if (found == null) {
             throw Refusals.noTimeline(namespace, name);
@@ -65,12 +67,12 @@ final class PastViews {
         return found;
     }
 
-    void requireTimeline(JournalQuery.Scope scope) {
+    public void requireTimeline(JournalQuery.Scope scope) {
         CommitTs unusedFloor = floor(scope);
     }
 
     /** Whether nothing was written to an agent's keys after a commit. */
-    boolean isUnchanged(Agent agent, CommitTs since) {
+    public boolean isUnchanged(Agent agent, CommitTs since) {
         if (since.equals(present.at())) {
             return true;
         }
@@ -84,25 +86,24 @@ final class PastViews {
         }
     }
 
-    JournalPage read(JournalQuery query, int rowsMax, long bytesMax) {
+    public JournalPage read(JournalQuery query, int rowsMax, long bytesMax) {
         return machine.journal().read(query, rowsMax, bytesMax);
     }
 
     /** What the id stands for as of the latest moment; null = nothing yet. What is committed meanwhile is not seen here either. */
-    @Nullable
-    Reply fate(TxnId id) {
+    public @Nullable Reply fate(TxnId id) {
         Reply reply = machine.fate(id);
         boolean isLater = reply instanceof Reply.Committed committed
                 && committed.commitTs().isAfter(present.at());
         return isLater ? null : reply;
     }
 
-    StateMachine machine() {
+    public StateMachine machine() {
         return machine;
     }
 
     /** Returns the lifetime that keeps an entry's expiry time when the entry is written again. */
-    static Lifetime lifetime(StoredEntry entry) {
+    public static Lifetime lifetime(StoredEntry entry) {
         return entry.expiresMillis() == 0 ? new Lifetime.Unbounded() : new Lifetime.Until(entry.expiresMillis());
     }
 }

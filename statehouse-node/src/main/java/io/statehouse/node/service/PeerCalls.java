@@ -1,5 +1,7 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.raft.Member;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitTransaction;

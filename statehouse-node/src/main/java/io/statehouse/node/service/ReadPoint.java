@@ -8,13 +8,13 @@ public record ReadPoint(Freshness freshness, Moment moment) {
     public static final ReadPoint NOW = present(new Freshness.Linearizable());
 
     /** Whatever this node knows; it asks the leader only for a timeline that it does not know. */
-    static final ReadPoint ANY = present(new Freshness.AtLeast(CommitTs.ZERO));
+    public static final ReadPoint ANY = present(new Freshness.AtLeast(CommitTs.ZERO));
 
     /** The present as this node knows it, without asking the leader. */
     public static final ReadPoint HERE = present(new Freshness.Local());
 
     /** The present of a node that is so fresh. */
-    static ReadPoint present(Freshness freshness) {
+    public static ReadPoint present(Freshness freshness) {
         return new ReadPoint(freshness, new Moment.Present());
     }
 

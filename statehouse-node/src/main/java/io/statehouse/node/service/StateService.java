@@ -1,6 +1,20 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.caller.EventAccess;
+import io.statehouse.node.error.LogRefusals;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.limit.LimitLog;
+import io.statehouse.node.limit.Rates;
+import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.reserved.LeaseKeys;
+import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.LogException;
@@ -78,7 +92,7 @@ public final class StateService {
     }
 
     /** The feature level in force, as far as this node has applied the log. */
-    int featureLevel() {
+    public int featureLevel() {
         return log.query(StateMachine::featureLevel);
     }
 
@@ -122,7 +136,7 @@ public final class StateService {
     }
 
     /** The same for a request that reaches the leader as a whole: from here the transaction is not sent on. */
-    CompletableFuture<Reply.Committed> commitHere(
+    public CompletableFuture<Reply.Committed> commitHere(
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         return commitHere(caller, transaction, source, log::propose);
     }
@@ -144,7 +158,7 @@ public final class StateService {
     }
 
     /** Fails with the one that leads when this node does not. */
-    CompletableFuture<Void> leading() {
+    public CompletableFuture<Void> leading() {
         Leadership known = log.leadership();
         return known.role() == ClusterView.Role.LEADER
                 ? CompletableFuture.completedFuture(null)
@@ -190,7 +204,7 @@ public final class StateService {
     }
 
     /** The same of what this node has decided, for a caller who hears of the outcome by this future alone, within his time. */
-    CompletableFuture<Reply.Committed> commitInTime(
+    public CompletableFuture<Reply.Committed> commitInTime(
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         guard.checkSendable(transaction);
         return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction, source, log::propose));
@@ -210,11 +224,11 @@ public final class StateService {
         }
     }
 
-    CommitAccess access() {
+    public CommitAccess access() {
         return access;
     }
 
-    EventAccess viewer(CallContext caller, String namespace) {
+    public EventAccess viewer(CallContext caller, String namespace) {
         return new EventAccess(policy, caller, namespace);
     }
 
@@ -234,7 +248,7 @@ public final class StateService {
         }
     }
 
-    TxnOwners owners() {
+    public TxnOwners owners() {
         return owners;
     }
 
@@ -259,7 +273,7 @@ public final class StateService {
     }
 
     /** What a caller may know of a refusal. */
-    ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
+    public ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
         return fates.told(caller, id, refusal);
     }
 
@@ -288,7 +302,7 @@ public final class StateService {
     }
 
     /** Answers a question about several moments of one namespace, none later than the point asks this node to have. */
-    <T> CompletableFuture<T> look(
+    public <T> CompletableFuture<T> look(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
         return look(caller, namespace, point, question, false);
     }
@@ -297,7 +311,7 @@ public final class StateService {
      * The same for one short question, after which nothing follows here: who does not have to wait answers it in his own thread.
      * But a virtual thread would keep others waiting while the disk is read.
      */
-    <T> CompletableFuture<T> lookAtOnce(
+    public <T> CompletableFuture<T> lookAtOnce(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
         return look(caller, namespace, point, question, !Thread.currentThread().isVirtual());
     }
@@ -329,7 +343,7 @@ public final class StateService {
     }
 
     /** Asks one short question after another until one finds the answer; each goes on where the last one ended. */
-    <T> CompletableFuture<T> lookUntilFound(
+    public <T> CompletableFuture<T> lookUntilFound(
             CallContext caller, String namespace, ReadPoint point, Function<PastViews, Optional<T>> question) {
         if (caller.isLate()) {
             return CompletableFuture.failedFuture(Refusals.notReady("the comparison did not end in time"));
@@ -347,7 +361,7 @@ public final class StateService {
     }
 
     /** Completes when this node may answer a read at the point. */
-    CompletableFuture<Void> fresh(CallContext caller, ReadPoint point) {
+    public CompletableFuture<Void> fresh(CallContext caller, ReadPoint point) {
         // The past does not change: a commit that is here needs no confirmation from the leader.
         if (point.moment() instanceof ReadPoint.Moment.AtCommit at && isApplied(at.commitTs())) {
             return CompletableFuture.completedFuture(null);

@@ -1,5 +1,7 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Reply;
 import java.util.Comparator;

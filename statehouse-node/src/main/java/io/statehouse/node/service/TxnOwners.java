@@ -1,5 +1,8 @@
 package io.statehouse.node.service;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Grant;
@@ -16,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <p>Without tokens, an id is unique within the whole store.
  */
-final class TxnOwners {
+public final class TxnOwners {
     private final ReplicatedLog log;
     private final AccessPolicy policy;
 
@@ -31,17 +34,17 @@ final class TxnOwners {
     }
 
     /** An id that is used for something in a namespace. */
-    TxnId owned(TxnId id, String namespace) {
+    public TxnId owned(TxnId id, String namespace) {
         return hasOwners() ? id.ownedBy(namespace) : id.common();
     }
 
     /** The same for what may turn out to change nothing there: it then belongs to those who look at the namespace. */
-    List<TxnId> changingOrNot(TxnId id, String namespace) {
+    public List<TxnId> changingOrNot(TxnId id, String namespace) {
         return List.of(owned(id, namespace), owned(id, CommitTransaction.lookingAt(namespace)));
     }
 
     /** An id that is used for something that is in no namespace: it belongs to the first one that the caller is admin of. */
-    TxnId administered(CallContext caller, TxnId id) {
+    public TxnId administered(CallContext caller, TxnId id) {
         SortedSet<String> namespaces = granted(caller, Role.ADMIN);
         return owned(id, namespaces.contains(Grant.EVERYWHERE) ? Grant.EVERYWHERE : namespaces.getFirst());
     }

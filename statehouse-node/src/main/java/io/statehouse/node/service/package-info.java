@@ -1,4 +1,4 @@
-/** What a node does for a caller, the same for every transport: authorize, limit, propose or read. */
+/** The path of every read and write, for all transports: authorize, check limits, then propose or read. */
 @NullMarked
 package io.statehouse.node.service;
 

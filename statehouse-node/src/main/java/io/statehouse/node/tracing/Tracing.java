@@ -1,7 +1,7 @@
 package io.statehouse.node.tracing;
 
 import io.opentelemetry.api.trace.Span;
-import io.statehouse.node.service.Trace;
+import io.statehouse.node.caller.Trace;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,9 @@ package io.statehouse.node.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
-import io.statehouse.node.grpc.StatusMapper;
-import io.statehouse.node.service.ErrorKind;
-import io.statehouse.node.service.ServiceException;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.grpc.call.StatusMapper;
 import io.statehouse.node.shipped.ManualTable;
 import io.statehouse.proto.v1.ErrorCode;
 import io.statehouse.raft.ExitCode;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
  * <p>Extend a test and say where the service is. It needs the service for itself while it runs, and leaves data only in
  * namespaces of its own.
  */
-abstract class V1Session {
+public abstract class V1Session {
     /** The name in which nobody else is interested. */
     protected static final String ADA = "ada";
 

@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.statehouse.node.service.Shares;
+import io.statehouse.node.limit.Shares;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package io.statehouse.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.statehouse.node.service.Shares;
+import io.statehouse.node.limit.Shares;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

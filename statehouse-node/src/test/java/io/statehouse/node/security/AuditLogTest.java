@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.statehouse.node.audit.AuditPlace;
 import io.statehouse.node.audit.AuditProof;
-import io.statehouse.node.service.AccessPolicy.About;
-import io.statehouse.node.service.AccessPolicy.Arrival;
-import io.statehouse.node.service.ErrorKind;
-import io.statehouse.node.service.ServiceException;
-import io.statehouse.node.service.Subject;
-import io.statehouse.node.service.Trace;
+import io.statehouse.node.caller.AccessPolicy.About;
+import io.statehouse.node.caller.AccessPolicy.Arrival;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.caller.Trace;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;

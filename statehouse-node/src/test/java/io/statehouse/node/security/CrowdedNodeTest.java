@@ -18,7 +18,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.statehouse.node.Crowd;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.contract.V1Client;
-import io.statehouse.node.service.LimitLog;
+import io.statehouse.node.limit.LimitLog;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.AccessServiceGrpc;
 import io.statehouse.proto.v1.BeginTransactionRequest;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.statehouse.node.agent.method.DocumentAgent;
 import io.statehouse.node.mcp.McpClient;
-import io.statehouse.node.service.SharedAgents;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.proto.v1.AccessRole;
 import io.statehouse.proto.v1.CommitRequest;
 import io.statehouse.proto.v1.CreateTimelineRequest;

@@ -3,6 +3,7 @@ package io.statehouse.node.service;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.statehouse.node.error.ServiceException;
 import org.junit.jupiter.api.Test;
 
 class BulkCommitsTest {

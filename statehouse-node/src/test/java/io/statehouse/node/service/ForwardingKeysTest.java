@@ -2,6 +2,7 @@ package io.statehouse.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.node.error.Refusals;
 import io.statehouse.raft.Member;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A log of two members that counts how often leadership was to be handed over, and never gets rid of it. */
-final class HandedOver implements ReplicatedLog {
+public final class HandedOver implements ReplicatedLog {
     private static final Member SELF = new Member("n1", "127.0.0.1:1", "127.0.0.1:2");
     private static final Member OTHER = new Member("n2", "127.0.0.1:3", "127.0.0.1:4");
 
@@ -23,7 +23,7 @@ final class HandedOver implements ReplicatedLog {
     private boolean isLeading;
     private boolean isGone;
 
-    void lead() {
+    public void lead() {
         isLeading = true;
     }
 
@@ -36,7 +36,7 @@ final class HandedOver implements ReplicatedLog {
         return !isGone;
     }
 
-    int handOvers() {
+    public int handOvers() {
         return handOvers;
     }
 

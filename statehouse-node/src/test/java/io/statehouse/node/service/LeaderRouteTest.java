@@ -2,6 +2,14 @@ package io.statehouse.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Trace;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.server.SoloLog;

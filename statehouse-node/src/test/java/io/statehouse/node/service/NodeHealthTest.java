@@ -2,6 +2,8 @@ package io.statehouse.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.limit.Shares;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.server.SoloLog;

@@ -2,6 +2,13 @@ package io.statehouse.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Trace;
+import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;

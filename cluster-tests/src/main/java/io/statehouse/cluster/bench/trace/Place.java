@@ -7,7 +7,7 @@ public enum Place {
     CALL("io.statehouse.cluster.bench.trace.LoneCaller", "call", "the caller commits", ProcessRole.CLIENT),
     CLIENT_WRITE("io.grpc.netty.shaded.io.grpc.netty.WriteQueue", "flush", "writes to the socket", ProcessRole.CLIENT),
     API_READ("io.grpc.netty.NettyServerHandler", "onDataRead", "has read the request", ProcessRole.LEADER),
-    TAKE("io.statehouse.node.grpc.CommitStreamEndpoint", "take", "begins the request", ProcessRole.LEADER),
+    TAKE("io.statehouse.node.grpc.endpoint.CommitStreamEndpoint", "take", "begins the request", ProcessRole.LEADER),
     QUEUE("io.statehouse.raft.propose.CommandQueue", "add", "queues the command", ProcessRole.LEADER),
     PROPOSE("io.statehouse.raft.propose.GroupCommit", "encode", "makes the entry", ProcessRole.LEADER),
     APPEND(
@@ -56,7 +56,7 @@ public enum Place {
     APPLY("io.statehouse.raft.server.RatisStateMachine", "applyTransaction", "applies the entry", ProcessRole.LEADER),
     APPLIED("io.statehouse.raft.propose.GroupCommit", "applied", "has applied the entry", ProcessRole.LEADER),
     ANSWER("io.statehouse.raft.propose.BatchInFlight", "answer", "hands out the replies", ProcessRole.LEADER),
-    RESPOND("io.statehouse.node.grpc.CallStream", "sendWhatIsThere", "sends the answer", ProcessRole.LEADER),
+    RESPOND("io.statehouse.node.grpc.stream.CallStream", "sendWhatIsThere", "sends the answer", ProcessRole.LEADER),
     CLIENT_READ("io.statehouse.client.Pipe", "onNext", "has read the answer", ProcessRole.CLIENT),
     ANSWERED("io.statehouse.cluster.bench.trace.LoneCaller", "answered", "the caller goes on", ProcessRole.CLIENT);
 

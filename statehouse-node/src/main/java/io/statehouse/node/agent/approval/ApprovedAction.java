@@ -4,7 +4,7 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.StoredApproval;
+import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;

@@ -1,7 +1,7 @@
 package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.SharedAgents;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;

@@ -2,7 +2,7 @@ package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.service.SharedAgents;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;

@@ -1,7 +1,7 @@
 package io.statehouse.node.agent.budget;
 
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.WaiterThreads;
+import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.error.Refusals;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

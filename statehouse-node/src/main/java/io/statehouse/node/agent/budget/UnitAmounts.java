@@ -2,7 +2,7 @@ package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.Amounts;
 import io.statehouse.statemachine.json.JsonNode;

@@ -1,6 +1,6 @@
 package io.statehouse.node.agent.method;
 
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode.JsonString;

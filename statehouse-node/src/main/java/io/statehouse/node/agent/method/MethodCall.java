@@ -1,12 +1,12 @@
 package io.statehouse.node.agent.method;
 
-import io.statehouse.node.service.CallContext;
-import io.statehouse.node.service.Decisions;
-import io.statehouse.node.service.ErrorKind;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.ReadPoint;
-import io.statehouse.node.service.Refusals;
-import io.statehouse.node.service.ServiceException;
-import io.statehouse.node.service.SharedAgents;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;

@@ -1,6 +1,6 @@
 package io.statehouse.node.agent.method;
 
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;

@@ -3,7 +3,7 @@ package io.statehouse.node.agent.scope;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.LayerKeys;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import java.util.List;

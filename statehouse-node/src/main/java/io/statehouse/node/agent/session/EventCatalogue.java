@@ -6,7 +6,7 @@ import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;

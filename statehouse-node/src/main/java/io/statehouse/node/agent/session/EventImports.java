@@ -5,7 +5,7 @@ import io.statehouse.node.agent.method.IdLists;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.Refusals;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;

@@ -1,7 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.service.LayerKeys;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 

@@ -1,10 +1,10 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.decision.CallerPermits;
+import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reducer.SessionReducer;
-import io.statehouse.node.service.CallerPermits;
-import io.statehouse.node.service.ErrorKind;
-import io.statehouse.node.service.ServiceException;
-import io.statehouse.node.service.WaiterThreads;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;

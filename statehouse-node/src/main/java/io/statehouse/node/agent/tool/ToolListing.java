@@ -3,7 +3,7 @@ package io.statehouse.node.agent.tool;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.service.SharedAgents;
+import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.StoredEntry;

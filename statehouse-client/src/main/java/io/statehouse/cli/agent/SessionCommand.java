@@ -1,0 +1,258 @@
+package io.statehouse.cli.agent;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.CompleteFile;
+import io.statehouse.cli.input.InputText;
+import io.statehouse.cli.input.Moment;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonLine;
+import io.statehouse.cli.output.JsonText;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException.Refused;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code session}: what one session did and took. */
+@Command(
+        name = "session",
+        description = "Shows the events and usage of a session; exports, imports and deletes sessions.",
+        subcommands = {
+            SessionCommand.Events.class,
+            SessionCommand.Stats.class,
+            SessionCommand.Replay.class,
+            SessionCommand.Export.class,
+            SessionCommand.Import.class,
+            SessionRemovalCommands.Delete.class,
+            SessionRemovalCommands.Prune.class
+        })
+public final class SessionCommand {
+    @Command(
+            name = "events",
+            description = "Shows the events of a session in order, with tokens and cost.",
+            footer = {
+                "",
+                "Examples:",
+                "  statehousectl session events research-7 --type tool_called,tool_result",
+                "  statehousectl session events research-7 --from-seq 100 --json",
+                "  statehousectl session events research-7 --format json > research-7.json"
+            })
+    static final class Events extends CliCommand {
+        enum Format {
+            TIMELINE,
+            JSON
+        }
+
+        @Parameters(index = "0", paramLabel = "SESSION", description = "The session.")
+        String id = "";
+
+        @Option(
+                names = "--format",
+                paramLabel = "timeline|json",
+                description = "timeline: one line per event, with the time since the first one shown; json: one array."
+                        + " --json prints one object per line.")
+        Format format = Format.TIMELINE;
+
+        @Option(names = "--type", split = ",", paramLabel = "TYPE", description = "Only events of these types.")
+        List<String> types = new ArrayList<>();
+
+        @Option(names = "--from-seq", paramLabel = "N", description = "Start at this sequence number.")
+        long first = 1;
+
+        @Option(
+                names = "--from-time",
+                paramLabel = "TIME",
+                description = "Only events of this time or later: 2026-11-21T10:15:30Z.")
+        String fromTime = "";
+
+        @Option(names = "--to-time", paramLabel = "TIME", description = "Only events of this time or earlier.")
+        String toTime = "";
+
+        @Override
+        public void run() throws IOException {
+            if (first < 0) {
+                throw new UsageError("--from-seq is " + first + "; it must be 0 (all) or more");
+            }
+            var sessions = new EventSessions(session);
+            String name = JsonText.text(sessions.get(id), "name");
+            var all = new EventSessions.Span(first, Long.MAX_VALUE);
+            if (session.isJson()) {
+                sessions.events(id, narrowed(), all, session.output()::line);
+                return;
+            }
+            EventPage page = format == Format.JSON
+                    ? new EventPage.Array(session.output())
+                    : new EventTimeline(session.output(), id, name);
+            sessions.events(id, narrowed(), all, page::add);
+            page.end();
+        }
+
+        private Map<String, Object> narrowed() {
+            Map<String, Object> narrowed = new HashMap<>();
+            if (!types.isEmpty()) {
+                narrowed.put("types", types);
+            }
+            if (!fromTime.isEmpty()) {
+                narrowed.put("from_time", time("--from-time", fromTime));
+            }
+            if (!toTime.isEmpty()) {
+                narrowed.put("to_time", time("--to-time", toTime));
+            }
+            return narrowed;
+        }
+
+        static String time(String option, String text) {
+            if (Moment.parse(text) instanceof Moment.Time moment) {
+                return moment.time().toString();
+            }
+            throw new UsageError(option + " is '" + text + "'; write a time such as 2026-11-21T10:15:30Z");
+        }
+    }
+
+    @Command(
+            name = "stats",
+            description = "Shows what a session used: events by type, tool calls, tokens and cost.",
+            footer = {"", "Example:", "  statehousectl session stats research-7"})
+    static final class Stats extends CliCommand {
+        @Parameters(index = "0", paramLabel = "SESSION", description = "The session.")
+        String id = "";
+
+        @Override
+        public void run() {
+            var stats = new SessionStats(
+                    new EventSessions(session).get(id), session.ask("events.totals", Map.of("id", id)));
+            if (session.isJson()) {
+                session.output().line(stats.json());
+            } else {
+                session.output().lines(stats.lines());
+            }
+        }
+    }
+
+    @Command(
+            name = "replay",
+            description = "Shows a user session: each goal with its executions.",
+            footer = {"", "Example:", "  statehousectl session replay 4b6cfa6e-58c9-4f0e-9a57-1d2f0c9a7f11"})
+    static final class Replay extends CliCommand {
+        @Parameters(index = "0", paramLabel = "SESSION", description = "The session's id, a UUID.")
+        String id = "";
+
+        @Override
+        public void run() {
+            String audit = session.ask("session.audit", Map.of("id", id));
+            if (session.isJson()) {
+                session.output().line(JsonText.compact(audit));
+            } else {
+                session.output().lines(SessionReplay.of(audit));
+            }
+        }
+    }
+
+    @Command(
+            name = "export",
+            description =
+                    "Exports sessions to files: sessions/ID.json, events/ID.jsonl and snapshots/ID.json. Events appended"
+                            + " meanwhile are left out.",
+            footer = {
+                "",
+                "Examples:",
+                "  statehousectl session export saved research-7",
+                "  statehousectl session export saved --all"
+            })
+    static final class Export extends CliCommand {
+        @Parameters(index = "0", paramLabel = "DIR", description = "The directory; created if missing.")
+        String directory = "";
+
+        @Parameters(index = "1", arity = "0..*", paramLabel = "SESSION", description = "The sessions.")
+        List<String> ids = new ArrayList<>();
+
+        @Option(names = "--all", description = "All event sessions of the namespace.")
+        boolean isAll;
+
+        @Override
+        public void run() throws IOException {
+            if (isAll != ids.isEmpty()) {
+                throw new UsageError(isAll ? "name sessions or say --all, not both" : "name a session, or say --all");
+            }
+            var sessions = new EventSessions(session);
+            SessionFiles files = SessionFiles.make(InputText.path(directory));
+            if (isAll) {
+                sessions.ids(id -> writeIfThere(sessions, files, id));
+            }
+            for (String id : ids) {
+                write(sessions, files, id);
+            }
+        }
+
+        /** Each file appears when it is complete: the session last, which says that the others are there. */
+        private void write(EventSessions sessions, SessionFiles files, String id) throws IOException {
+            // In this order: a snapshot may be older than the events beside it, and never younger.
+            String state = session.ask("events.state", Map.of("id", id));
+            String found = sessions.get(id);
+            long events = JsonText.number(found, "event_count");
+            var exported = new EventSessions.Span(1, events);
+            CompleteFile.write(files.events(id).toString(), out -> sessions.events(id, Map.of(), exported, out::add));
+            CompleteFile.write(files.snapshot(id).toString(), out -> out.add(snapshot(id, state)));
+            CompleteFile.write(files.session(id).toString(), out -> out.add(found));
+            answer(
+                    new JsonLine().text("id", id).number("events", events),
+                    "Exported session " + id + " to " + directory + ": " + events + " events");
+        }
+
+        private static String snapshot(String id, String state) {
+            return new JsonLine()
+                    .text("session_id", id)
+                    .number("version", JsonText.number(state, "version"))
+                    .json("state", state)
+                    .text("created_at", Instant.now().toString())
+                    .number("event_count", JsonText.number(state, "event_count"))
+                    .toString();
+        }
+
+        /** Of all sessions one may be deleted meanwhile. */
+        private void writeIfThere(EventSessions sessions, SessionFiles files, String id) throws IOException {
+            try {
+                write(sessions, files, id);
+            } catch (Refused e) {
+                if (e.code() != RefusalCode.KEY_NOT_FOUND) {
+                    throw e;
+                }
+                session.output().remark("Session " + id + " was deleted meanwhile");
+            }
+        }
+    }
+
+    @Command(
+            name = "import",
+            description = "Imports sessions from exported files. Events keep their numbers and times; snapshots are"
+                    + " recomputed. Run it again to continue an import that was interrupted. A session that"
+                    + " exists and differs is refused.",
+            footer = {"", "Example:", "  statehousectl session import saved --address elsewhere:50051"})
+    static final class Import extends CliCommand {
+        @Parameters(index = "0", paramLabel = "DIR", description = "The directory.")
+        String directory = "";
+
+        @Override
+        public void run() throws IOException {
+            var files = SessionFiles.of(InputText.path(directory));
+            var taking = new SessionImport(new EventSessions(session), files);
+            for (Path file : files.sessions()) {
+                var taken = taking.take(file);
+                String found = taken.found() == 0 ? "" : " (already there: " + taken.found() + ")";
+                answer(
+                        new JsonLine()
+                                .text("id", taken.id())
+                                .number("events", taken.events())
+                                .number("already_there", taken.found()),
+                        "Imported session " + taken.id() + ": " + taken.events() + " events" + found);
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.statehouse.cli.agent;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.OptionValues;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "sessions",
+        description = {
+            "Lists the event sessions of the namespace, newest first.",
+            "With --status it lists user sessions (those with goals) instead."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  statehousectl sessions --status active",
+            "  statehousectl sessions --label team=research",
+            "  statehousectl sessions --limit 20 --offset 20 --json"
+        })
+public final class SessionsCommand extends CliCommand {
+    /** The most that a server lists at once. */
+    private static final long LIMIT_MAX = 1_000;
+
+    /** Applies to user sessions only. */
+    private static final long OFFSET_MAX = 10_000;
+
+    @Option(names = "--limit", paramLabel = "N", description = "At most N sessions, up to 1000. Default: 100.")
+    long limit = 100;
+
+    @Option(names = "--offset", paramLabel = "N", description = "Skip the N newest.")
+    long offset;
+
+    @Option(
+            names = "--label",
+            paramLabel = "NAME=VALUE",
+            description = "Only sessions that carry this label; may be given several times. Applied before --offset"
+                    + " and --limit.")
+    List<String> labels = new ArrayList<>();
+
+    @Option(names = "--from-time", paramLabel = "TIME", description = "Only sessions created at this time or later.")
+    String fromTime = "";
+
+    @Option(names = "--to-time", paramLabel = "TIME", description = "Only sessions created at this time or earlier.")
+    String toTime = "";
+
+    @Option(
+            names = "--status",
+            paramLabel = "STATUS",
+            description = "User sessions with this status: active, paused, completed, failed or abandoned.")
+    String status = "";
+
+    @Override
+    public void run() {
+        requireWithin("--limit", limit, LIMIT_MAX);
+        requireWithin("--offset", offset, status.isEmpty() ? Integer.MAX_VALUE : OFFSET_MAX);
+        if (!status.isEmpty() && !labels.isEmpty()) {
+            throw new UsageError("--label is about sessions of typed events, and --status about those of users");
+        }
+        if (!status.isEmpty() && !(fromTime.isEmpty() && toTime.isEmpty())) {
+            throw new UsageError("--from-time and --to-time select event sessions, and --status user sessions");
+        }
+        var agents = session.client().agentLayer();
+        Map<String, Object> params = new HashMap<>(Map.of("limit", limit, "offset", offset));
+        if (!labels.isEmpty()) {
+            params.put("labels", OptionValues.labels(labels));
+        }
+        if (!fromTime.isEmpty()) {
+            params.put("from_time", SessionCommand.Events.time("--from-time", fromTime));
+        }
+        if (!toTime.isEmpty()) {
+            params.put("to_time", SessionCommand.Events.time("--to-time", toTime));
+        }
+        if (!status.isEmpty()) {
+            params.put("status", status);
+        }
+        String method = status.isEmpty() ? "events.list_sessions" : "list_sessions";
+        List<String> found = JsonText.elements(agents.query(method, params).text());
+        list(
+                found,
+                each -> each,
+                "No sessions found in namespace '" + session.namespace() + "'",
+                status.isEmpty()
+                        ? List.of("ID", "NAME", "EVENTS", "CREATED")
+                        : List.of("ID", "USER", "STATUS", "LAST ACTIVITY"),
+                each -> status.isEmpty() ? row(each) : rowOfUser(each));
+    }
+
+    private static void requireWithin(String option, long number, long max) {
+        if (number < 0 || number > max) {
+            throw new UsageError(option + " is " + number + "; it must be 0 to " + max);
+        }
+    }
+
+    private static List<String> row(String each) {
+        String name = JsonText.text(each, "name");
+        return List.of(
+                JsonText.text(each, "id"),
+                name.isEmpty() ? "(unnamed)" : name,
+                JsonText.field(each, "event_count"),
+                JsonText.text(each, "created_at"));
+    }
+
+    private static List<String> rowOfUser(String each) {
+        return Stream.of("id", "user_id", "status", "last_activity_at")
+                .map(name -> JsonText.text(each, name))
+                .toList();
+    }
+}

@@ -1,0 +1,227 @@
+package io.statehouse.cli.cluster;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.OptionValues;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonLine;
+import io.statehouse.client.AdminClient;
+import io.statehouse.client.ClusterMember;
+import io.statehouse.client.MemberRole;
+import io.statehouse.client.NewMember;
+import io.statehouse.client.StatehouseException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of {@code cluster} that change who belongs to it. */
+final class MemberCommands {
+    private MemberCommands() {}
+
+    /** Asks for a change until it is done: starting a new member, and copying the state to it, may take longer than a call. */
+    abstract static class Change extends CliCommand {
+        private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(1);
+
+        /** For a host name that does not resolve: a new one is known late in some networks, and a mistyped one never. */
+        private static final Duration SUSPECT_WAIT_MAX = Duration.ofMinutes(1);
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                description = "How long to wait for the change, and for a node that is still starting: 600 (seconds),"
+                        + " 10m. A change that has begun continues after the timeout.",
+                defaultValue = "600")
+        String wait = "";
+
+        @Override
+        public void run() {
+            Duration patience =
+                    OptionValues.isZero(wait, "--wait") ? Duration.ZERO : OptionValues.duration(wait, "--wait");
+            long deadline = System.nanoTime() + patience.toNanos();
+            long suspectSince = System.nanoTime();
+            String said = "";
+            while (true) {
+                try {
+                    askAndTell();
+                    answer(new JsonLine().text("done", what()), told());
+                    return;
+                } catch (StatehouseException e) {
+                    long now = System.nanoTime();
+                    suspectSince = isSuspect(e) ? suspectSince : now;
+                    boolean isOver = now - deadline > 0 || now - suspectSince > SUSPECT_WAIT_MAX.toNanos();
+                    if (isOver || !canStillBeDone(e) || (said.isEmpty() && isNobodyThere(e))) {
+                        throw e;
+                    }
+                    String remark = "not done yet: " + e.getMessage()
+                            + (isSuspect(e) ? "; waiting a minute at most for that to change" : "");
+                    if (!remark.equals(said)) {
+                        session.output().remark(remark);
+                        said = remark;
+                    }
+                    LockSupport.parkNanos(ASK_AGAIN_AFTER.toNanos());
+                }
+            }
+        }
+
+        /** Whether the change goes on, or can begin as soon as the new member answers. */
+        private static boolean canStillBeDone(StatehouseException failure) {
+            return (failure instanceof StatehouseException.Unavailable unavailable && !unavailable.isMisconnected())
+                    || (failure instanceof StatehouseException.Refused refused
+                            && "UNREACHABLE".equals(refused.details().get("reason")));
+        }
+
+        /** Whether the address of the new member may be wrong. */
+        private static boolean isSuspect(StatehouseException failure) {
+            return failure instanceof StatehouseException.Refused refused
+                    && refused.details().containsKey("suspect");
+        }
+
+        /** Whether the cluster itself cannot be reached, so that nothing can have begun. */
+        private boolean isNobodyThere(StatehouseException failure) {
+            if (!(failure instanceof StatehouseException.Unavailable)) {
+                return false;
+            }
+            try {
+                var unused = session.client().version();
+                return false;
+            } catch (StatehouseException e) {
+                return e instanceof StatehouseException.Unavailable;
+            }
+        }
+
+        private void askAndTell() {
+            AdminClient admin = session.client().admin();
+            var progress = JoiningProgress.watch(session);
+            try {
+                ask(admin);
+            } finally {
+                progress.close();
+            }
+        }
+
+        abstract void ask(AdminClient admin);
+
+        abstract String what();
+
+        /** What a person is told instead. */
+        String told() {
+            return what();
+        }
+    }
+
+    @Command(
+            name = "replace",
+            description = {
+                "Replaces a node that lost its disk: the new node takes over its membership and copies"
+                        + " the state from the others.",
+                "First start the node with an empty data directory and --join."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  statehousectl cluster replace n2",
+                "  statehousectl cluster replace n2 --by n4=10.0.0.4:50061/10.0.0.4:50051"
+            })
+    static final class Replace extends Change {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The member to replace.")
+        String node = "";
+
+        @Option(
+                names = "--by",
+                paramLabel = "ID=RAFT/API",
+                description = "The replacement node. Default: the same id and addresses.")
+        String successor = "";
+
+        @Override
+        void ask(AdminClient admin) {
+            if (successor.isEmpty()) {
+                admin.replaceMember(node);
+            } else {
+                admin.replaceMember(node, member(successor));
+            }
+        }
+
+        @Override
+        String what() {
+            return successor.isEmpty()
+                    ? node + " is a voter with a new disk"
+                    : member(successor).nodeId() + " is a voter in the place of " + node;
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Adds a node. It copies the state from the others, and becomes a voter when it has caught up.",
+                "First start the node with an empty data directory and --join."
+            },
+            footer = {"", "Example:", "  statehousectl cluster add n4=10.0.0.4:50061/10.0.0.4:50051"})
+    static final class Add extends Change {
+        @Parameters(index = "0", paramLabel = "ID=RAFT/API", description = "The node and its addresses.")
+        String newcomer = "";
+
+        @Override
+        void ask(AdminClient admin) {
+            admin.addMember(member(newcomer));
+        }
+
+        @Override
+        String what() {
+            return member(newcomer).nodeId() + " is a voter";
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Removes a node from the cluster. Its process stops with exit code 69; its disk is not changed.",
+                "A leader transfers leadership first."
+            },
+            footer = {"", "Example:", "  statehousectl cluster remove n4"})
+    static final class Remove extends Change {
+        @Parameters(index = "0", paramLabel = "NODE", description = "The member.")
+        String node = "";
+
+        /** Who belonged to the cluster before it was first asked; afterwards the member is gone. */
+        private List<String> members = List.of();
+
+        @Override
+        void ask(AdminClient admin) {
+            if (members.isEmpty()) {
+                members = admin.clusterStatus().members().stream()
+                        .filter(member -> member.role() != MemberRole.JOINING)
+                        .map(ClusterMember::nodeId)
+                        .toList();
+            }
+            admin.removeMember(node);
+        }
+
+        @Override
+        String what() {
+            return node + " is removed from the cluster";
+        }
+
+        @Override
+        String told() {
+            // A node that waits to be let in knows of no members.
+            return members.isEmpty() || members.contains(node)
+                    ? what()
+                    : "Nothing to do: no member is called " + node + "; there are " + String.join(", ", members);
+        }
+    }
+
+    /** The form that {@code --members} of statehoused has. */
+    private static NewMember member(String text) {
+        int equals = text.indexOf('=');
+        int slash = text.indexOf('/');
+        if (equals <= 0 || slash < equals) {
+            throw new UsageError(text + " is not ID=RAFT_HOST:PORT/API_HOST:PORT");
+        }
+        return new NewMember(
+                text.substring(0, equals).strip(),
+                text.substring(equals + 1, slash).strip(),
+                text.substring(slash + 1).strip());
+    }
+}

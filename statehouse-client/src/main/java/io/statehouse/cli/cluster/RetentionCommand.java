@@ -1,0 +1,150 @@
+package io.statehouse.cli.cluster;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.OptionValues;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonLine;
+import io.statehouse.client.Retention;
+import io.statehouse.client.RetentionPolicy;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.Timeline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code retention}: how much of its past a namespace keeps. */
+@Command(
+        name = "retention",
+        description = "Shows or sets how much history a namespace keeps.",
+        subcommands = {RetentionCommand.Get.class, RetentionCommand.Set.class})
+public final class RetentionCommand {
+    @Command(
+            name = "get",
+            description = "Shows how much history a namespace keeps, the oldest commit that can be read, and the"
+                    + " timelines that hold older history back.",
+            footer = {"", "Example:", "  statehousectl retention get default"})
+    static final class Get extends CliCommand {
+        @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace.")
+        String namespace = "";
+
+        @Override
+        public void run() {
+            Retention retention = session.client().history().retention(namespace);
+            List<Timeline> holders = holders(session.client(), retention);
+            if (session.isJson()) {
+                session.output().line(json(retention, holders));
+            } else {
+                session.output().line("Namespace: " + retention.namespace());
+                session.output().line("Keeps: " + words(retention.policy()));
+                session.output()
+                        .line("Readable since: "
+                                + (retention.floorTs() == 0 ? "the beginning" : "commit_ts " + retention.floorTs()));
+                holders.forEach(holder -> session.output()
+                        .line("Held back by: timeline " + holder.name() + ", for the history up to commit_ts "
+                                + holder.forkTs()));
+            }
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Sets how much history a namespace keeps from now on. Each rule applies independently and"
+                        + " deletes history permanently. The newest version of every key stays, and so does the"
+                        + " state of the last ten seconds."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  statehousectl retention set default --max-age 30d",
+                "  statehousectl retention set scratch --max-commits 10000 --keep-versions 5",
+                "  statehousectl retention set default --none"
+            })
+    static final class Set extends CliCommand {
+        @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace.")
+        String namespace = "";
+
+        @Option(
+                names = "--max-age",
+                paramLabel = "TIME",
+                description = "Keep the history of the last TIME: 90s, 15m, 12h, 30d.")
+        String maxAge = "";
+
+        @Option(
+                names = "--max-commits",
+                paramLabel = "N",
+                description = "Keep the history of the last N commits of the namespace.")
+        @Nullable
+        Long maxCommits;
+
+        @Option(names = "--keep-versions", paramLabel = "N", description = "Keep the last N versions of each key.")
+        @Nullable
+        Long keepVersions;
+
+        @Option(names = "--none", description = "Keep all history from now on.")
+        boolean isNone;
+
+        @Override
+        public void run() {
+            boolean hasRule = !maxAge.isEmpty() || maxCommits != null || keepVersions != null;
+            if (hasRule == isNone) {
+                throw new UsageError("say --none, or at least one of --max-age, --max-commits, --keep-versions");
+            }
+            RetentionPolicy policy = new RetentionPolicy(
+                    maxAge.isEmpty() ? Duration.ZERO : OptionValues.age(maxAge, "--max-age"),
+                    OptionValues.positive(maxCommits, "--max-commits"),
+                    OptionValues.positive(keepVersions, "--keep-versions"));
+            session.client().history().setRetention(namespace, policy);
+            if (session.isJson()) {
+                session.output().line(json(session.client().history().retention(namespace), List.of()));
+            } else {
+                session.output().success("Namespace " + namespace + " keeps " + words(policy));
+            }
+        }
+    }
+
+    /** Returns the timelines forked from main, oldest fork first. Their descendants hold nothing more of it. */
+    private static List<Timeline> holders(StatehouseClient client, Retention retention) {
+        if (retention.policy().equals(RetentionPolicy.NONE)) {
+            return List.of();
+        }
+        return client.inNamespace(retention.namespace()).timelines().list().stream()
+                .filter(timeline -> timeline.parent().equals(Timeline.MAIN))
+                .sorted(Comparator.comparingLong(Timeline::forkTs))
+                .toList();
+    }
+
+    private static String words(RetentionPolicy policy) {
+        List<String> rules = new ArrayList<>();
+        if (!policy.maxAge().isZero()) {
+            rules.add("the last " + OptionValues.age(policy.maxAge()));
+        }
+        if (policy.maxCommits() > 0) {
+            rules.add("the last " + policy.maxCommits() + " commits");
+        }
+        if (policy.keepVersions() > 0) {
+            rules.add("the last " + policy.keepVersions() + " versions of each key");
+        }
+        return rules.isEmpty() ? "everything" : String.join(", ", rules);
+    }
+
+    private static JsonLine json(Retention retention, List<Timeline> holders) {
+        RetentionPolicy policy = retention.policy();
+        JsonLine line = new JsonLine()
+                .text("namespace", retention.namespace())
+                .number("max_age_ms", policy.maxAge().toMillis())
+                .number("max_commits", policy.maxCommits())
+                .number("keep_versions", policy.keepVersions())
+                .number("floor_ts", retention.floorTs())
+                .number("read_ts", retention.readTs());
+        List<JsonLine> held = holders.stream()
+                .map(holder -> new JsonLine().text("timeline", holder.name()).number("fork_ts", holder.forkTs()))
+                .toList();
+        return held.isEmpty() ? line : line.array("held_by", held);
+    }
+}

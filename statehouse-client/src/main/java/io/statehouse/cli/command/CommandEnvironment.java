@@ -1,0 +1,29 @@
+package io.statehouse.cli.command;
+
+import io.statehouse.cli.output.DataStream;
+import io.statehouse.proto.text.TypedText;
+import io.statehouse.proto.text.YesOrNo;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/** The environment variables and streams of a command: those of the process, or those of a test. */
+public record CommandEnvironment(Map<String, String> environment, InputStream in, DataStream out, PrintStream err) {
+    /** Those of this process. Always UTF-8, whatever the locale says: the data is. */
+    public static CommandEnvironment ofProcess() {
+        return new CommandEnvironment(
+                TypedText.environment(System.getenv()),
+                System.in,
+                DataStream.ofStdout(),
+                new PrintStream(new FileOutputStream(FileDescriptor.err), false, StandardCharsets.UTF_8));
+    }
+
+    /** Whether stack traces and logs are wanted: {@code STATEHOUSE_DEBUG} is set, and not to a word for no. */
+    public boolean isDebugging() {
+        String text = environment.getOrDefault("STATEHOUSE_DEBUG", "");
+        return !text.isBlank() && YesOrNo.of(text).orElse(true);
+    }
+}

@@ -1,0 +1,22 @@
+package io.statehouse.cli.command;
+
+import java.util.function.Supplier;
+
+/** Remarks on how far long work has come, now and then; only where a person watches. */
+public final class ProgressOutput {
+    private static final long NANOS_BETWEEN = 2_000_000_000L;
+
+    private final CommandContext session;
+    private long saidNanos = System.nanoTime();
+
+    public ProgressOutput(CommandContext session) {
+        this.session = session;
+    }
+
+    public void say(Supplier<String> text) {
+        if (session.isWatched() && System.nanoTime() - saidNanos >= NANOS_BETWEEN) {
+            saidNanos = System.nanoTime();
+            session.output().remark(text.get());
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.statehouse.cli.doctor;
+
+import io.statehouse.cli.doctor.DoctorFinding.Check;
+import io.statehouse.cli.doctor.DoctorFinding.Severity;
+import io.statehouse.cli.output.ShellWord;
+import io.statehouse.client.RetentionPolicy;
+import io.statehouse.client.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Looks for old timelines that keep what the retention of their namespace would let go. */
+final class ForkChecks {
+    /** A timeline in use may keep more than its namespace does for so long. */
+    static final Duration KEPT_MAX = Duration.ofDays(1);
+
+    private ForkChecks() {}
+
+    /**
+     * One finding for each namespace that has such timelines.
+     *
+     * @param policies what a namespace keeps; it is asked only of those that have old timelines
+     */
+    static List<DoctorFinding> of(List<Timeline> timelines, Instant now, Function<String, RetentionPolicy> policies) {
+        // What a timeline keeps that was made from another, its parent keeps too.
+        var byNamespace = timelines.stream()
+                .filter(timeline -> timeline.parent().equals(Timeline.MAIN))
+                .filter(timeline -> timeline.createdAt().isBefore(now.minus(KEPT_MAX)))
+                .collect(Collectors.groupingBy(Timeline::namespace, TreeMap::new, Collectors.toList()));
+        List<DoctorFinding> findings = new ArrayList<>();
+        byNamespace.forEach((namespace, old) -> {
+            RetentionPolicy policy = policies.apply(namespace);
+            Instant kept = now.minus(policy.maxAge()).minus(KEPT_MAX);
+            List<Timeline> holding = policy.equals(RetentionPolicy.NONE)
+                    ? List.of()
+                    : old.stream()
+                            .filter(timeline -> timeline.createdAt().isBefore(kept))
+                            .sorted(Comparator.comparingLong(Timeline::forkTs))
+                            .toList();
+            if (!holding.isEmpty()) {
+                findings.add(finding(namespace, holding, now));
+            }
+        });
+        return findings;
+    }
+
+    private static DoctorFinding finding(String namespace, List<Timeline> holding, Instant now) {
+        Timeline oldest = holding.get(0);
+        long days = Duration.between(oldest.createdAt(), now).toDays();
+        String others = holding.size() == 1 ? "" : ", and " + (holding.size() - 1) + " younger";
+        return new DoctorFinding(
+                Severity.WARNING,
+                "namespace " + namespace,
+                Check.TIMELINES,
+                "timeline " + oldest.name() + others + " keeps the past since commit " + oldest.forkTs()
+                        + ", which retention would otherwise erase; it was made " + days + " days ago",
+                "delete it: statehousectl timeline delete " + oldest.name() + " --namespace "
+                        + ShellWord.of(namespace)
+                        + "; make the next one with --ttl");
+    }
+}

@@ -1,0 +1,74 @@
+package io.statehouse.cli.input;
+
+import io.statehouse.client.Json;
+import io.statehouse.proto.file.TypedPath;
+import io.statehouse.proto.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+
+/** Reads the text that a command was pointed at: a file, or {@code -} for stdin. */
+public final class InputText {
+    /** More than the largest value has. */
+    public static final int BYTES_MAX = 65 << 20;
+
+    /** More than the largest transaction takes, and more than one without large values takes with all its letters escaped. */
+    public static final int LINE_BYTES_MAX = 272 << 20;
+
+    private InputText() {}
+
+    public static String read(String fileOrDash, InputStream stdin) throws IOException {
+        if (fileOrDash.equals("-")) {
+            return TextInput.read(stdin, "stdin", BYTES_MAX);
+        }
+        return TextInput.read(file(fileOrDash), BYTES_MAX);
+    }
+
+    /** A file to be read. */
+    public static Path file(String name) {
+        Path file = path(name);
+        if (Files.isDirectory(file)) {
+            throw new UsageError(file + " is a directory, not a file");
+        }
+        return file;
+    }
+
+    /** A value that is given as JSON itself, as {@code -} for stdin or as {@code @FILE}. */
+    public static Json argument(String value, InputStream stdin) throws IOException {
+        if (value.equals("-") || value.startsWith("@")) {
+            return json(value.startsWith("@") ? value.substring(1) : value, stdin);
+        }
+        try {
+            return Json.parse(value);
+        } catch (IllegalArgumentException e) {
+            throw new UsageError(e.getMessage() + "; a text is written with its quotes, as in '\"some text\"'", e);
+        }
+    }
+
+    /** Reads an input that holds one JSON value and nothing else. */
+    public static Json json(String fileOrDash, InputStream stdin) throws IOException {
+        String name = fileOrDash.equals("-") ? "stdin" : fileOrDash;
+        String text = read(fileOrDash, stdin);
+        if (text.isBlank()) {
+            throw new UsageError(name + " is empty");
+        }
+        try {
+            return Json.parse(text.strip());
+        } catch (IllegalArgumentException e) {
+            throw new UsageError(name + " is " + e.getMessage(), e);
+        }
+    }
+
+    public static Path path(String file) {
+        try {
+            return TypedPath.of(file);
+        } catch (InvalidPathException e) {
+            throw new UsageError(
+                    "'" + file + "' is no file name where the locale's encoding is "
+                            + System.getProperty("sun.jnu.encoding") + "; set one of UTF-8: LC_ALL=C.UTF-8",
+                    e);
+        }
+    }
+}

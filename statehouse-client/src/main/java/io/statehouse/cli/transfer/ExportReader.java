@@ -1,0 +1,102 @@
+package io.statehouse.cli.transfer;
+
+import io.statehouse.cli.input.InputText;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.proto.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Goes along the lines of an export and checks that they are a whole one: the header first, commits in order, the end. */
+final class ExportReader {
+    private final TextInput lines;
+    private final int lineBytesMax;
+    private final ExportLines count = new ExportLines();
+    private final ExportedLine.Header header;
+    private long commits;
+    private long lastCommitTs;
+
+    private ExportReader(TextInput lines, int lineBytesMax, ExportedLine.Header header, String line) {
+        this.lines = lines;
+        this.lineBytesMax = lineBytesMax;
+        this.header = header;
+        count.counted(line);
+    }
+
+    static ExportReader open(InputStream in, String name) throws IOException {
+        return open(in, name, InputText.LINE_BYTES_MAX);
+    }
+
+    static ExportReader open(InputStream in, String name, int lineBytesMax) throws IOException {
+        var lines = TextInput.of(in, name);
+        String first = lines.nextLine(lineBytesMax);
+        if (first == null) {
+            throw new UsageError("there is nothing to import");
+        }
+        if (parse(lines, first) instanceof ExportedLine.Header header) {
+            return new ExportReader(lines, lineBytesMax, header, first);
+        }
+        throw complaint(lines, "is no header of an export; to import a dump, name the agent before it");
+    }
+
+    ExportedLine.Header header() {
+        return header;
+    }
+
+    /** The number of the last line. */
+    long line() {
+        return lines.lineNumber();
+    }
+
+    /** The next commit; null at the end of an export that is whole. */
+    ExportedLine.@Nullable Committed next() throws IOException {
+        String line = lines.nextLine(lineBytesMax);
+        if (line == null) {
+            throw new UsageError(
+                    "the export is cut off: it ends at line " + lines.lineNumber() + ", without its last one");
+        }
+        ExportedLine parsed = parse(lines, line);
+        if (parsed instanceof ExportedLine.Header) {
+            throw complaint(lines, "is a second header");
+        }
+        if (parsed instanceof ExportedLine.End end) {
+            requireWhole(end);
+            return null;
+        }
+        return commit((ExportedLine.Committed) parsed, line);
+    }
+
+    private ExportedLine.Committed commit(ExportedLine.Committed committed, String line) {
+        if (committed.commitTs() <= lastCommitTs) {
+            throw complaint(lines, "has commit_ts " + committed.commitTs() + " behind " + lastCommitTs);
+        }
+        lastCommitTs = committed.commitTs();
+        commits++;
+        count.counted(line);
+        return committed;
+    }
+
+    private void requireWhole(ExportedLine.End end) throws IOException {
+        if (end.commits() != commits) {
+            throw complaint(lines, "says that there are " + end.commits() + " commits, and there are " + commits);
+        }
+        if (!end.sha256().equals(count.sum())) {
+            throw complaint(lines, "has another SHA-256 than the lines before it: one of them was changed");
+        }
+        if (lines.nextLine(lineBytesMax) != null) {
+            throw complaint(lines, "comes after the end of the export");
+        }
+    }
+
+    private static ExportedLine parse(TextInput lines, String line) {
+        try {
+            return ExportedLine.parse(line);
+        } catch (UsageError e) {
+            throw complaint(lines, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static UsageError complaint(TextInput lines, String what) {
+        return new UsageError("line " + lines.lineNumber() + " " + what);
+    }
+}

@@ -1,0 +1,131 @@
+package io.statehouse.cli.transfer;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.InputText;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonLine;
+import io.statehouse.cli.output.JsonText;
+import io.statehouse.client.Commit;
+import io.statehouse.client.Json;
+import io.statehouse.client.StateKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import",
+        description = "Imports the commits of an export or, with AGENT, the values of a dump. The cluster"
+                + " assigns new versions and commit_ts. To resume an interrupted import of an export, run it"
+                + " again.",
+        footer = {
+            "",
+            "Examples:",
+            "  statehousectl export team-a | statehousectl import - --address elsewhere:50051",
+            "  statehousectl dump ada | statehousectl import ada-copy -"
+        })
+public final class ImportCommand extends CliCommand {
+    /** Both well within what a server takes in one transaction. */
+    private static final int OPERATIONS_MAX = 500;
+
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int DUMP_WORDS = 2;
+
+    @Parameters(
+            arity = "1..2",
+            paramLabel = "[AGENT] FILE",
+            description = "FILE is an export or, after AGENT, a JSON dump to write to that agent; - reads stdin.")
+    List<String> words = new ArrayList<>();
+
+    @Override
+    public void run() throws IOException {
+        if (words.size() == DUMP_WORDS) {
+            importDump(words.get(0), words.get(1));
+        } else {
+            importExport(words.get(0));
+        }
+    }
+
+    private void importExport(String file) throws IOException {
+        var events = new EventImport(session);
+        events.run(file);
+        answer(events.json(), events.told());
+        if (!session.isJson()) {
+            events.sayWhatDiffers();
+        }
+    }
+
+    private void importDump(String agent, String file) throws IOException {
+        if (ForeignKeys.SHARED_AGENTS.contains(agent) && session.timelineMadeBy() != 0) {
+            throw new UsageError("all timelines share what " + agent + " holds; import it without --timeline");
+        }
+        // All of it is read and checked before anything is sent.
+        List<Commit> commits =
+                commits(agent, dump(InputText.json(file, session.in()).text()));
+        long keys = 0;
+        long commitTs = 0;
+        for (Commit commit : commits) {
+            commitTs = session.client().commit(commit).commitTs();
+            keys += commit.size();
+        }
+        answer(
+                new JsonLine()
+                        .number("keys", keys)
+                        .number("transactions", commits.size())
+                        .number("commit_ts", commitTs),
+                "Imported " + keys + " keys, the last at commit_ts " + commitTs);
+    }
+
+    /** The values by their keys, in the order of the dump, whose text must be JSON. */
+    private static Map<String, Json> dump(String text) {
+        requireObject(text, "the dump");
+        Map<String, Json> values = new LinkedHashMap<>();
+        for (var entry : JsonText.fields(text)) {
+            if (values.put(entry.name(), value(entry)) != null) {
+                throw new UsageError("the dump has the key '" + entry.name() + "' twice");
+            }
+        }
+        return values;
+    }
+
+    private static Json value(JsonText.Field entry) {
+        requireObject(entry.json(), "the dump's key '" + entry.name() + "'");
+        return JsonText.fields(entry.json()).stream()
+                .filter(field -> field.name().equals("value"))
+                .map(field -> Json.parse(field.json()))
+                .findFirst()
+                .orElseThrow(() -> new UsageError("the dump's key '" + entry.name() + "' has no value"));
+    }
+
+    private static void requireObject(String json, String what) {
+        if (!json.startsWith("{")) {
+            throw new UsageError(what + " must be a JSON object, as dump writes it");
+        }
+    }
+
+    private static List<Commit> commits(String agent, Map<String, Json> values) {
+        List<Commit> commits = new ArrayList<>();
+        var transaction = Commit.builder();
+        int operations = 0;
+        int bytes = 0;
+        for (var entry : values.entrySet()) {
+            int size = entry.getValue().utf8Length();
+            if (operations == OPERATIONS_MAX || (operations > 0 && bytes + size > BYTES_MAX)) {
+                commits.add(transaction.build());
+                transaction = Commit.builder();
+                operations = 0;
+                bytes = 0;
+            }
+            transaction.put(StateKey.of(agent, entry.getKey()), entry.getValue());
+            operations++;
+            bytes += size;
+        }
+        if (operations > 0) {
+            commits.add(transaction.build());
+        }
+        return commits;
+    }
+}

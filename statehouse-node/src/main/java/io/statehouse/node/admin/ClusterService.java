@@ -1,0 +1,152 @@
+package io.statehouse.node.admin;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.config.NodeConfig;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.service.AdvertisedAddresses;
+import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.StateService;
+import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.Member;
+import io.statehouse.raft.MembershipChange;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.raft.SnapshotTaken;
+import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.apply.StateMachine;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster as an operator asks about it. */
+public final class ClusterService {
+    private final ReplicatedLog log;
+    private final AccessPolicy policy;
+    private final DiskGauge disk;
+    private final AdvertisedAddresses advertised;
+    private final NodeConfig config;
+    private final NodeHealth health;
+    private final InstantSource clock;
+
+    public ClusterService(StateService.Node node, NodeConfig config, NodeHealth health, InstantSource clock) {
+        this.log = node.log();
+        this.policy = node.policy();
+        this.disk = node.disk();
+        this.advertised = node.advertised();
+        this.config = config;
+        this.health = health;
+        this.clock = clock;
+    }
+
+    /**
+     * A node as it is at the moment.
+     *
+     * @param whyNotReady null when it can serve
+     * @param settings the text of every setting by its name, secrets masked
+     * @param certificateEnds when each certificate in use ceases to be valid; null = it cannot be read
+     */
+    public record Examined(
+            ClusterView cluster,
+            @Nullable String whyNotReady,
+            long clockMillis,
+            DiskGauge.Space disk,
+            long compactionRoomBytes,
+            Map<String, String> settings,
+            Map<String, @Nullable Instant> certificateEnds) {}
+
+    public String addressForClients(Member member) {
+        return advertised.of(member);
+    }
+
+    public Examined examine(CallContext caller) {
+        policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
+        return new Examined(
+                log.cluster(),
+                health.whyNotReady(),
+                clock.millis(),
+                disk.space(),
+                log.figures().store().compactionRoomBytes(),
+                config.shown(),
+                config.security().certificateEnds());
+    }
+
+    /** What the cluster uses of what releases have added, as far as this node has applied it. */
+    public int featureLevel() {
+        return log.query(StateMachine::featureLevel);
+    }
+
+    public int featureLevelMax() {
+        return config.featureLevelMax();
+    }
+
+    /** Where HTTP of this node listens, as it was set. */
+    public String httpAddress() {
+        return String.valueOf(config.shown().get("http.addr"));
+    }
+
+    public String self() {
+        return log.leadership().self().id();
+    }
+
+    /** Has this node force its state to its disk and purge its Raft log. */
+    public CompletableFuture<SnapshotTaken> takeSnapshot(CallContext caller) {
+        policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
+        return log.takeSnapshot();
+    }
+
+    public ClusterView status(CallContext caller) {
+        policy.require(caller, Role.READER, null);
+        return log.cluster();
+    }
+
+    /** Hands leadership to a member, any other one if the id is empty; completes with the new leader's id. */
+    public CompletableFuture<String> transferLeadership(CallContext caller, String memberId) {
+        policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
+        List<Member> voters = log.cluster().voters();
+        boolean isKnown = voters.stream().anyMatch(member -> member.id().equals(memberId));
+        if (!memberId.isEmpty() && !isKnown && !voters.isEmpty()) {
+            throw Refusals.invalid("node_id", "no voter is named " + memberId);
+        }
+        return policy.administered(caller, null, Subject.leader(memberId))
+                .thenComposeAsync(
+                        written -> log.transferLeadership(memberId.isEmpty() ? null : memberId), caller.threads());
+    }
+
+    /** Sets log time back to the members' clocks; completes with how far it was ahead. */
+    public CompletableFuture<Duration> resetLogTime(CallContext caller) {
+        policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
+        return log.resetLogTime();
+    }
+
+    public CompletableFuture<Void> change(CallContext caller, MembershipChange change) {
+        policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
+        return policy.administered(caller, null, Subject.of(change))
+                .thenComposeAsync(written -> log.change(change), caller.threads());
+    }
+
+    /** The end of a change, or that it goes on when the caller's time is over before. */
+    public <T> CompletableFuture<T> inTime(CallContext caller, CompletableFuture<T> change) {
+        return change.copy()
+                .orTimeout(caller.timeLeft().toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(failure)));
+    }
+
+    /** For a commit, unavailable means that nothing was applied. A membership change may still complete, so it is unfinished. */
+    private static Throwable told(Throwable failure) {
+        return switch (Refusals.unwrap(failure)) {
+            case TimeoutException late -> Refusals.unfinished("the membership change did not finish in time");
+            case LogException.Unavailable unavailable -> Refusals.unfinished(String.valueOf(unavailable.getMessage()));
+            case Throwable other -> other;
+        };
+    }
+}

@@ -1,0 +1,92 @@
+package io.statehouse.node.admin;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.command.SetQuota;
+import io.statehouse.statemachine.command.SetRetention;
+import io.statehouse.statemachine.command.SettingCommand;
+import io.statehouse.statemachine.state.Retained;
+import io.statehouse.statemachine.state.Usage;
+import java.util.concurrent.CompletableFuture;
+
+/** How much a namespace may hold: of its own past, and of what all share. */
+public final class NamespaceService {
+    private final StateService state;
+    private final ReplicatedLog log;
+    private final AccessPolicy policy;
+    private final LimitGuard guard;
+
+    public NamespaceService(StateService state, StateService.Node node) {
+        this.state = state;
+        this.log = node.log();
+        this.policy = node.policy();
+        this.guard = node.guard();
+    }
+
+    /** What a namespace keeps as of the last commit that the answering node has applied. */
+    public record Kept(Retained retained, CommitTs at) {}
+
+    public CompletableFuture<Kept> retention(CallContext caller, String namespace, ReadPoint.Freshness freshness) {
+        guard.checkNamespace(namespace);
+        return state.look(
+                caller,
+                namespace,
+                ReadPoint.present(freshness),
+                past -> new Kept(
+                        past.machine().retention(TimelineId.MAIN, namespace),
+                        past.present().at()));
+    }
+
+    public CompletableFuture<Usage> usage(CallContext caller, String namespace) {
+        guard.checkNamespace(namespace);
+        return state.look(
+                caller, namespace, ReadPoint.NOW, past -> past.machine().usage(namespace));
+    }
+
+    /** Puts a policy in force, once however often it is sent under its id. A refusal fails the future. */
+    public CompletableFuture<Void> set(CallContext caller, SetRetention set) {
+        policy.require(caller, Role.OPERATOR, set.namespace());
+        guard.check(set);
+        TxnId id = state.owners().owned(set.txnId(), set.namespace());
+        Subject subject = Subject.of("namespace", set.namespace())
+                .and("max_age_ms", set.policy().maxAgeMillis())
+                .and("max_commits", set.policy().maxCommits())
+                .and("keep_versions", set.policy().keepVersions());
+        return propose(caller, subject, new SetRetention(id, set.namespace(), set.policy()));
+    }
+
+    /** The same of a quota. */
+    public CompletableFuture<Void> set(CallContext caller, SetQuota set) {
+        policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
+        guard.check(set.txnId());
+        guard.checkNamespace(set.namespace());
+        TxnId id = state.owners().owned(set.txnId(), set.namespace());
+        Subject subject = Subject.of("namespace", set.namespace())
+                .and("bytes_max", set.quota().bytesMax())
+                .and("agents_max", set.quota().agentsMax())
+                .and("operations_per_second_max", set.quota().operationsPerSecondMax());
+        return propose(caller, subject, new SetQuota(id, set.namespace(), set.quota()));
+    }
+
+    private CompletableFuture<Void> propose(CallContext caller, Subject subject, SettingCommand set) {
+        return policy.administered(caller, set.txnId(), subject)
+                .thenComposeAsync(written -> log.propose(set), caller.threads())
+                .thenAccept(reply -> {
+                    if (!(reply instanceof Reply.RetentionSet)) {
+                        throw Refusals.of(set.txnId(), reply);
+                    }
+                });
+    }
+}

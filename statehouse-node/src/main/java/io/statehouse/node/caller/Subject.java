@@ -1,0 +1,83 @@
+package io.statehouse.node.caller;
+
+import io.statehouse.raft.MembershipChange;
+import io.statehouse.statemachine.AccessToken;
+import io.statehouse.statemachine.Grant;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an administrative call changes, for the audit: {@code name=value} parts with a space between them. Names, grants and
+ * limits, never a secret.
+ */
+public record Subject(String text) {
+    private static final int SHOWN_FIRST = '!';
+    private static final int SHOWN_LAST = '~';
+
+    /** Separates grants, ends a text, begins an escape. */
+    private static final String ESCAPED = ",\"\\";
+
+    /** The first part. */
+    public static Subject of(String name, String value) {
+        return new Subject(name + "=" + word(value));
+    }
+
+    /** The same with one more part. */
+    public Subject and(String name, long value) {
+        return new Subject(text + " " + name + "=" + value);
+    }
+
+    /** A token that is made. */
+    public static Subject made(AccessToken token) {
+        String expires = token.expiresMillis() == 0 ? "never" : Instant.ofEpochMilli(token.expiresMillis()) + "";
+        return new Subject("token=" + word(token.name()) + " grants=" + grants(token.grants()) + " expires=" + expires);
+    }
+
+    /** A token that is revoked, with what it was good for; null = none has the name. */
+    public static Subject revoked(String name, @Nullable AccessToken token) {
+        return new Subject(
+                "token=" + word(name) + " revoked_grants=" + (token == null ? "none" : grants(token.grants())));
+    }
+
+    /** An expired token that is deleted to make room for another. */
+    public static Subject expired(AccessToken token) {
+        return new Subject("expired_token=" + word(token.name()) + " grants=" + grants(token.grants()));
+    }
+
+    public static Subject of(MembershipChange change) {
+        return new Subject(
+                switch (change) {
+                    case MembershipChange.Replace replace ->
+                        "replaced=" + word(replace.memberId()) + " by="
+                                + word(replace.successor().id());
+                    case MembershipChange.Add add ->
+                        "added=" + word(add.newcomer().id());
+                    case MembershipChange.Remove remove -> "removed=" + word(remove.memberId());
+                });
+    }
+
+    /** The member that is to lead; empty = any other. */
+    public static Subject leader(String memberId) {
+        return of("leader", memberId.isEmpty() ? "any" : memberId);
+    }
+
+    private static String grants(List<Grant> grants) {
+        return grants.stream()
+                .map(grant -> grant.role().name().toLowerCase(Locale.ROOT) + ":" + word(grant.namespace()))
+                .collect(Collectors.joining(","));
+    }
+
+    /** A namespace may hold anything, and must stay one word that can be told from any other. */
+    private static String word(String text) {
+        StringBuilder word = new StringBuilder(text.length());
+        for (int index = 0; index < text.length(); index++) {
+            char next = text.charAt(index);
+            boolean isShown = next >= SHOWN_FIRST && next <= SHOWN_LAST && ESCAPED.indexOf(next) < 0;
+            word.append(isShown ? String.valueOf(next) : String.format(Locale.ROOT, "\\u%04x", (int) next));
+        }
+        return word.toString();
+    }
+}

@@ -1,0 +1,197 @@
+package io.statehouse.node.decision;
+
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.state.StoredEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Tells callers when a key has lost its value on this node, because it was deleted or has expired.
+ *
+ * <p>For each caller a task of its own looks after commits, once at each key however many of its calls wait for it. It rests for longer
+ * than it looks, so the waits of a caller take at most a part of one thread and delay no other caller.
+ */
+public final class KeyRemovals {
+    /** In one question to the state, which must be short. */
+    private static final int KEYS_AT_ONCE = 256;
+
+    /** How many times as long as the last look the next one is put off. */
+    private static final int REST_TIMES = 9;
+
+    private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** A wait ends after this time at the latest, to notice callers that are gone where the transport does not report it. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+
+    private final ReplicatedLog log;
+    private final Function<String, Executor> threads;
+
+    /** Those whose task looks. */
+    private final ConcurrentHashMap<String, Waits> callers = new ConcurrentHashMap<>();
+
+    /** @param threads run the looks of a caller */
+    public KeyRemovals(ReplicatedLog log, Function<String, Executor> threads) {
+        this.log = log;
+        this.threads = threads;
+    }
+
+    /** Waits until a key has no value on this node, or for a while; not for a caller who has gone. */
+    @SuppressWarnings("try") // only their ends matter
+    void await(CallContext caller, Key key, Duration most) {
+        CompletableFuture<Void> removal = await(caller.authority().account(), key, caller.threads());
+        try (var idle = WaiterThreads.idle();
+                var listening = caller.hangUp().then(() -> removal.cancel(false))) {
+            removal.get(Math.min(most.toNanos(), WAIT_MAX.toNanos()), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            removal.cancel(false);
+        } catch (CancellationException e) {
+            throw Refusals.notReady("the caller has ended the call");
+        } catch (ExecutionException e) {
+            throw Refusals.of(e.getCause() == null ? e : e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Refusals.notReady("this node stops");
+        }
+    }
+
+    /**
+     * Completes when the key has no value on this node; cancelling it frees the wait.
+     *
+     * @param first runs the first look, at this key alone
+     */
+    CompletableFuture<Void> await(String caller, Key key, Executor first) {
+        Wait wait = new Wait(key, new CompletableFuture<>());
+        Waits own = callers.compute(caller, (same, known) -> (known == null ? new Waits(same) : known).with(wait));
+        var unused = wait.end().whenComplete((done, failure) -> own.remove(wait));
+        own.begin();
+        // The looks after commits may have passed the one that took the value away.
+        CompletableFuture<Void> look = CompletableFuture.runAsync(() -> own.completeIfGone(List.of(key)), first);
+        unused = look.whenComplete((done, failure) -> {
+            if (failure != null) {
+                wait.end().completeExceptionally(failure);
+            }
+        });
+        return wait.end();
+    }
+
+    private static boolean isGone(StateMachine machine, Key key) {
+        StoredEntry entry = machine.view().find(key);
+        return entry == null || entry.isTombstone();
+    }
+
+    private record Wait(Key key, CompletableFuture<Void> end) {}
+
+    /** What one caller waits for. */
+    private final class Waits {
+        private final String caller;
+
+        /** Guarded by this, as all below. */
+        private final Map<Key, Set<Wait>> byKey = new HashMap<>();
+
+        private boolean isLooking;
+
+        private Waits(String caller) {
+            this.caller = caller;
+        }
+
+        private synchronized Waits with(Wait wait) {
+            byKey.computeIfAbsent(wait.key(), first -> new HashSet<>()).add(wait);
+            return this;
+        }
+
+        private synchronized void remove(Wait wait) {
+            byKey.computeIfPresent(
+                    wait.key(), (same, waiting) -> waiting.remove(wait) && waiting.isEmpty() ? null : waiting);
+        }
+
+        private void begin() {
+            if (isFirst()) {
+                threads.apply(caller).execute(this::look);
+            }
+        }
+
+        private synchronized boolean isFirst() {
+            boolean isFirst = !isLooking;
+            isLooking = true;
+            return isFirst;
+        }
+
+        private void look() {
+            try {
+                long beganNanos = System.nanoTime();
+                CommitTs seen = log.query(machine -> machine.view().at());
+                List<Key> keys = keys();
+                if (keys.isEmpty() && isOver()) {
+                    return;
+                }
+                for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
+                    completeIfGone(keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)));
+                }
+                long endNanos = System.nanoTime();
+                lookAfter(seen, endNanos + Math.max(REST_NANOS_MIN, REST_TIMES * (endNanos - beganNanos)));
+            } catch (RuntimeException e) {
+                fail(e);
+            }
+        }
+
+        private synchronized List<Key> keys() {
+            return List.copyOf(byKey.keySet());
+        }
+
+        /** Without waits there are no looks until the caller waits again. */
+        private boolean isOver() {
+            return callers.computeIfPresent(caller, (same, own) -> own.keys().isEmpty() ? null : own) == null;
+        }
+
+        private void lookAfter(CommitTs seen, long earliestNanos) {
+            var unused = log.awaitApplied(seen.next()).whenComplete((applied, failure) -> {
+                if (failure == null) {
+                    long leftNanos = Math.max(0, earliestNanos - System.nanoTime());
+                    CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, threads.apply(caller))
+                            .execute(this::look);
+                } else {
+                    fail(failure);
+                }
+            });
+        }
+
+        private void completeIfGone(List<Key> keys) {
+            List<Key> gone = log.query(
+                    machine -> keys.stream().filter(key -> isGone(machine, key)).toList());
+            gone.forEach(key -> waiting(key).forEach(wait -> wait.end().complete(null)));
+        }
+
+        private synchronized List<Wait> waiting(Key key) {
+            return List.copyOf(byKey.getOrDefault(key, Set.of()));
+        }
+
+        /** The state cannot be asked any more. Waiting calls fail with the reason. */
+        private void fail(Throwable failure) {
+            // A call that begins to wait later is not among these, and tries again.
+            callers.remove(caller, this);
+            List<Wait> failed = new ArrayList<>();
+            synchronized (this) {
+                byKey.values().forEach(failed::addAll);
+            }
+            failed.forEach(wait -> wait.end().completeExceptionally(failure));
+        }
+    }
+}

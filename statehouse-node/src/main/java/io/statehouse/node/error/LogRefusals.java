@@ -1,0 +1,51 @@
+package io.statehouse.node.error;
+
+import io.statehouse.raft.LogException;
+import io.statehouse.raft.Member;
+import java.util.Map;
+
+/** What the failures of the replicated log say to callers. */
+public final class LogRefusals {
+    public static final String QUEUE_LIMIT = "queueBytesMax";
+
+    private LogRefusals() {}
+
+    static ServiceException of(LogException failure) {
+        return switch (failure) {
+            case LogException.NotLeader notLeader -> notLeader(notLeader);
+            case LogException.QueueFull full ->
+                full.isShareOfCaller()
+                        ? CallerRefusals.beyondQueueShare(QUEUE_LIMIT, full)
+                        : Refusals.overloaded(QUEUE_LIMIT, full.bytesMax(), full.bytes());
+            case LogException.Unavailable unavailable -> Refusals.notReady(String.valueOf(unavailable.getMessage()));
+            case LogException.ChangeRefused refused ->
+                new ServiceException(
+                        ErrorKind.CHANGE_REFUSED, String.valueOf(refused.getMessage()), details(refused.reason()));
+            case LogException.TooNew tooNew -> Refusals.invalid("feature_level", String.valueOf(tooNew.getMessage()));
+            case LogException.NoFiles none -> Refusals.invalid("use.memory", String.valueOf(none.getMessage()));
+            case LogException.OutcomeUnknown unknown -> Refusals.outcomeUnknown(String.valueOf(unknown.getMessage()));
+        };
+    }
+
+    /** Programs that wait for a node to start know one reason to do so. */
+    private static Map<String, String> details(LogException.Reason reason) {
+        return reason == LogException.Reason.SUSPECT_ADDRESS
+                ? Map.of("reason", LogException.Reason.UNREACHABLE.name(), "suspect", "true")
+                : Map.of("reason", reason.name());
+    }
+
+    private static ServiceException notLeader(LogException.NotLeader failure) {
+        Member leader = failure.leader();
+        if (leader == null) {
+            return Refusals.notReady(String.valueOf(failure.getMessage()));
+        }
+        return new ServiceException(
+                ErrorKind.NOT_LEADER,
+                "this node does not lead; the leader is " + leader.id() + " at " + leader.apiAddress()
+                        + "; nothing was applied",
+                Map.of(
+                        "leader_id", leader.id(),
+                        "leader_address", leader.apiAddress(),
+                        "retry_after_ms", Refusals.RETRY_AFTER_MILLIS));
+    }
+}

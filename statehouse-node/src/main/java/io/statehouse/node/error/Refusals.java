@@ -1,0 +1,359 @@
+package io.statehouse.node.error;
+
+import io.statehouse.raft.LogException;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.CompactedException;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.NoTimelineException;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.ValueInPartsException;
+import io.statehouse.statemachine.command.Reply;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** Creates every {@link ServiceException}: the only place where refusals and failures are translated. */
+public final class Refusals {
+    public static final String NAMESPACE = "namespace";
+
+    /** Longer texts of exceptions are cut. */
+    private static final int CAUSE_CHARS_MAX = 240;
+
+    static final String RETRY_AFTER_MILLIS = "200";
+
+    /** Freeing a disk takes at least this long. */
+    private static final String STORAGE_RETRY_AFTER_MILLIS = "5000";
+
+    private Refusals() {}
+
+    public static ServiceException invalid(String field, String reason) {
+        return new ServiceException(ErrorKind.INVALID_REQUEST, field + ": " + reason, Map.of("field", field));
+    }
+
+    public static ServiceException limitExceeded(String limit, long max, long actual) {
+        return new ServiceException(
+                ErrorKind.LIMIT_EXCEEDED,
+                limit + " is " + max + ", the request has " + actual,
+                limit(limit, max, actual));
+    }
+
+    public static ServiceException overloaded(String limit, long max, long actual) {
+        return new ServiceException(
+                ErrorKind.OVERLOADED,
+                limit + " is " + max + " on this node, and it is reached; try later",
+                reached(limit, max, actual));
+    }
+
+    /** Deletes are still taken. */
+    public static ServiceException storageFull(long freeBytes, long reserveBytes) {
+        return new ServiceException(
+                ErrorKind.STORAGE_FULL,
+                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes
+                        + " that are kept for deletes (disk.reserve.bytes); nothing was applied",
+                with(limit("diskReserveBytes", reserveBytes, freeBytes), "retry_after_ms", STORAGE_RETRY_AFTER_MILLIS));
+    }
+
+    public static Map<String, String> limit(String limit, long max, long actual) {
+        return Map.of("limit", limit, "max", Long.toString(max), "actual", Long.toString(actual));
+    }
+
+    /** The details of a limit that there may be room under later. */
+    static Map<String, String> reached(String limit, long max, long actual) {
+        return with(limit(limit, max, actual), "retry_after_ms", RETRY_AFTER_MILLIS);
+    }
+
+    static Map<String, String> with(Map<String, String> details, String name, String value) {
+        Map<String, String> more = new HashMap<>(details);
+        more.put(name, value);
+        return more;
+    }
+
+    private static Map<String, String> detailsOf(Key key) {
+        return Map.of(
+                "key",
+                key.name(),
+                "agent_id",
+                key.agent().id(),
+                NAMESPACE,
+                key.agent().namespace());
+    }
+
+    /** A watch whose reader takes nothing is closed; it can go on from the commit named. */
+    public static ServiceException tooSlow(CommitTs resume, long stallMillis) {
+        return new ServiceException(
+                ErrorKind.OVERLOADED,
+                "the reader took nothing for " + stallMillis + " ms (watchStallMax); resume at commit_ts " + resume,
+                Map.of("limit", "watchStallMax", "resume_ts", resume.toString(), "retry_after_ms", RETRY_AFTER_MILLIS));
+    }
+
+    /** A stream whose reader takes nothing is ended, and with it what it was for. */
+    public static ServiceException tooSlow(long stallMillis, String lost) {
+        return new ServiceException(
+                ErrorKind.OVERLOADED,
+                "the reader took nothing for " + stallMillis + " ms (watchStallMax); " + lost,
+                Map.of("limit", "watchStallMax", "retry_after_ms", RETRY_AFTER_MILLIS));
+    }
+
+    public static ServiceException notReady(String reason) {
+        return new ServiceException(
+                ErrorKind.NOT_READY,
+                reason + "; nothing was applied, try again",
+                Map.of("retry_after_ms", RETRY_AFTER_MILLIS));
+    }
+
+    /** A change of members that was not finished, and may go on; asked for again it goes on from what there is. */
+    public static ServiceException unfinished(String reason) {
+        return new ServiceException(
+                ErrorKind.NOT_READY,
+                reason + "; the change may go on, ask for it again",
+                Map.of("retry_after_ms", RETRY_AFTER_MILLIS));
+    }
+
+    public static ServiceException outcomeUnknown(String reason) {
+        return new ServiceException(
+                ErrorKind.OUTCOME_UNKNOWN, reason + "; ask for the transaction id to learn the outcome", Map.of());
+    }
+
+    /** The same refusal with the id to ask for, where the outcome is unknown and no id is named yet. */
+    public static ServiceException naming(TxnId id, ServiceException refusal) {
+        return refusal.kind() != ErrorKind.OUTCOME_UNKNOWN || refusal.details().containsKey("txn_id")
+                ? refusal
+                : new ServiceException(
+                        refusal.kind(),
+                        refusal.text() + ": " + id.value(),
+                        with(refusal.details(), "txn_id", id.value()));
+    }
+
+    /** The same whether there is no token, or no such one, or its secret is another. */
+    public static ServiceException unauthenticated() {
+        return new ServiceException(
+                ErrorKind.UNAUTHENTICATED,
+                "this cluster asks for a token: authorization: Bearer sh1.NAME.SECRET; the one shown, if any, is not"
+                        + " known",
+                Map.of());
+    }
+
+    /** The same whether the namespace exists or not. */
+    public static ServiceException denied(Role role, @Nullable String namespace) {
+        String where = namespace == null ? "any namespace" : namespace;
+        return new ServiceException(
+                ErrorKind.PERMISSION_DENIED,
+                "the token does not grant " + role.name().toLowerCase(Locale.ROOT) + " in " + where,
+                Map.of("role", role.name().toLowerCase(Locale.ROOT), NAMESPACE, where));
+    }
+
+    /** Nothing is administered that cannot be written down first. */
+    public static ServiceException unaudited(UncheckedIOException failure) {
+        return new ServiceException(
+                ErrorKind.STORAGE_ERROR,
+                "the audit cannot be written on this node, so nothing was done; repair its disk, or ask another node",
+                Map.of(),
+                failure);
+    }
+
+    public static ServiceException future(CommitTs asked, CommitTs latest) {
+        return new ServiceException(
+                ErrorKind.FUTURE_POINT,
+                "commit_ts " + asked + " has not happened; the latest is " + latest,
+                Map.of("latest_commit_ts", latest.toString()));
+    }
+
+    private static ServiceException of(CompactedException failure) {
+        return new ServiceException(
+                ErrorKind.COMPACTED,
+                "namespace " + failure.namespace() + " keeps its past since commit_ts " + failure.oldest()
+                        + "; the requested commit is older",
+                Map.of(
+                        "namespace",
+                        failure.namespace(),
+                        "oldest_commit_ts",
+                        failure.oldest().toString()));
+    }
+
+    public static ServiceException noTimeline(String namespace, String name) {
+        return new ServiceException(
+                ErrorKind.NOT_FOUND,
+                "namespace " + namespace + " has no timeline " + name,
+                Map.of(NAMESPACE, namespace, "timeline", name));
+    }
+
+    public static ServiceException mergeTooLarge(String limit, long max, long actual) {
+        return new ServiceException(
+                ErrorKind.LIMIT_EXCEEDED,
+                "the merge takes " + actual + ", and " + limit + " is " + max
+                        + "; nothing was applied. Merge one agent after the other. If one alone is too much, commit some of"
+                        + " the keys to the parent yourself: what both hold alike is not merged. A list that you copied must"
+                        + " then be decided as ours, or its items are appended twice",
+                limit(limit, max, actual));
+    }
+
+    public static ServiceException changedOnBoth(Key key, String advice) {
+        return new ServiceException(
+                ErrorKind.RULE_BROKEN,
+                "key " + key.name() + " of " + key.agent().id() + " was changed on the timeline and on its parent"
+                        + advice + "; nothing was applied",
+                detailsOf(key));
+    }
+
+    public static ServiceException noVersion(Key key, long version, CommitTs at) {
+        return new ServiceException(
+                ErrorKind.VERSION_NOT_FOUND,
+                "key " + key.name() + " has no version " + version + " at commit_ts " + at,
+                Map.of("key", key.name(), "version", Long.toString(version)));
+    }
+
+    public static ServiceException fenced(String resource) {
+        return new ServiceException(
+                ErrorKind.FENCED,
+                "the lease on " + resource
+                        + " is not the caller's any more: another has taken it, or its time is over; nothing was"
+                        + " applied",
+                Map.of("resource", resource));
+    }
+
+    /** What a reply other than a commit says to its caller. */
+    public static ServiceException of(TxnId id, Reply reply) {
+        return switch (reply) {
+            case Reply.Committed committed -> TransactionRefusals.alreadyCommitted(id, committed.commitTs());
+            case Reply.Conflict conflict -> conflict(conflict);
+            case Reply.NotApplicable edit -> notApplicable(edit);
+            case Reply.Done done -> throw new IllegalArgumentException("no caller asked for this reply: " + done);
+            // A policy was set under the id, so it cannot be a transaction's.
+            case Reply.RetentionSet set -> TransactionRefusals.reused(id);
+            case Reply.TokensChanged changed -> TransactionRefusals.reused(id);
+            case Reply.Aborted aborted -> TransactionRefusals.aborted(id);
+            case Reply.LimitExceeded limit -> exceeded(limit);
+            case Reply.Invalid invalid -> invalid(invalid.field(), invalid.reason());
+            case Reply.PartsMissing missing -> partsMissing(missing.key());
+            case Reply.IdReused reused -> TransactionRefusals.reused(id);
+            case Reply.IdExpired expired ->
+                TransactionRefusals.of(
+                        ErrorKind.TXN_ID_EXPIRED,
+                        "the transaction id is too old: by the clock of the client it was made at "
+                                + Instant.ofEpochMilli(expired.madeAtMillis())
+                                + ", and ids are remembered since "
+                                + Instant.ofEpochMilli(expired.oldestAcceptedMillis())
+                                + "; nothing was applied. If the id is new, set the clock of the client, or compare"
+                                + " those of the nodes (statehousectl doctor)",
+                        id);
+        };
+    }
+
+    private static ServiceException exceeded(Reply.LimitExceeded exceeded) {
+        if (exceeded.limit().equals(Limits.UPLOADED_PARTS)) {
+            return CallerRefusals.beyondShareOfParts(exceeded.max(), exceeded.actual());
+        }
+        if (exceeded.limit().equals(Limits.ENTRY_EDIT_WORK)) {
+            return overloaded(exceeded.limit(), exceeded.max(), exceeded.actual());
+        }
+        boolean isQuota =
+                exceeded.limit().equals(Limits.BYTES_QUOTA) || exceeded.limit().equals(Limits.AGENTS_QUOTA);
+        return isQuota ? beyondQuota(exceeded) : limitExceeded(exceeded.limit(), exceeded.max(), exceeded.actual());
+    }
+
+    private static ServiceException beyondQuota(Reply.LimitExceeded exceeded) {
+        Map<String, String> details = new HashMap<>(limit(exceeded.limit(), exceeded.max(), exceeded.actual()));
+        String whose = "a namespace";
+        if (!exceeded.namespace().isEmpty()) {
+            details.put(NAMESPACE, exceeded.namespace());
+            whose = "namespace " + exceeded.namespace();
+        }
+        String what = exceeded.limit().equals(Limits.BYTES_QUOTA) ? " bytes" : " agents";
+        return new ServiceException(
+                ErrorKind.QUOTA_EXCEEDED,
+                whose + " would have " + exceeded.actual() + what + "; its quota allows " + exceeded.max() + " ("
+                        + exceeded.limit() + "): delete, or have it raised",
+                details);
+    }
+
+    public static ServiceException tooMany(String namespace, long max, long retryAfterMillis) {
+        return new ServiceException(
+                ErrorKind.OVERLOADED,
+                "namespace " + namespace + " may have " + max
+                        + " operations in a second (quotaOperationsPerSecond); nothing was applied",
+                Map.of(
+                        "limit", "quotaOperationsPerSecond",
+                        "max", Long.toString(max),
+                        "retry_after_ms", Long.toString(retryAfterMillis)));
+    }
+
+    private static ServiceException notApplicable(Reply.NotApplicable edit) {
+        return new ServiceException(
+                ErrorKind.NOT_APPLICABLE,
+                "operation " + edit.operation() + " does not fit what key "
+                        + edit.key().name() + " holds: " + edit.reason() + "; nothing was applied",
+                with(detailsOf(edit.key()), "operation", Integer.toString(edit.operation())));
+    }
+
+    private static ServiceException partsMissing(Key key) {
+        return new ServiceException(
+                ErrorKind.PARTS_MISSING,
+                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name())
+                        + " lacks a part: it was not sent, or no commit referred to it in time; nothing was applied, send"
+                        + " the parts and commit again",
+                detailsOf(key));
+    }
+
+    public static ServiceException inParts(long bytes) {
+        return new ServiceException(
+                ErrorKind.LIMIT_EXCEEDED,
+                "this value has " + bytes + " bytes, and a message takes values of up to "
+                        + Limits.DEFAULT.valueBytesMax() + "; read it in parts (options.parts), as newer clients do",
+                limit("valueBytesMax", Limits.DEFAULT.valueBytesMax(), bytes));
+    }
+
+    private static ServiceException conflict(Reply.Conflict conflict) {
+        Map<String, String> details = new HashMap<>(detailsOf(conflict.key()));
+        details.put("condition", Integer.toString(conflict.condition()));
+        details.put("current_version", Long.toString(conflict.currentVersion()));
+        details.put("current_commit_ts", conflict.currentCommitTs().toString());
+        return new ServiceException(
+                ErrorKind.CONFLICT,
+                "condition " + conflict.condition() + " on key "
+                        + conflict.key().name() + " does not hold; its current version is " + conflict.currentVersion(),
+                details);
+    }
+
+    /** What any failure of a future says to its caller. */
+    public static ServiceException of(Throwable failure) {
+        return switch (unwrap(failure)) {
+            case ServiceException service -> service;
+            case LogException log -> LogRefusals.of(log);
+            case CompactedException compacted -> of(compacted);
+            case ValueInPartsException large -> inParts(large.bytes());
+            case NoTimelineException gone -> invalid("timeline", String.valueOf(gone.getMessage()));
+            case StoreFailedException failed ->
+                new ServiceException(ErrorKind.STORAGE_ERROR, "storage failed on this node", Map.of(), failed);
+            case CancellationException cancelled -> notReady("the call was cancelled while it waited");
+            case Throwable other ->
+                new ServiceException(
+                        ErrorKind.INTERNAL_ERROR, "internal error on this node: " + line(other), Map.of(), other);
+        };
+    }
+
+    /** What caused a failure, in one line without a stack: the innermost cause that says something. */
+    public static String line(Throwable failure) {
+        Throwable told = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            told = cause.getMessage() == null ? told : cause;
+        }
+        String message = told.getMessage();
+        String text = told.getClass().getSimpleName() + (message == null ? "" : ": " + message);
+        String line = text.strip().lines().findFirst().orElse("");
+        return line.length() <= CAUSE_CHARS_MAX ? line : line.substring(0, CAUSE_CHARS_MAX) + "...";
+    }
+
+    /** What a future failed with. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    }
+}

@@ -1,0 +1,25 @@
+package io.statehouse.node.grpc.call;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.tracing.Tracing;
+import io.statehouse.raft.ReplicatedLog;
+
+/**
+ * The parts of a node that every transport needs to serve calls.
+ *
+ * @param threads run calls
+ * @param feeds run watches and replays, so that no call waits behind them
+ */
+public record CallDependencies(
+        ReplicatedLog log,
+        LimitGuard guard,
+        NodeMetrics metrics,
+        AccessPolicy policy,
+        NodeShares shares,
+        Tracing tracing,
+        CallThreads threads,
+        CallThreads feeds) {}

@@ -1,0 +1,342 @@
+package io.statehouse.node.grpc.call;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.Trace;
+import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.Shares;
+import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.security.ProtoAccessRules;
+import io.statehouse.node.tracing.Tracing;
+import io.statehouse.proto.v1.GetStateAtVersionResponse;
+import io.statehouse.proto.v1.GetStateResponse;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.Role;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The interceptor of all calls: authentication, limits, metrics, and their end in an answer or an error. */
+public final class Calls implements ServerInterceptor {
+    /** Set by a node that sends a call on to the leader; holds its name. */
+    public static final Metadata.Key<String> TO_LEADER =
+            Metadata.Key.of("statehouse-forwarded", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Set by a node that sends a call on to the home of its transaction; holds its name. */
+    public static final Metadata.Key<String> TO_HOME =
+            Metadata.Key.of("statehouse-forwarded-home", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Set by a node that forwards the commit of an agent method; holds the leader's forwarding key. */
+    public static final Metadata.Key<String> FORWARDING_KEY =
+            Metadata.Key.of("statehouse-forwarding-key", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Set to 1 by a client that wants to hear who leads instead. */
+    private static final Metadata.Key<String> NO_FORWARD =
+            Metadata.Key.of("statehouse-no-forward", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Holds the token of the caller. */
+    public static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Holds the trace that the call belongs to, as W3C writes it. */
+    public static final Metadata.Key<String> TRACEPARENT =
+            Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Where a call that a node sends on came from. */
+    public static final Metadata.Key<String> ORIGIN =
+            Metadata.Key.of("statehouse-forwarded-origin", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** What stands before the token there. */
+    public static final String BEARER = "Bearer ";
+
+    /** With at most so many calls in flight, the thread that brings an answer may also send it. */
+    public static final int FEW = 4;
+
+    private static final Context.Key<CallContext> CALLER = Context.key("statehouse-caller");
+
+    /** Every gRPC library names itself there. */
+    private static final Metadata.Key<String> USER_AGENT =
+            Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Context.Key<String> LIBRARY = Context.key("statehouse-library");
+    private static final int PYTHON_MESSAGES_DEEP_MAX = 100;
+
+    private final ReplicatedLog log;
+    private final NodeLimits limits;
+    private final NodeMetrics metrics;
+    private final AccessPolicy policy;
+    private final CallTurns turns;
+    private final Tracing tracing;
+    private final NodeShares shares;
+    private final PendingRequests awaited;
+    private final CallThreads feeds;
+
+    /** Calls under way that end with one answer. */
+    private final AtomicInteger unaryUnderWay = new AtomicInteger();
+
+    public Calls(NodeLimits limits, CallDependencies dependencies) {
+        this.log = dependencies.log();
+        this.limits = limits;
+        this.policy = dependencies.policy();
+        this.metrics = dependencies.metrics();
+        this.turns = new CallTurns(policy, dependencies.threads());
+        this.tracing = dependencies.tracing();
+        this.shares = dependencies.shares();
+        this.feeds = dependencies.feeds();
+        this.awaited = new PendingRequests(callsOnAConnectionMax(limits), limits.callTimeout());
+        metrics.watchCalls(shares.calls()::taken);
+    }
+
+    /** As many calls as one caller may have, and as many watches. */
+    public static int callsOnAConnectionMax(NodeLimits limits) {
+        return (int) Math.min(Integer.MAX_VALUE, 2L * limits.callsMax());
+    }
+
+    /**
+     * How deeply messages may nest in an answer to the caller whom this thread works for.
+     *
+     * <p>Python's protobuf, which the published client stands on, ends a call that nests deeper with "Exception deserializing
+     * response", and gives no caller a way to raise it for one call. Others read what they are set to.
+     */
+    public static int messagesDeepMax() {
+        String library = LIBRARY.get();
+        return library != null && library.startsWith("grpc-python") ? PYTHON_MESSAGES_DEEP_MAX : Integer.MAX_VALUE;
+    }
+
+    /** Who makes the call that this thread works for. */
+    public static CallContext caller() {
+        return Objects.requireNonNull(CALLER.get(), "outside of a call");
+    }
+
+    /** What the call that this thread works for is called in the logs. */
+    static Trace trace() {
+        CallContext caller = CALLER.get();
+        return caller == null ? Trace.NONE : caller.authority().arrival().trace();
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        long arrived = System.nanoTime();
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        Tracing.Served span = tracing.begin(method.getFullMethodName(), headers.get(TRACEPARENT));
+        ServedCall<Q, R> served = new ServedCall<>(call, span.trace(), counted(method, span));
+        CallContext admitted;
+        try {
+            admitted = caller(policy.admit(turns.arrival(call, headers, span.trace())), method, headers, arrived);
+        } catch (RuntimeException e) {
+            served.close(e);
+            return new ServerCall.Listener<>() {};
+        }
+        CallContext caller = admitted;
+        served.charge(charge(call, caller.authority()));
+        Context context = Context.current().withValues(CALLER, caller, LIBRARY, headers.get(USER_AGENT));
+        ServerCall.Listener<Q> handler = Contexts.interceptCall(context, served, headers, next);
+        return served.listening(
+                policy.isAudited(method.getFullMethodName())
+                        ? new AuditedListener<>(handler, () -> policy.admitted(caller), served::close, caller.threads())
+                        : handler);
+    }
+
+    private ServedCall.Count counted(MethodDescriptor<?, ?> method, Tracing.Served span) {
+        String rpc = Objects.requireNonNull(method.getBareMethodName());
+        boolean isStream = method.getType() != MethodType.UNARY;
+        if (isStream) {
+            metrics.streams(rpc, 1);
+        } else {
+            unaryUnderWay.incrementAndGet();
+        }
+        return new ServedCall.Count() {
+            @Override
+            public void answered() {
+                if (isStream) {
+                    metrics.streamed(rpc);
+                }
+            }
+
+            @Override
+            public void ended(Status.Code code, long arrivedNanos) {
+                if (isStream) {
+                    metrics.streams(rpc, -1);
+                } else {
+                    unaryUnderWay.decrementAndGet();
+                }
+                span.end(code.name());
+                metrics.rpcEnded(rpc, code.name(), Duration.ofNanos(System.nanoTime() - arrivedNanos));
+            }
+        };
+    }
+
+    private ServedCall.Charge charge(ServerCall<?, ?> call, Authority authority) {
+        MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+        ProtoAccessRules.Rule rule = ProtoAccessRules.of(method.getFullMethodName());
+        Role role = rule.role();
+        Shares places = CallTurns.isAdmin(method)
+                ? shares.adminCalls()
+                : method.getType() == MethodType.SERVER_STREAMING ? shares.feeds() : shares.calls();
+        boolean changesNothing = rule.isRead() && (role == null || role == Role.READER);
+        // A client in this JVM sends the request with the call.
+        boolean isHere = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress;
+        return new ServedCall.Charge(
+                authority.account(),
+                places,
+                changesNothing && method.getType() != MethodType.BIDI_STREAMING,
+                isHere ? null : awaited);
+    }
+
+    /** What sends watches and replays to the caller whom this thread works for. */
+    public Executor feeds() {
+        return feeds.of(caller().authority().account());
+    }
+
+    public PendingRequests awaited() {
+        return awaited;
+    }
+
+    /** Whose turn it is when a call is worked on. */
+    public CallTurns turns() {
+        return turns;
+    }
+
+    private CallContext caller(Authority authority, MethodDescriptor<?, ?> method, Metadata headers, long arrived) {
+        Deadline deadline = Context.current().getDeadline();
+        long nanosLeft =
+                deadline == null ? limits.callTimeout().toNanos() : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+        return new CallContext(
+                authority,
+                hop(headers),
+                arrived + Math.min(nanosLeft, limits.callTimeoutMax().toNanos()),
+                hangUp(Context.current()),
+                turns.threads(method, authority.account()));
+    }
+
+    /** What gRPC knows of the end of a call. */
+    static CallContext.HangUp hangUp(Context call) {
+        return new CallContext.HangUp() {
+            @Override
+            public boolean isSo() {
+                return call.isCancelled();
+            }
+
+            @Override
+            public CallContext.Listening then(Runnable action) {
+                Context.CancellationListener heard = ended -> action.run();
+                call.addListener(heard, Runnable::run);
+                return () -> call.removeListener(heard);
+            }
+        };
+    }
+
+    private CallContext.Hop hop(Metadata headers) {
+        String key = headers.get(FORWARDING_KEY);
+        if (key != null) {
+            requireForwardingKey(key);
+            return CallContext.Hop.METHOD_AT_LEADER;
+        }
+        if (headers.containsKey(TO_LEADER)) {
+            return CallContext.Hop.AT_LEADER;
+        }
+        if (headers.containsKey(TO_HOME)) {
+            return CallContext.Hop.AT_HOME;
+        }
+        return "1".equals(headers.get(NO_FORWARD)) ? CallContext.Hop.LEADER_AWARE : CallContext.Hop.FREE;
+    }
+
+    /** NOT_READY makes a member fetch the current key and retry. */
+    private void requireForwardingKey(String key) {
+        if (key.length() != 2 * Long.BYTES
+                || !key.chars().allMatch(HexFormat::isHexDigit)
+                || !log.isForwardingKey(HexFormat.fromHexDigitsToLong(key))) {
+            throw Refusals.notReady("the forwarding key is not this node's current one");
+        }
+    }
+
+    public <R extends MessageLite> void answer(StreamObserver<R> observer, Supplier<CompletableFuture<R>> work) {
+        answer(observer, work, response -> response);
+    }
+
+    /** The same, for what becomes a message only where it is sent. */
+    public <T, R extends MessageLite> void answer(
+            StreamObserver<R> observer, Supplier<CompletableFuture<T>> work, Function<T, R> form) {
+        // Without a handler an answer to a caller who has gone would be thrown back at us.
+        ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
+        CompletableFuture<T> future;
+        try {
+            future = work.get();
+        } catch (RuntimeException e) {
+            observer.onError(StatusMapper.toStatus(e));
+            return;
+        }
+        Context context = Context.current();
+        Executor threads = caller().threads();
+        // A future that waits is completed by a thread that belongs to the log.
+        var unused = future.isDone()
+                ? future.whenComplete((answer, failure) -> finish(observer, form, answer, failure))
+                : future.whenComplete((answer, failure) ->
+                        sender(threads).execute(context.wrap(() -> finish(observer, form, answer, failure))));
+    }
+
+    /**
+     * A lone answer is sent by the thread that brings it, which spares waking another: sending only puts it before the
+     * connection. Where there are many, that thread has the others' to bring.
+     */
+    private Executor sender(Executor threads) {
+        return unaryUnderWay.get() <= FEW ? Runnable::run : threads;
+    }
+
+    public <R extends MessageLite> void answerNow(StreamObserver<R> observer, Supplier<R> work) {
+        answer(observer, () -> CompletableFuture.completedFuture(work.get()));
+    }
+
+    private <T, R extends MessageLite> void finish(
+            StreamObserver<R> observer, Function<T, R> form, @Nullable T answer, @Nullable Throwable failure) {
+        if (failure != null) {
+            observer.onError(StatusMapper.toStatus(failure));
+            return;
+        }
+        try {
+            R response = form.apply(Objects.requireNonNull(answer, "no answer"));
+            int bytes = response.getSerializedSize();
+            if (bytes > limits.responseBytesMax() && !isOneValue(response)) {
+                throw Refusals.limitExceeded("responseBytesMax", limits.responseBytesMax(), bytes);
+            }
+            observer.onNext(response);
+        } catch (RuntimeException | Error e) {
+            // An exception thrown here would be lost in an unobserved future.
+            observer.onError(StatusMapper.toStatus(e));
+            return;
+        }
+        observer.onCompleted();
+    }
+
+    /** One value is answered whole: there is no smaller piece to ask for. */
+    private static boolean isOneValue(MessageLite response) {
+        return response instanceof GetStateResponse || response instanceof GetStateAtVersionResponse;
+    }
+}

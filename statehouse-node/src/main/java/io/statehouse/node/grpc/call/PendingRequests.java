@@ -1,0 +1,86 @@
+package io.statehouse.node.grpc.call;
+
+import io.statehouse.node.error.CallerRefusals;
+import io.statehouse.node.limit.LimitLog;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The calls that have begun and whose request has not come yet. They hold no place that others need: each is ended when its
+ * time is over. When there are too many, a call of the caller that has the most of them is ended.
+ */
+public final class PendingRequests {
+    /** A request that comes more slowly than this in the time it has is not waited for any longer. */
+    static final long PROGRESS_BYTES = 64 << 10;
+
+    /** So many of the oldest calls are looked at for the caller that has the most; one with a single call is spared. */
+    private static final int COMPARED_MAX = 64;
+
+    private final LimitLog crowded = new LimitLog("requestsAwaitedMax");
+    private final LimitLog late = new LimitLog("callTimeout");
+    private final int max;
+    private final Duration time;
+    private final ConcurrentSkipListMap<Long, ServedCall<?, ?>> calls = new ConcurrentSkipListMap<>();
+    private final ConcurrentHashMap<String, Integer> byCaller = new ConcurrentHashMap<>();
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong numbers = new AtomicLong();
+
+    PendingRequests(int max, Duration time) {
+        this.max = max;
+        this.time = time;
+    }
+
+    /** For a call that will be added. It must know its number before another thread can end it. */
+    long nextNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    /** Waits for the request of a call, until it is removed by its number. */
+    void add(long number, ServedCall<?, ?> call) {
+        calls.put(number, call);
+        byCaller.merge(call.account(), 1, Integer::sum);
+        if (count.incrementAndGet() > max) {
+            calls.values().stream()
+                    .limit(COMPARED_MAX)
+                    .max(Comparator.comparingInt(each -> byCaller.getOrDefault(each.account(), 0)))
+                    .ifPresent(this::endForRoom);
+        }
+    }
+
+    /** The request has come, or the call has ended. */
+    void remove(long number) {
+        ServedCall<?, ?> call = calls.remove(number);
+        if (call != null) {
+            count.decrementAndGet();
+            byCaller.computeIfPresent(call.account(), (caller, own) -> own == 1 ? null : own - 1);
+        }
+    }
+
+    /** Ends those whose time is over; a timer calls it. */
+    public void endLate() {
+        for (ServedCall<?, ?> call : calls.values()) {
+            if (call.isStalled(time)) {
+                long millis = call.millis();
+                late.reached(call.account(), time.toMillis(), millis, millis);
+                if (call.hasRequest()) {
+                    call.endUnlessBegun(CallerRefusals.notBegun(time));
+                } else {
+                    end(call, "the request did not come within " + time.toMillis() + " ms (call.timeout.ms)");
+                }
+            }
+        }
+    }
+
+    private void endForRoom(ServedCall<?, ?> call) {
+        crowded.reached(call.account(), max, count.get(), byCaller.getOrDefault(call.account(), 0));
+        end(call, "the maximum number of calls (" + max + ") already wait for their requests");
+    }
+
+    private static void end(ServedCall<?, ?> call, String reason) {
+        call.endUnlessBegun(CallerRefusals.noRequest(reason));
+    }
+}

@@ -1,0 +1,135 @@
+package io.statehouse.node.grpc.call;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.FaultLog;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.proto.v1.ErrorCode;
+import io.statehouse.proto.v1.StatehouseError;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Converts failures to gRPC statuses with a {@link StatehouseError} in their details, and back for answers of other nodes. */
+public final class StatusMapper {
+    private static final Logger LOG = LoggerFactory.getLogger(StatusMapper.class);
+
+    /** Texts hold keys, and all of an error must fit the 8 KiB of trailers that clients accept. */
+    private static final int MESSAGE_BYTES_MAX = 384;
+
+    private static final int DETAIL_BYTES_MAX = 512;
+    private static final String CUT = "...";
+
+    private static final Map<ErrorCode, ErrorKind> KINDS =
+            Arrays.stream(ErrorKind.values()).collect(Collectors.toMap(StatusMapper::errorCode, Function.identity()));
+
+    private StatusMapper() {}
+
+    /** They are called alike but for one. */
+    private static ErrorCode errorCode(ErrorKind kind) {
+        return kind == ErrorKind.NOT_FOUND ? ErrorCode.KEY_NOT_FOUND : ErrorCode.valueOf(kind.name());
+    }
+
+    private static Status.Code status(ErrorKind kind) {
+        return switch (kind) {
+            case INVALID_REQUEST, LIMIT_EXCEEDED -> Status.Code.INVALID_ARGUMENT;
+            case OVERLOADED, QUOTA_EXCEEDED, STORAGE_FULL -> Status.Code.RESOURCE_EXHAUSTED;
+            case TXN_NOT_FOUND, NOT_FOUND, VERSION_NOT_FOUND -> Status.Code.NOT_FOUND;
+            case TXN_EXPIRED -> Status.Code.DEADLINE_EXCEEDED;
+            case TXN_ALREADY_COMMITTED, TXN_ABORTED, TXN_ID_REUSED, TXN_ID_EXPIRED -> Status.Code.FAILED_PRECONDITION;
+            case PARTS_MISSING, RULE_BROKEN, FENCED, CHANGE_REFUSED -> Status.Code.FAILED_PRECONDITION;
+            case TXN_LOST, CONFLICT, NOT_APPLICABLE -> Status.Code.ABORTED;
+            case COMPACTED, FUTURE_POINT -> Status.Code.OUT_OF_RANGE;
+            case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
+            case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
+            case NOT_LEADER, NOT_READY -> Status.Code.UNAVAILABLE;
+            case OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;
+            case STORAGE_ERROR, INTERNAL_ERROR -> Status.Code.INTERNAL;
+        };
+    }
+
+    /** What a client is told of a failure. A fault of this node is logged here, once; a refusal is not. */
+    public static StatusRuntimeException toStatus(Throwable failure) {
+        ServiceException told = told(failure);
+        StatehouseError error = toError(told);
+        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(status(told.kind()).value())
+                .setMessage(error.getMessage())
+                .addDetails(Any.pack(error))
+                .build());
+    }
+
+    /** As what a call would end with an error of ours. */
+    public static Status.Code codeOf(StatehouseError error) {
+        ErrorKind kind = KINDS.get(error.getCode());
+        return kind == null ? Status.Code.UNKNOWN : status(kind);
+    }
+
+    /** The same for a call that goes on. */
+    public static StatehouseError toError(Throwable failure) {
+        return toError(told(failure));
+    }
+
+    private static ServiceException told(Throwable failure) {
+        ServiceException told = Refusals.of(failure);
+        if (told.getCause() != null) {
+            FaultLog.ofProcess()
+                    .write(LOG, "a call failed kind=" + told.kind() + " trace=" + Calls.trace(), told.getCause());
+        }
+        return told;
+    }
+
+    public static StatehouseError toError(ServiceException told) {
+        StatehouseError.Builder error = StatehouseError.newBuilder()
+                .setCode(errorCode(told.kind()))
+                .setMessage(cut(told.text(), MESSAGE_BYTES_MAX));
+        new TreeMap<>(told.details()).forEach((name, text) -> error.putDetails(name, cut(text, DETAIL_BYTES_MAX)));
+        return error.build();
+    }
+
+    /** What another node answered; null when the failure is not an answer but a broken connection. */
+    public static @Nullable ServiceException fromPeer(StatusRuntimeException failure) {
+        com.google.rpc.Status status = StatusProto.fromThrowable(failure);
+        List<Any> details = status == null ? List.of() : status.getDetailsList();
+        try {
+            for (Any detail : details) {
+                if (detail.is(StatehouseError.class)) {
+                    return fromError(detail.unpack(StatehouseError.class));
+                }
+            }
+        } catch (InvalidProtocolBufferException e) {
+            // It tells no more than a broken connection.
+        }
+        return null;
+    }
+
+    public static ServiceException fromError(StatehouseError error) {
+        ErrorKind kind = KINDS.getOrDefault(error.getCode(), ErrorKind.INTERNAL_ERROR);
+        return new ServiceException(kind, error.getMessage(), error.getDetailsMap());
+    }
+
+    private static String cut(String text, int bytesMax) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        if (utf8.length <= bytesMax) {
+            return text;
+        }
+        int end = bytesMax - CUT.length();
+        // Bytes that continue a character go with it.
+        while ((utf8[end] & 0xC0) == 0x80) {
+            end--;
+        }
+        return new String(utf8, 0, end, StandardCharsets.UTF_8) + CUT;
+    }
+}

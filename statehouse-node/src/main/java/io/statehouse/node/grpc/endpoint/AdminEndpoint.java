@@ -1,0 +1,29 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.admin.BackupService;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.node.grpc.call.StatusMapper;
+import io.statehouse.node.grpc.stream.BackupStream;
+import io.statehouse.node.limit.CallThreads;
+import io.statehouse.proto.v1.AdminServiceGrpc;
+import io.statehouse.proto.v1.BackupChunk;
+import io.statehouse.proto.v1.BackupRequest;
+
+/** The calls that copy a node's state for operators. */
+record AdminEndpoint(BackupService backups, NodeLimits limits, CallThreads threads)
+        implements AdminServiceGrpc.AsyncService {
+    @Override
+    public void backup(BackupRequest request, StreamObserver<BackupChunk> observer) {
+        try {
+            CallContext caller = Calls.caller();
+            var stream = (ServerCallStreamObserver<BackupChunk>) observer;
+            new BackupStream(stream, limits, threads.of(caller.authority().account())).start(backups.begin(caller));
+        } catch (RuntimeException e) {
+            observer.onError(StatusMapper.toStatus(e));
+        }
+    }
+}

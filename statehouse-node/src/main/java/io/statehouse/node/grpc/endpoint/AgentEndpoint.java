@@ -1,0 +1,72 @@
+package io.statehouse.node.grpc.endpoint;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.agent.AgentEngine;
+import io.statehouse.node.agent.method.MethodResult;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.node.grpc.mapping.ApiMapper;
+import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.proto.v1.AgentRequest;
+import io.statehouse.proto.v1.AgentResponse;
+import io.statehouse.proto.v1.AgentServiceGrpc;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.json.JsonNode;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of the agent layer, by name. */
+record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThreads waiters)
+        implements AgentServiceGrpc.AsyncService {
+    /** What commits nothing is never asked for by its id, and chance has its price. */
+    private static final TxnId OF_QUERIES = new TxnId("query");
+
+    @Override
+    public void query(AgentRequest request, StreamObserver<AgentResponse> observer) {
+        answer(request, observer, false);
+    }
+
+    @Override
+    public void execute(AgentRequest request, StreamObserver<AgentResponse> observer) {
+        answer(request, observer, true);
+    }
+
+    private void answer(AgentRequest request, StreamObserver<AgentResponse> observer, boolean mayWrite) {
+        CallContext caller = Calls.caller();
+        calls.answer(observer, () -> begin(caller, request, mayWrite), AgentEndpoint::response);
+    }
+
+    private CompletableFuture<MethodResult> begin(CallContext caller, AgentRequest request, boolean mayWrite) {
+        JsonNode params = request.getParams().isEmpty()
+                ? new JsonNode.JsonNull()
+                : guard.parse("params", request.getParams().toByteArray());
+        var call = new AgentEngine.Call(
+                ApiMapper.timeline(request.getTimeline()),
+                ApiMapper.namespace(request.getNamespace()),
+                request.getMethod(),
+                id(request, mayWrite),
+                params);
+        var answer = engine.begin(
+                caller, call, mayWrite, waiters.of(caller.authority().account()));
+        // A caller that chose no id needs the generated one to ask for the outcome.
+        return mayWrite && request.getTxnId().isEmpty()
+                ? answer.exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(Refusals.naming(call.txnId(), Refusals.of(failure))))
+                : answer;
+    }
+
+    private TxnId id(AgentRequest request, boolean mayWrite) {
+        if (!request.getTxnId().isEmpty()) {
+            return new TxnId(request.getTxnId());
+        }
+        return mayWrite ? engine.newTxnId() : OF_QUERIES;
+    }
+
+    private static AgentResponse response(MethodResult answer) {
+        return AgentResponse.newBuilder()
+                .setResult(UnsafeByteOperations.unsafeWrap(answer.text().utf8()))
+                .build();
+    }
+}

@@ -1,0 +1,33 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.Authority;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.proto.v1.CallerServiceGrpc;
+import io.statehouse.proto.v1.GetCallerRequest;
+import io.statehouse.proto.v1.GetCallerResponse;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.AccessToken;
+import java.util.Optional;
+
+/** Tells callers who they are. */
+record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) implements CallerServiceGrpc.AsyncService {
+    @Override
+    public void getCaller(GetCallerRequest request, StreamObserver<GetCallerResponse> observer) {
+        calls.answerNow(observer, () -> answer(Calls.caller().authority()));
+    }
+
+    private GetCallerResponse answer(Authority authority) {
+        GetCallerResponse.Builder response = GetCallerResponse.newBuilder()
+                .setAsksForTokens(policy.asksForTokens())
+                .setLogTimeMs(log.logTime().millis());
+        Optional<AccessToken> token = policy.asksForTokens()
+                ? log.query(machine -> Optional.ofNullable(machine.token(authority.name())))
+                : Optional.empty();
+        // Another token may have got the name since.
+        token.filter(found -> found.secretSha256().equals(authority.secretSha256()))
+                .ifPresent(own -> response.setToken(AccessEndpoint.info(own)));
+        return response.build();
+    }
+}

@@ -1,0 +1,175 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.node.grpc.forward.LeaderCalls;
+import io.statehouse.node.grpc.mapping.MembershipMapper;
+import io.statehouse.proto.v1.ChangeMembersRequest;
+import io.statehouse.proto.v1.ChangeMembersResponse;
+import io.statehouse.proto.v1.ClusterMember;
+import io.statehouse.proto.v1.ClusterServiceGrpc;
+import io.statehouse.proto.v1.ExamineNodeRequest;
+import io.statehouse.proto.v1.ExamineNodeResponse;
+import io.statehouse.proto.v1.GetClusterStatusRequest;
+import io.statehouse.proto.v1.GetClusterStatusResponse;
+import io.statehouse.proto.v1.MemberRole;
+import io.statehouse.proto.v1.NodeCertificate;
+import io.statehouse.proto.v1.NodeSetting;
+import io.statehouse.proto.v1.ResetLogTimeRequest;
+import io.statehouse.proto.v1.ResetLogTimeResponse;
+import io.statehouse.proto.v1.TakeSnapshotRequest;
+import io.statehouse.proto.v1.TakeSnapshotResponse;
+import io.statehouse.proto.v1.TransferLeadershipRequest;
+import io.statehouse.proto.v1.TransferLeadershipResponse;
+import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.Member;
+import java.util.TreeMap;
+
+/** The calls of operators. */
+record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, String version)
+        implements ClusterServiceGrpc.AsyncService {
+    @Override
+    public void getClusterStatus(GetClusterStatusRequest request, StreamObserver<GetClusterStatusResponse> observer) {
+        calls.answerNow(observer, () -> status(cluster.status(Calls.caller())));
+    }
+
+    @Override
+    public void transferLeadership(
+            TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> observer) {
+        calls.answer(
+                observer,
+                () -> leader.ask(
+                        ClusterServiceGrpc.getTransferLeadershipMethod(),
+                        request,
+                        () -> cluster.transferLeadership(Calls.caller(), request.getNodeId())
+                                .thenApply(id -> TransferLeadershipResponse.newBuilder()
+                                        .setLeaderId(id)
+                                        .build())));
+    }
+
+    @Override
+    public void changeMembers(ChangeMembersRequest request, StreamObserver<ChangeMembersResponse> observer) {
+        CallContext caller = Calls.caller();
+        calls.answer(
+                observer,
+                () -> cluster.inTime(
+                        caller,
+                        leader.ask(
+                                ClusterServiceGrpc.getChangeMembersMethod(),
+                                request,
+                                () -> cluster.change(caller, MembershipMapper.change(request, cluster.status(caller)))
+                                        .thenApply(done -> ChangeMembersResponse.getDefaultInstance()))));
+    }
+
+    @Override
+    public void resetLogTime(ResetLogTimeRequest request, StreamObserver<ResetLogTimeResponse> observer) {
+        calls.answer(
+                observer,
+                () -> leader.ask(
+                        ClusterServiceGrpc.getResetLogTimeMethod(),
+                        request,
+                        () -> cluster.resetLogTime(Calls.caller())
+                                .thenApply(ahead -> ResetLogTimeResponse.newBuilder()
+                                        .setAheadMs(ahead.toMillis())
+                                        .build())));
+    }
+
+    @Override
+    public void takeSnapshot(TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> observer) {
+        calls.answer(
+                observer,
+                () -> cluster.takeSnapshot(Calls.caller())
+                        .thenApply(taken -> TakeSnapshotResponse.newBuilder()
+                                .setNodeId(cluster.self())
+                                .setCommitTs(taken.commitTs().value())
+                                .setLogEntriesPurged(taken.entriesPurged())
+                                .setLogEntriesKept(taken.entriesKept())
+                                .build()));
+    }
+
+    @Override
+    public void examineNode(ExamineNodeRequest request, StreamObserver<ExamineNodeResponse> observer) {
+        calls.answerNow(observer, () -> examined(cluster.examine(Calls.caller())));
+    }
+
+    private ExamineNodeResponse examined(ClusterService.Examined node) {
+        String reason = node.whyNotReady();
+        ExamineNodeResponse.Builder response = ExamineNodeResponse.newBuilder()
+                .setStatus(status(node.cluster()))
+                .setNotReadyReason(reason == null ? "" : reason)
+                .setClockUnixMillis(node.clockMillis())
+                .setDiskFreeBytes(node.disk().freeBytes())
+                .setDiskTotalBytes(node.disk().totalBytes())
+                .setDiskReserveBytes(node.disk().reserveBytes())
+                .setDiskCompactionRoomBytes(node.compactionRoomBytes());
+        new TreeMap<>(node.settings())
+                .forEach((name, value) -> response.addSettings(
+                        NodeSetting.newBuilder().setName(name).setValue(value)));
+        node.certificateEnds()
+                .forEach((name, end) -> response.addCertificates(NodeCertificate.newBuilder()
+                        .setName(name)
+                        .setValidUntilUnixMillis(end == null ? 0 : end.toEpochMilli())));
+        return response.build();
+    }
+
+    GetClusterStatusResponse status(ClusterView view) {
+        Member leads = view.leader();
+        GetClusterStatusResponse.Builder response = GetClusterStatusResponse.newBuilder()
+                .setClusterId(view.clusterId())
+                .setNodeId(view.self().id())
+                .setRole(role(view.role()))
+                .setTerm(view.term())
+                .setLeaderId(leads == null ? "" : leads.id())
+                .setAppliedCommitTs(view.applied().value())
+                .setDurableCommitTs(view.durable().value())
+                .setApplyLagEntries(view.applyLagEntries())
+                .setVersion(version)
+                .setFeatureLevel(cluster.featureLevel())
+                .setFeatureLevelMax(cluster.featureLevelMax());
+        view.voters().forEach(member -> response.addMembers(member(view, member, roleOf(view, member))));
+        view.listeners().forEach(member -> response.addMembers(member(view, member, MemberRole.MEMBER_ROLE_LISTENER)));
+        view.newcomers()
+                .forEach(newcomer -> response.addMembers(message(newcomer.member(), MemberRole.MEMBER_ROLE_JOINING)
+                        .setLagEntries(newcomer.lagEntries())
+                        .setCopiedBytes(newcomer.copiedBytes())
+                        .setCopyBytes(newcomer.copyBytes())));
+        return response.build();
+    }
+
+    private ClusterMember.Builder message(Member member, MemberRole role) {
+        return ClusterMember.newBuilder()
+                .setNodeId(member.id())
+                .setRaftAddress(member.raftAddress())
+                .setApiAddress(cluster.addressForClients(member))
+                .setRole(role);
+    }
+
+    private ClusterMember member(ClusterView view, Member member, MemberRole role) {
+        ClusterMember.Builder message = message(member, role);
+        Long lag = view.followerLagEntries().get(member.id());
+        if (lag != null) {
+            message.setLagEntries(lag);
+        }
+        return message.build();
+    }
+
+    private static MemberRole roleOf(ClusterView view, Member member) {
+        if (member.id().equals(view.self().id())) {
+            return role(view.role());
+        }
+        Member first = view.leader();
+        boolean leads = first != null && first.id().equals(member.id());
+        return leads ? MemberRole.MEMBER_ROLE_LEADER : MemberRole.MEMBER_ROLE_FOLLOWER;
+    }
+
+    private static MemberRole role(ClusterView.Role role) {
+        return switch (role) {
+            case LEADER -> MemberRole.MEMBER_ROLE_LEADER;
+            case FOLLOWER -> MemberRole.MEMBER_ROLE_FOLLOWER;
+            case CANDIDATE -> MemberRole.MEMBER_ROLE_CANDIDATE;
+            case LISTENER -> MemberRole.MEMBER_ROLE_LISTENER;
+        };
+    }
+}

@@ -1,0 +1,86 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.grpc.stub.StreamObserver;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.node.grpc.call.StatusMapper;
+import io.statehouse.node.grpc.mapping.AnswerMapper;
+import io.statehouse.node.grpc.mapping.ApiMapper;
+import io.statehouse.node.grpc.stream.CallStream;
+import io.statehouse.node.grpc.stream.OpenStreams;
+import io.statehouse.node.service.StateService;
+import io.statehouse.proto.v1.CommitResponse;
+import io.statehouse.proto.v1.CommitStreamServiceGrpc;
+import io.statehouse.proto.v1.StreamedAnswer;
+import io.statehouse.proto.v1.StreamedCommit;
+import io.statehouse.statemachine.command.CommitTransaction;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The call that carries many commits. */
+record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams streams)
+        implements CommitStreamServiceGrpc.AsyncService {
+    @Override
+    public StreamObserver<StreamedCommit> commitStream(StreamObserver<StreamedAnswer> observer) {
+        CallContext caller = Calls.caller();
+        return streams.start(
+                new CallStream<>(observer, (request, stream) -> take(caller, request, stream), caller.threads()));
+    }
+
+    private void take(CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        long arrived = System.nanoTime();
+        long number = request.getNumber();
+        var unused = begin(caller, request, stream).whenComplete((response, failure) -> {
+            StreamedAnswer answer = answer(number, response, failure);
+            streams.ended("Commit", arrived, answer.hasError() ? answer.getError() : null);
+            if (stream.isQuiet()) {
+                stream.answerHere(List.of(answer));
+            } else {
+                stream.answer(answer);
+            }
+        });
+    }
+
+    private CompletableFuture<CommitResponse> begin(
+            CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        long bytes = (long) request.getSerializedSize() + CallStream.REQUEST_BYTES;
+        String account = caller.authority().account();
+        try {
+            streams.requestBytes().take(account, bytes);
+        } catch (ServiceException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        return commit(caller, request, stream)
+                .whenComplete((response, failure) -> streams.requestBytes().release(account, bytes));
+    }
+
+    private CompletableFuture<CommitResponse> commit(
+            CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        try {
+            stream.requireNotEnding();
+            if (!request.getCommit().hasTransaction()) {
+                throw Refusals.invalid("transaction", "is not set");
+            }
+            CallContext committer = streams.caller(caller, request.getTimeoutMs());
+            CommitTransaction transaction = api.transaction(request.getCommit());
+            return (stream.isQuiet()
+                            ? state.commitInline(committer, transaction)
+                            : state.commit(committer, transaction))
+                    .thenApply(AnswerMapper::commit);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static StreamedAnswer answer(long number, @Nullable CommitResponse response, @Nullable Throwable failure) {
+        StreamedAnswer.Builder answer = StreamedAnswer.newBuilder().setNumber(number);
+        if (response != null) {
+            return answer.setCommitted(response).build();
+        }
+        return answer.setError(StatusMapper.toError(failure == null ? new NullPointerException("no answer") : failure))
+                .build();
+    }
+}

@@ -1,0 +1,45 @@
+package io.statehouse.node.grpc.endpoint;
+
+import io.statehouse.node.admin.BackupService;
+import io.statehouse.node.admin.ClusterService;
+import io.statehouse.node.admin.NamespaceService;
+import io.statehouse.node.admin.TokenService;
+import io.statehouse.node.admin.VerifyService;
+import io.statehouse.node.agent.AgentEngine;
+import io.statehouse.node.decision.WaiterThreads;
+import io.statehouse.node.history.DiffService;
+import io.statehouse.node.history.HistoryService;
+import io.statehouse.node.history.ProvenanceService;
+import io.statehouse.node.history.RevertService;
+import io.statehouse.node.history.VersionService;
+import io.statehouse.node.service.NodeHealth;
+import io.statehouse.node.service.StateService;
+import io.statehouse.node.staging.TransactionService;
+import io.statehouse.node.timeline.MergeService;
+import io.statehouse.node.timeline.TimelineService;
+
+/** The services behind the endpoints. */
+public record Services(
+        StateService state,
+        TransactionService transactions,
+        HistoryService history,
+        Past past,
+        ClusterService cluster,
+        BackupService backups,
+        TokenService tokens,
+        AgentLayer agents,
+        NodeHealth health) {
+    /** What is built on the state, and the threads on which its calls may wait. */
+    public record AgentLayer(AgentEngine engine, WaiterThreads waiters) {}
+
+    /** What speaks of versions and moments. */
+    public record Past(
+            VersionService versions,
+            DiffService diffs,
+            RevertService reverts,
+            ProvenanceService provenance,
+            VerifyService verify,
+            NamespaceService namespaces,
+            TimelineService timelines,
+            MergeService merges) {}
+}

@@ -1,0 +1,115 @@
+package io.statehouse.node.grpc.forward;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.grpc.call.Calls;
+import io.statehouse.node.grpc.mapping.AnswerMapper;
+import io.statehouse.node.service.TransactionOutcome;
+import io.statehouse.node.staging.StagedTxnId;
+import io.statehouse.node.staging.TransactionService;
+import io.statehouse.proto.v1.CommitResponse;
+import io.statehouse.raft.ClusterView;
+import io.statehouse.raft.Member;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.TxnId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards the calls of a staged transaction to its home node. If that cannot be reached, the transaction is aborted, so that
+ * the error is definite.
+ */
+public record HomeForwarding(ReplicatedLog log, PeerConnections peers, TransactionService transactions) {
+    /** A call about a staged transaction: the method and its request, as they came. */
+    public record Staged<Q extends Message, R>(MethodDescriptor<Q, R> method, Q request, String txnId) {}
+
+    /** Does the call here if the transaction lives here, or nowhere; else where it lives. */
+    public <Q extends Message, R> CompletableFuture<R> atHome(
+            CallContext caller, Staged<Q, R> call, Supplier<CompletableFuture<R>> here) {
+        return atHome(caller, call, here, lost -> end(caller, call, lost, fate -> refused(call, lost, fate)));
+    }
+
+    /** The same for a call that only asks, and must not end what it asks about. */
+    public <Q extends Message, R> CompletableFuture<R> askHome(
+            CallContext caller, Staged<Q, R> call, Supplier<CompletableFuture<R>> here) {
+        return atHome(
+                caller,
+                call,
+                here,
+                lost -> CompletableFuture.failedFuture(
+                        Refusals.notReady("the transaction is staged on another node: " + lost.getMessage())));
+    }
+
+    /** The same for a commit: one that came through before its home died is answered, for it was this one. */
+    public <Q extends Message> CompletableFuture<CommitResponse> commitAtHome(
+            CallContext caller, Staged<Q, CommitResponse> call, Supplier<CompletableFuture<CommitResponse>> here) {
+        return atHome(
+                caller,
+                call,
+                here,
+                lost -> end(
+                        caller,
+                        call,
+                        lost,
+                        fate -> fate instanceof TransactionOutcome.Committed committed && lost.wasSent()
+                                ? CompletableFuture.completedFuture(AnswerMapper.commit(committed.reply()))
+                                : refused(call, lost, fate)));
+    }
+
+    private <Q extends Message, R> CompletableFuture<R> atHome(
+            CallContext caller,
+            Staged<Q, R> call,
+            Supplier<CompletableFuture<R>> here,
+            Function<PeerConnections.PeerLost, CompletableFuture<R>> whenLost) {
+        Member home = caller.mayGoHome() ? homeOf(call.txnId()) : null;
+        if (home == null) {
+            return here.get();
+        }
+        return peers.call(new PeerConnections.Way(home, Calls.TO_HOME), call.method(), call.request(), caller)
+                .exceptionallyCompose(failure -> {
+                    Throwable cause = Refusals.unwrap(failure);
+                    return cause instanceof PeerConnections.PeerLost lost
+                            ? whenLost.apply(lost)
+                            : CompletableFuture.failedFuture(cause);
+                });
+    }
+    /** Ends the transaction for good unless it has ended, so that what its caller is told is definite. */
+    private <R> CompletableFuture<R> end(
+            CallContext caller,
+            Staged<?, R> call,
+            PeerConnections.PeerLost lost,
+            Function<TransactionOutcome, CompletableFuture<R>> told) {
+        if (lost.isLate()) {
+            return CompletableFuture.failedFuture(lost.told());
+        }
+        // That nothing came of settling it says nothing of the call that was lost.
+        return CompletableFuture.completedFuture(new TxnId(call.txnId()))
+                .thenCompose(id -> transactions.end(caller, id))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(lost.told()))
+                .thenCompose(told);
+    }
+
+    private static <R> CompletableFuture<R> refused(
+            Staged<?, R> call, PeerConnections.PeerLost lost, TransactionOutcome fate) {
+        return CompletableFuture.failedFuture(
+                TransactionService.lost(new TxnId(call.txnId()), lost.peer().id(), fate));
+    }
+
+    /** The other node on which a transaction lives; null when it lives here or its home is no member. */
+    private @Nullable Member homeOf(String txnId) {
+        String home = StagedTxnId.homeOf(txnId);
+        if (home == null || home.equals(log.leadership().self().id())) {
+            return null;
+        }
+        ClusterView cluster = log.cluster();
+        return Stream.concat(cluster.voters().stream(), cluster.listeners().stream())
+                .filter(member -> member.id().equals(home))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,57 @@
+package io.statehouse.node.grpc.stream;
+
+import io.grpc.Status;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.grpc.call.StatusMapper;
+import io.statehouse.node.limit.Shares;
+import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.proto.v1.StatehouseError;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls that carry many requests and are under way, to be ended with the node.
+ *
+ * @param requestBytes what requests take there until they are answered
+ */
+public record OpenStreams(NodeLimits limits, Shares requestBytes, NodeMetrics metrics, Set<CallStream<?, ?>> open) {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    public OpenStreams(NodeLimits limits, Shares requestBytes, NodeMetrics metrics) {
+        this(limits, requestBytes, metrics, ConcurrentHashMap.newKeySet());
+    }
+
+    public <S extends CallStream<?, ?>> S start(S stream) {
+        open.add(stream);
+        stream.start(() -> open.remove(stream));
+        return stream;
+    }
+
+    /** Who asks for one of the requests of a stream, and how long an answer is worth having. */
+    public CallContext caller(CallContext stream, int timeoutMillis) {
+        long nanos = timeoutMillis == 0
+                ? limits.callTimeout().toNanos()
+                : Integer.toUnsignedLong(timeoutMillis) * NANOS_PER_MILLI;
+        long bounded = Math.min(nanos, limits.callTimeoutMax().toNanos());
+        return new CallContext(
+                stream.authority(), CallContext.Hop.LEADER_AWARE, System.nanoTime() + bounded, stream.threads());
+    }
+
+    /**
+     * Counts a request as the call of its own that it would be otherwise.
+     *
+     * @param error null = it was answered with what it asked for
+     */
+    public void ended(String rpc, long arrivedNanos, @Nullable StatehouseError error) {
+        Status.Code code = error == null ? Status.Code.OK : StatusMapper.codeOf(error);
+        metrics.rpcEnded(rpc, code.name(), Duration.ofNanos(System.nanoTime() - arrivedNanos));
+    }
+
+    /** Ends every stream once it has answered what it has taken. */
+    public void stop() {
+        open.forEach(CallStream::stop);
+    }
+}

@@ -1,0 +1,44 @@
+package io.statehouse.node.grpc.stream;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.statehouse.node.admin.VerifyService;
+import io.statehouse.node.grpc.mapping.HistoryMapper;
+import io.statehouse.proto.v1.VerifyResponse;
+import io.statehouse.statemachine.proof.Verification;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Runs one proof, which keeps a moment of the store and one of few places, and says how far it has come. */
+public final class VerifyStream extends HoldingStream<VerifyService.Proof, VerifyResponse> {
+    private final VerifyService.Proof proof;
+
+    public VerifyStream(
+            ServerCallStreamObserver<VerifyResponse> observer,
+            VerifyService.Proof proof,
+            Duration stallMax,
+            Executor executor) {
+        super(observer, stallMax, "the verification was not finished", executor);
+        this.proof = proof;
+    }
+
+    public void start() {
+        start(CompletableFuture.completedFuture(proof));
+    }
+
+    @Override
+    void step(VerifyService.Proof from) {
+        Verification.Progress progress = from.step();
+        VerifyResponse message = HistoryMapper.progress(progress);
+        if (progress.verdict() == null) {
+            send(message);
+        } else {
+            finish(from, message);
+        }
+    }
+
+    @Override
+    void release(VerifyService.Proof from) {
+        from.close();
+    }
+}

@@ -1,0 +1,242 @@
+package io.statehouse.node.history;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.EntryPairs;
+import io.statehouse.node.service.PastViews;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.json.JsonDiff;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonPatch;
+import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.StateView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Says what makes one state of another: two versions of a key, one agent at two moments, or two agents. */
+public final class DiffService {
+    /** What a key costs an answer besides its name and its patch. */
+    private static final int ITEM_BYTES = 48;
+
+    private final StateService state;
+    private final AccessPolicy policy;
+    private final LimitGuard guard;
+    private final long pageBytesMax;
+
+    /** @param pageBytesMax largest sum of names and patches of one answer */
+    public DiffService(StateService state, StateService.Node node, long pageBytesMax) {
+        this.state = state;
+        this.policy = node.policy();
+        this.guard = node.guard();
+        this.pageBytesMax = pageBytesMax;
+    }
+
+    /**
+     * One side of a difference.
+     *
+     * @param key null = the whole agent
+     * @param version this version of the key, whatever the moment; 0 = none
+     */
+    public record Side(Agent agent, @Nullable String key, long version, ReadPoint.Moment moment) {}
+
+    /**
+     * What to compare, and how much of it to answer.
+     *
+     * @param freshness how much this node must have applied
+     * @param from only keys after this one; null = from the first
+     * @param keysMax end after this many differing keys; 0 = all, or an error if they are too large for one answer
+     * @param hasPatches false = only which keys differ is asked
+     */
+    public record Query(
+            Side before,
+            Side after,
+            ReadPoint.Freshness freshness,
+            @Nullable String from,
+            int keysMax,
+            boolean hasPatches) {}
+
+    /**
+     * One key that differs.
+     *
+     * @param versionBefore 0 = it held nothing
+     * @param versionAfter 0 = it holds nothing
+     * @param patch applied to the value before, null where there was none, it gives the value after; null = deleted, or not asked
+     *     for, or there is {@code large}
+     * @param large the value after itself where it is in parts, which are not compared; else null
+     */
+    public record Difference(
+            String key,
+            long versionBefore,
+            long versionAfter,
+            @Nullable JsonBytes patch,
+            @Nullable JsonBytes large) {
+        private Difference(String key, long versionBefore, long versionAfter, @Nullable JsonBytes patch) {
+            this(key, versionBefore, versionAfter, patch, null);
+        }
+
+        private long bytes() {
+            // The wire has a few bytes more for each part.
+            return ITEM_BYTES
+                    + key.getBytes(StandardCharsets.UTF_8).length
+                    + (patch == null ? 0L : patch.length())
+                    + (large == null ? 0L : 2L * large.length());
+        }
+    }
+
+    /**
+     * Some differing keys in byte order.
+     *
+     * @param next after which key the next page begins; null = there is none
+     */
+    public record Differences(
+            List<Difference> keys,
+            CommitTs before,
+            CommitTs after,
+            @Nullable String next) {
+        public Differences {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    public CompletableFuture<Differences> diff(CallContext caller, Query query) {
+        check(query.before());
+        check(query.after());
+        if ((query.before().key() == null) != (query.after().key() == null)) {
+            throw Refusals.invalid("key", "set on one side only");
+        }
+        policy.require(caller, Role.READER, query.before().agent().namespace());
+        String namespace = query.after().agent().namespace();
+        ReadPoint point = ReadPoint.present(query.freshness());
+        return query.after().key() != null
+                ? state.look(caller, namespace, point, past -> differenceOfKey(past, query))
+                : state.look(caller, namespace, point, past -> new Walk(past, query))
+                        .thenCompose(walk -> state.lookUntilFound(caller, namespace, point, walk::step));
+    }
+
+    private void check(Side side) {
+        guard.check(side.agent());
+        String key = side.key();
+        if (key != null) {
+            guard.check(side.agent().key(key));
+        } else if (side.version() != 0) {
+            throw Refusals.invalid("version", "set without a key");
+        }
+    }
+
+    private static Differences differenceOfKey(PastViews past, Query query) {
+        Found before = find(past, query.before());
+        Found after = find(past, query.after());
+        Difference difference = difference(
+                query, new EntryPairs.Pair(String.valueOf(query.after().key()), before.entry, after.entry));
+        return new Differences(difference == null ? List.of() : List.of(difference), before.at, after.at, null);
+    }
+
+    private record Found(@Nullable StoredEntry entry, CommitTs at) {}
+
+    private static Found find(PastViews past, Side side) {
+        Key key = side.agent().key(String.valueOf(side.key()));
+        if (side.version() == 0) {
+            StateView view = past.at(side.moment());
+            return new Found(new EntryPairs.Side(view, side.agent()).find(key.name()), view.at());
+        }
+        StoredEntry entry = past.present().findVersion(key, side.version());
+        if (entry == null) {
+            throw Refusals.noVersion(key, side.version(), past.present().at());
+        }
+        return new Found(entry.isTombstone() ? null : entry, entry.commitTs());
+    }
+
+    /** A difference of agents on its way: a few names at a time, so that no question is long. */
+    private final class Walk {
+        private final Query query;
+        private final CommitTs before;
+        private final CommitTs after;
+        private final List<Difference> keys = new ArrayList<>();
+        private long bytes;
+        private @Nullable String from;
+
+        private Walk(PastViews past, Query query) {
+            this.query = query;
+            this.before = past.at(query.before().moment()).at();
+            this.after = past.at(query.after().moment()).at();
+            this.from = query.from();
+        }
+
+        /** Empty = there are more keys to compare. */
+        private Optional<Differences> step(PastViews past) {
+            var was = new EntryPairs.Side(past.at(before), query.before().agent());
+            var is = new EntryPairs.Side(past.at(after), query.after().agent());
+            ListPage<EntryPairs.Pair> pairs = EntryPairs.step(was, is, from, pair -> !pair.isSame());
+            for (EntryPairs.Pair pair : pairs.items()) {
+                Difference difference = difference(query, pair);
+                if (difference == null) {
+                    continue;
+                }
+                bytes += difference.bytes();
+                if (bytes > pageBytesMax || (query.keysMax() > 0 && keys.size() >= query.keysMax())) {
+                    return Optional.of(fullPage());
+                }
+                keys.add(difference);
+            }
+            from = pairs.next();
+            return from == null ? Optional.of(new Differences(keys, before, after, null)) : Optional.empty();
+        }
+
+        /** The next page goes on behind the last key. */
+        private Differences fullPage() {
+            if (query.keysMax() == 0 || keys.isEmpty()) {
+                throw Refusals.limitExceeded("responseBytesMax (set page_size to read more)", pageBytesMax, bytes);
+            }
+            return new Differences(keys, before, after, keys.getLast().key());
+        }
+    }
+
+    private static @Nullable Difference difference(Query query, EntryPairs.Pair pair) {
+        StoredEntry before = pair.before();
+        StoredEntry after = pair.after();
+        if (pair.isSame()) {
+            return null;
+        }
+        long versionBefore = before == null ? 0 : before.version();
+        if (after == null || !query.hasPatches()) {
+            return new Difference(pair.name(), versionBefore, after == null ? 0 : after.version(), null);
+        }
+        if (isInParts(after)) {
+            return new Difference(pair.name(), versionBefore, after.version(), null, after.value());
+        }
+        JsonNode is = node(after);
+        JsonPatch patch = JsonDiff.between(isInParts(before) ? unlike(is) : node(before), is);
+        return before != null && patch.steps().isEmpty()
+                ? null
+                : new Difference(pair.name(), versionBefore, after.version(), JsonWriter.write(patch.toJson()));
+    }
+
+    private static boolean isInParts(@Nullable StoredEntry entry) {
+        return entry != null && entry.value() != null && entry.value().isInParts();
+    }
+
+    /** What is in parts is replaced as a whole, whatever it was. */
+    private static JsonNode unlike(JsonNode node) {
+        return node instanceof JsonNode.JsonNull ? new JsonNode.JsonBoolean(true) : new JsonNode.JsonNull();
+    }
+
+    private static JsonNode node(@Nullable StoredEntry entry) {
+        JsonBytes value = entry == null ? null : entry.value();
+        return value == null ? new JsonNode.JsonNull() : JsonGuard.stored(value);
+    }
+}

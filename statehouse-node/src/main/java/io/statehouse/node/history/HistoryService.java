@@ -1,0 +1,87 @@
+package io.statehouse.node.history;
+
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.EventAccess;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.journal.JournalQuery;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Opens replays and watches, each as a cursor that its reader advances. */
+public final class HistoryService {
+    private final ReplicatedLog log;
+    private final LimitGuard guard;
+    private final StateService state;
+
+    public HistoryService(StateService state, StateService.Node node) {
+        this.log = node.log();
+        this.guard = node.guard();
+        this.state = state;
+    }
+
+    /**
+     * A cursor over a set of events that is fixed now: what commits later is not in it. It fails when it begins below what
+     * retention keeps, or is overtaken by that.
+     */
+    public CompletableFuture<HistoryCursor> open(CallContext caller, HistoryQuery query) {
+        String namespace = namespaceOf(query.scope());
+        guard.check(query.scope());
+        guard.checkPrefix(query.filter().keyPrefix());
+        return state.look(caller, namespace, query.point(), past -> {
+            CommitTs at = past.at(query.point().moment()).at();
+            CommitTs last = query.to().isAfter(at) ? at : query.to();
+            CommitTs first = query.from().equals(CommitTs.ZERO) ? past.floor(query.scope()) : query.from();
+            JournalQuery bounded = new JournalQuery(query.scope(), first, last, query.isReverse());
+            return new HistoryCursor(
+                    new HistoryCursor.Source(log, state.viewer(caller, namespace)),
+                    bounded,
+                    query.filter(),
+                    query.limit());
+        });
+    }
+
+    /**
+     * A cursor from a commit on, which may lie in the future; without one, from the first commit that is not acknowledged
+     * yet.
+     */
+    public CompletableFuture<WatchCursor> watch(
+            CallContext caller, JournalQuery.Scope scope, HistoryFilter filter, @Nullable CommitTs start) {
+        EventAccess viewer = state.viewer(caller, namespaceOf(scope));
+        viewer.require();
+        guard.check(scope);
+        guard.checkPrefix(filter.keyPrefix());
+        var range = new WatchCursor.Range(scope, filter, viewer);
+        if (start != null && isOnMain(scope)) {
+            return CompletableFuture.completedFuture(new WatchCursor(log, range, start));
+        }
+        // A node that has not caught up yet may not know the timeline.
+        return state.look(caller, viewer.namespace(), ReadPoint.NOW, past -> {
+            past.requireTimeline(scope);
+            return new WatchCursor(
+                    log, range, start == null ? past.present().at().next() : start);
+        });
+    }
+
+    /** Whose events they are; {@code *} = those of all namespaces. */
+    static String namespaceOf(JournalQuery.Scope scope) {
+        return switch (scope) {
+            case JournalQuery.Scope.Whole whole -> Grant.EVERYWHERE;
+            case JournalQuery.Scope.OfNamespace of -> of.namespace();
+            case JournalQuery.Scope.OfAgent of -> of.agent().namespace();
+        };
+    }
+
+    private static boolean isOnMain(JournalQuery.Scope scope) {
+        return switch (scope) {
+            case JournalQuery.Scope.Whole whole -> true;
+            case JournalQuery.Scope.OfNamespace of -> of.timeline().equals(TimelineId.MAIN);
+            case JournalQuery.Scope.OfAgent of -> of.agent().timeline().equals(TimelineId.MAIN);
+        };
+    }
+}

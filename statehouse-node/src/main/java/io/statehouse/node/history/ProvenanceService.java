@@ -1,0 +1,170 @@
+package io.statehouse.node.history;
+
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.EventAccess;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.TransactionRefusals;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.PastViews;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.journal.Provenance;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Explains a decision: what it wrote, what it had read, as it was then, and which later ones had read what it wrote. */
+public final class ProvenanceService {
+    public static final int PAGE_SIZE_MAX = 1_000;
+
+    private final StateService state;
+    private final LimitGuard guard;
+    private final long answerBytesMax;
+
+    /** @param answerBytesMax largest sum of values of one answer */
+    public ProvenanceService(StateService state, StateService.Node node, long answerBytesMax) {
+        this.state = state;
+        this.guard = node.guard();
+        this.answerBytesMax = answerBytesMax;
+    }
+
+    /** What to explain. */
+    public sealed interface Subject {
+        /** The transaction committed under an id. */
+        record Transaction(TxnId id) implements Subject {}
+
+        /** The transaction that made a version of a key. */
+        record Version(Key key, long version) implements Subject {}
+    }
+
+    /**
+     * A question.
+     *
+     * @param readsFrom which of the reads to begin with, of which there are then as many as an answer has room for; null = all of
+     *     them, or the question is refused
+     * @param readersFrom where among the later transactions to begin; null = they are not asked for
+     * @param readersMax at most so many of them
+     */
+    public record Query(
+            Subject subject,
+            ReadPoint.Freshness freshness,
+            @Nullable Integer readsFrom,
+            Provenance.@Nullable Position readersFrom,
+            int readersMax) {}
+
+    /**
+     * A decision explained.
+     *
+     * @param next where the next page of readers begins; null = there is none
+     */
+    public record Explanation(
+            CommittedTransaction commit,
+            List<Provenance.Read> reads,
+            List<Provenance.Reader> readers,
+            Provenance.@Nullable Position next) {
+        public Explanation {
+            reads = List.copyOf(reads);
+            readers = List.copyOf(readers);
+        }
+    }
+
+    /** Explains a transaction, as far as the caller may read the namespaces that it and those after it are about. */
+    public CompletableFuture<Explanation> explain(CallContext caller, Query query) {
+        check(query.subject());
+        if (query.readersMax() > PAGE_SIZE_MAX) {
+            throw Refusals.limitExceeded("downstream_page_size", PAGE_SIZE_MAX, query.readersMax());
+        }
+        ReadPoint point = ReadPoint.present(query.freshness());
+        return state.look(caller, namespaceOf(query.subject()), point, past -> {
+            EventAccess viewer = state.viewer(caller, Grant.EVERYWHERE);
+            return explain(past.machine(), find(past, query.subject(), viewer), query, viewer);
+        });
+    }
+
+    /**
+     * A commit, and what came after the version that it was found by.
+     *
+     * @param commit null = the key had never been written
+     * @param next the commit that made the next version; null = there is none, or no version was named
+     */
+    public record Found(
+            @Nullable CommittedTransaction commit, @Nullable CommittedTransaction next) {}
+
+    /** Finds a commit alone, as far as the caller may read the namespaces that it is about. */
+    public CompletableFuture<Found> find(CallContext caller, Subject subject, ReadPoint.Freshness freshness) {
+        check(subject);
+        ReadPoint point = ReadPoint.present(freshness);
+        return state.look(caller, namespaceOf(subject), point, past -> {
+            EventAccess viewer = state.viewer(caller, Grant.EVERYWHERE);
+            if (!(subject instanceof Subject.Version version)) {
+                return new Found(find(past, subject, viewer), null);
+            }
+            CommittedTransaction next = past.machine().provenance().findWriter(version.key(), version.version() + 1);
+            return new Found(
+                    version.version() == 0 ? null : find(past, subject, viewer),
+                    next == null ? null : viewer.found(next));
+        });
+    }
+
+    private void check(Subject subject) {
+        switch (subject) {
+            case Subject.Transaction transaction -> guard.check(transaction.id());
+            case Subject.Version version -> guard.check(version.key());
+        }
+    }
+
+    private static @Nullable String namespaceOf(Subject subject) {
+        return subject instanceof Subject.Version version
+                ? version.key().agent().namespace()
+                : null;
+    }
+
+    private static CommittedTransaction find(PastViews past, Subject subject, EventAccess viewer) {
+        Provenance provenance = past.machine().provenance();
+        CommittedTransaction found = switch (subject) {
+            case Subject.Transaction transaction ->
+                provenance.find(transaction.id(), commit -> viewer.found(commit) != null);
+            case Subject.Version version -> provenance.findWriter(version.key(), version.version());
+        };
+        CommittedTransaction shown = found == null ? null : viewer.found(found);
+        if (shown != null) {
+            return shown;
+        }
+        throw switch (subject) {
+            case Subject.Transaction transaction -> TransactionRefusals.notFound(transaction.id());
+            case Subject.Version version ->
+                Refusals.noVersion(
+                        version.key(), version.version(), past.present().at());
+        };
+    }
+
+    private Explanation explain(StateMachine machine, CommittedTransaction commit, Query query, EventAccess viewer) {
+        Provenance provenance = machine.provenance();
+        Integer first = query.readsFrom();
+        Provenance.Reads reads = provenance.reads(commit, first == null ? 0 : first, answerBytesMax);
+        if (first == null && reads.next() < commit.readSet().size()) {
+            throw Refusals.limitExceeded("responseBytesMax", answerBytesMax, answerBytesMax + 1);
+        }
+        Provenance.Position from = query.readersFrom();
+        if (from == null) {
+            return new Explanation(commit, reads.reads(), List.of(), null);
+        }
+        if (from.after().isAfter(machine.view().at())) {
+            throw Refusals.future(from.after(), machine.view().at());
+        }
+        Provenance.Readers readers = provenance.readers(commit, from, query.readersMax());
+        List<Provenance.Reader> shown = readers.readers().stream()
+                .filter(reader -> isShown(machine.journal().find(reader.commitTs()), viewer))
+                .toList();
+        return new Explanation(commit, reads.reads(), shown, readers.next());
+    }
+
+    private static boolean isShown(@Nullable CommittedTransaction reader, EventAccess viewer) {
+        return reader != null && viewer.found(reader) != null;
+    }
+}

@@ -1,0 +1,330 @@
+package io.statehouse.node.history;
+
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.EntryPairs;
+import io.statehouse.node.service.PastViews;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.command.RecordedRead;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts a key or an agent back to what it was, by a transaction like any other.
+ *
+ * <p>It puts or deletes the keys that differ, on the condition that the key or the whole agent is still as it was compared; so
+ * a change in between is a conflict, that of a new key too, and history is only added to. A value comes back with the deadline
+ * that it had; one whose deadline has passed does not come back. Its event carries a label that says what was asked, by which a
+ * repetition under the same id is known again.
+ */
+public final class RevertService {
+    public static final String LABEL = "statehouse.revert";
+
+    /** The label that says in which namespace it was. */
+    static final String NAMESPACE_LABEL = LABEL + ".namespace";
+
+    private final StateService state;
+    private final LimitGuard guard;
+    private final Limits limits;
+
+    public RevertService(StateService state, StateService.Node node, Limits limits) {
+        this.state = state;
+        this.guard = node.guard();
+        this.limits = limits;
+    }
+
+    /**
+     * What to put back.
+     *
+     * @param key null = the whole agent
+     * @param toVersion what this version of the key held; 0 = what was held at the moment
+     */
+    public record Request(
+            Agent agent, @Nullable String key, ReadPoint.Moment to, long toVersion, TxnId txnId, CommitOrigin origin) {
+        /** In words, for the event. */
+        private String text() {
+            String point = toVersion > 0
+                    ? "version " + toVersion
+                    : switch (to) {
+                        case ReadPoint.Moment.Present now -> "now";
+                        case ReadPoint.Moment.AtCommit at -> "commit_ts " + at.commitTs();
+                        case ReadPoint.Moment.AtWall at -> "wall_time_ms " + at.wallMillis();
+                    };
+            String where = agent.timeline().equals(TimelineId.MAIN)
+                    ? ""
+                    : " on timeline " + agent.timeline().id();
+            return (key == null ? agent.id() : agent.id() + " " + key) + " to " + point + where;
+        }
+
+        private CommitOrigin.Label label() {
+            return new CommitOrigin.Label(LABEL, text());
+        }
+
+        private CommitOrigin.Label namespaceLabel() {
+            return new CommitOrigin.Label(NAMESPACE_LABEL, agent.namespace());
+        }
+
+        /** Whether a commit is what this asks for. Those of earlier releases do not say where they were, but what they changed. */
+        private boolean isMadeBy(CommittedTransaction commit) {
+            List<CommitOrigin.Label> labels = commit.origin().labels();
+            boolean saysWhere = labels.stream().anyMatch(label -> label.name().equals(NAMESPACE_LABEL));
+            boolean isHere = saysWhere
+                    ? labels.contains(namespaceLabel())
+                    : commit.events().stream()
+                            .allMatch(event -> event.key().agent().equals(agent));
+            return isHere && labels.contains(label());
+        }
+
+        private CommitOrigin labelled() {
+            List<CommitOrigin.Label> labels = new ArrayList<>(origin.labels());
+            labels.add(label());
+            labels.add(namespaceLabel());
+            return new CommitOrigin(origin.actor(), origin.traceId(), labels);
+        }
+    }
+
+    /** A committed revert and the keys it put or deleted. */
+    public record Reverted(Reply.Committed reply, List<String> changedKeys) {
+        public Reverted {
+            changedKeys = List.copyOf(changedKeys);
+        }
+    }
+
+    /** Reverts, or answers what an earlier call under the same id did. Every outcome but a commit fails the future. */
+    public CompletableFuture<Reverted> revert(CallContext caller, Request request) {
+        check(request);
+        // It may be larger than what one node sends to another.
+        CompletableFuture<Void> place = mayBeLarge() ? state.leading() : CompletableFuture.completedFuture(null);
+        return place.thenCompose(leading -> look(caller, request)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                state.told(caller, request.txnId(), Refusals.of(failure)))))
+                .thenCompose(begun -> switch (begun) {
+                    case Known known -> CompletableFuture.completedFuture(known.reverted());
+                    case Compared compared -> commit(caller, request, compared);
+                    case Comparison comparison ->
+                        state.lookUntilFound(
+                                        caller,
+                                        request.agent().namespace(),
+                                        ReadPoint.present(new ReadPoint.Freshness.AtLeast(comparison.present)),
+                                        comparison::step)
+                                .thenCompose(compared -> commit(caller, request, compared));
+                });
+    }
+
+    private void check(Request request) {
+        guard.check(request.agent());
+        guard.check(request.txnId());
+        String key = request.key();
+        if (key != null) {
+            guard.check(request.agent().key(key));
+        }
+        if (key == null && request.toVersion() != 0) {
+            throw Refusals.invalid("to_version", "set without a key");
+        }
+        boolean hasPoint = !(request.to() instanceof ReadPoint.Moment.Present);
+        if (hasPoint == (request.toVersion() != 0)) {
+            throw Refusals.invalid("to", hasPoint ? "set together with to_version" : "empty");
+        }
+        if (request.origin().labels().stream().anyMatch(label -> label.name().startsWith(LABEL))) {
+            throw Refusals.invalid("origin.labels", LABEL + " and " + NAMESPACE_LABEL + " are set by the server");
+        }
+    }
+
+    private CompletableFuture<Begun> look(CallContext caller, Request request) {
+        return state.look(caller, request.agent().namespace(), ReadPoint.NOW, past -> begin(past, request));
+    }
+
+    /** How far a revert has come before it is committed. */
+    private sealed interface Begun {}
+
+    /** This id was committed before. */
+    private record Known(Reverted reverted) implements Begun {}
+
+    /**
+     * All that is to be put back.
+     *
+     * @param guard what must still hold when it is committed
+     */
+    private record Compared(CommitCondition guard, List<Change> changes) implements Begun {}
+
+    /** An agent beside what it was: a few keys are compared at a time, so that no question is long. */
+    private final class Comparison implements Begun {
+        private final Agent agent;
+        private final CommitTs present;
+        private final CommitTs target;
+        private final List<Change> changes = new ArrayList<>();
+        private long bytes;
+        private @Nullable String from;
+
+        private Comparison(Agent agent, CommitTs present, CommitTs target) {
+            this.agent = agent;
+            this.present = present;
+            this.target = target;
+        }
+
+        /** Empty = there are more keys to compare. */
+        private Optional<Compared> step(PastViews past) {
+            var now = new EntryPairs.Side(past.at(present), agent);
+            var old = new EntryPairs.Side(past.at(target), agent);
+            long nowMillis = now.view().wallMillis();
+            ListPage<EntryPairs.Pair> pairs =
+                    EntryPairs.step(now, old, from, pair -> !isThere(pair.before(), pair.after(), nowMillis));
+            for (EntryPairs.Pair pair : pairs.items()) {
+                Key key = agent.key(pair.name());
+                // Tombstones have versions too, and the read set must name them.
+                Change change = new Change(key, old.view().find(key));
+                changes.add(change);
+                bytes += LimitGuard.sizeOf(change.operation());
+            }
+            if (mayBeLarge()) {
+                requireFit("mergeOperationsMax", limits.mergeOperationsMax(), changes.size());
+            } else {
+                requireFit("transactionOperationsMax", limits.transactionOperationsMax(), changes.size());
+            }
+            requireFit("transactionBytesMax", limits.transactionBytesMax(), bytes);
+            from = pairs.next();
+            return from == null
+                    ? Optional.of(new Compared(new CommitCondition.AgentUnchangedSince(agent, present), changes))
+                    : Optional.empty();
+        }
+    }
+
+    /** A key to put back to what it held, null = nothing. */
+    private record Change(Key key, @Nullable StoredEntry old) {
+        private KeyOperation operation() {
+            JsonBytes value = old == null ? null : old.value();
+            return old == null || value == null
+                    ? new KeyOperation.Delete(key)
+                    : new KeyOperation.Put(key, value, PastViews.lifetime(old));
+        }
+
+        /** A revert is made of what it restored, not of what was there before. */
+        private RecordedRead read() {
+            return new RecordedRead(key, old == null ? 0 : old.version());
+        }
+    }
+
+    private Begun begin(PastViews past, Request request) {
+        Reverted known = known(past, request);
+        if (known != null) {
+            return new Known(known);
+        }
+        CommitTs now = past.present().at();
+        String name = request.key();
+        if (name == null) {
+            return new Comparison(request.agent(), now, past.at(request.to()).at());
+        }
+        Key key = request.agent().key(name);
+        StoredEntry old = request.toVersion() == 0
+                ? past.at(request.to()).find(key)
+                : past.present().findVersion(key, request.toVersion());
+        if (old == null && request.toVersion() != 0) {
+            throw Refusals.noVersion(key, request.toVersion(), now);
+        }
+        StoredEntry current = past.present().find(key);
+        var guard = new CommitCondition.VersionEquals(key, current == null ? 0 : current.version());
+        boolean isThere = isThere(current, old, past.present().wallMillis());
+        return new Compared(guard, isThere ? List.of() : List.of(new Change(key, old)));
+    }
+
+    /** Whether a key holds what is left of an old entry, with the same deadline. */
+    private static boolean isThere(@Nullable StoredEntry current, @Nullable StoredEntry old, long nowMillis) {
+        return EntryPairs.isSame(current, old == null ? null : old.at(nowMillis));
+    }
+
+    /** What the id stands for already; null = nothing yet. */
+    private @Nullable Reverted known(PastViews past, Request request) {
+        Reply reply = null;
+        for (TxnId id :
+                state.owners().changingOrNot(request.txnId(), request.agent().namespace())) {
+            Reply fate = past.fate(id);
+            reply = reply == null || fate instanceof Reply.Committed ? fate : reply;
+        }
+        if (reply == null) {
+            return null;
+        }
+        if (!(reply instanceof Reply.Committed committed)) {
+            throw Refusals.of(request.txnId(), reply);
+        }
+        CommittedTransaction commit = past.machine().journal().find(committed.commitTs());
+        if (commit == null || !request.isMadeBy(commit)) {
+            throw Refusals.of(request.txnId(), new Reply.IdReused());
+        }
+        return new Reverted(
+                committed.again(),
+                commit.events().stream().map(event -> event.key().name()).toList());
+    }
+
+    /**
+     * Whether every member knows the mark of a transaction that may be large. Until then reverts are small, and made where they
+     * are asked for: an older leader would take any timeline for main.
+     */
+    private boolean mayBeLarge() {
+        return state.featureLevel() >= FeatureLevel.TIMELINES;
+    }
+
+    /** No more is held than can be committed. */
+    private static void requireFit(String limit, long max, long actual) {
+        if (actual > max) {
+            throw new ServiceException(
+                    ErrorKind.LIMIT_EXCEEDED,
+                    "the revert takes at least " + actual + ", and " + limit + " is " + max
+                            + "; nothing was applied. Revert some of the keys one by one before the agent: those that are"
+                            + " as they were need no operation",
+                    Refusals.limit(limit, max, actual));
+        }
+    }
+
+    private CompletableFuture<Reverted> commit(CallContext caller, Request request, Compared compared) {
+        List<Change> changes = compared.changes();
+        CommitTransaction transaction = new CommitTransaction(
+                request.txnId(),
+                changes.stream().map(Change::operation).toList(),
+                List.of(compared.guard()),
+                changes.stream().map(Change::read).toList(),
+                request.labelled(),
+                // Like a merge, a revert is rare and cannot be split, so it may have as many operations.
+                changes.size() > limits.transactionOperationsMax());
+        List<String> names = changes.stream().map(change -> change.key().name()).toList();
+        CompletableFuture<Reply.Committed> commit = mayBeLarge()
+                ? state.commitHere(caller, transaction, CommitSource.CLIENT)
+                : state.commit(caller, transaction);
+        return commit.thenApply(committed -> new Reverted(committed, names))
+                .exceptionallyCompose(failure -> settle(caller, request, failure));
+    }
+
+    /** An earlier try under this id may have been committed while this one compared. */
+    private CompletableFuture<Reverted> settle(CallContext caller, Request request, Throwable failure) {
+        if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return look(caller, request)
+                .thenCompose(begun -> begun instanceof Known known
+                        ? CompletableFuture.completedFuture(known.reverted())
+                        : CompletableFuture.failedFuture(failure));
+    }
+}

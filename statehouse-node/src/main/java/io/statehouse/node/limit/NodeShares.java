@@ -1,0 +1,66 @@
+package io.statehouse.node.limit;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.statehouse.node.config.NodeLimits;
+import java.lang.management.ManagementFactory;
+
+/**
+ * What the callers of a node share, whichever port they come through.
+ *
+ * @param calls calls with an answer, and streams of commits and of reads
+ * @param feeds streams that send until their reader has enough: watches and replays; they keep no call from being taken
+ * @param healthWatches watches of grpc.health.v1, by remote host
+ * @param adminCalls calls of operators and admins, which are taken when all others are refused
+ * @param requestBytes requests that come or are worked on
+ * @param streamedBytes requests that come in calls of many
+ * @param answerBytes answers that their callers have not taken yet
+ * @param apiConnections connections to the API, by remote host
+ * @param httpConnections the same of HTTP
+ */
+public record NodeShares(
+        Shares calls,
+        Shares feeds,
+        Shares healthWatches,
+        Shares adminCalls,
+        Shares requestBytes,
+        Shares streamedBytes,
+        Shares answerBytes,
+        Shares apiConnections,
+        Shares httpConnections) {
+    private static final int ADMIN_CALLS_MAX = 256;
+
+    /** As much as may wait at the leader to be committed. */
+    private static final long REQUEST_BYTES_MAX = 64L << 20;
+
+    private static final long BUFFERED_BYTES_LEAST = 64L << 20;
+    private static final long BUFFERED_BYTES_MOST = 256L << 20;
+    private static final int HEAP_PER_BUFFERED = 4;
+
+    /** Where the system does not say how many file descriptors a process may have. */
+    private static final long CONNECTIONS_USUAL = 10_000;
+
+    private static final long CONNECTIONS_MOST = 50_000;
+
+    public static NodeShares of(NodeLimits limits) {
+        long bufferedMax = Math.clamp(
+                Runtime.getRuntime().maxMemory() / HEAP_PER_BUFFERED, BUFFERED_BYTES_LEAST, BUFFERED_BYTES_MOST);
+        long connectionsMax = connectionsMax();
+        return new NodeShares(
+                Shares.beyond("callsMax", limits.callsMax()),
+                Shares.beyond("feedsMax", limits.callsMax()),
+                Shares.beyond("healthWatchesMax", limits.callsMax()),
+                new Shares("adminCallsMax", ADMIN_CALLS_MAX),
+                new Shares("requestBytesUnderWayMax", Math.max(REQUEST_BYTES_MAX, 2L * limits.requestBytesMax())),
+                new Shares("streamedBytesUnderWayMax", bufferedMax),
+                new Shares("answerBytesUnderWayMax", bufferedMax),
+                new Shares("apiConnectionsMax", connectionsMax),
+                new Shares("httpConnectionsMax", connectionsMax));
+    }
+
+    /** Of each of the two ports, so that half of all file descriptors are left for the files of the store. */
+    private static long connectionsMax() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, 1, CONNECTIONS_MOST)
+                : CONNECTIONS_USUAL;
+    }
+}

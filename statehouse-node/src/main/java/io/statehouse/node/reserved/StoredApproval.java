@@ -1,0 +1,240 @@
+package io.statehouse.node.reserved;
+
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonNull;
+import io.statehouse.statemachine.json.JsonNode.JsonNumber;
+import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An approval as a view shows it, made of ordinary keys.
+ *
+ * <p>{@code request/ID} holds the request and never changes. {@code open/ID} holds a value while the request can be decided. Both
+ * belong to {@link #REQUESTS}. {@code decision/ID} holds the decision, and {@code grant/ID/DIGEST} a value while an approval can
+ * be used. Both belong to {@link #DECISIONS}, whose keys only operators put. A transaction uses an approval up by deleting the
+ * grant on the condition that it exists.
+ *
+ * @param deadlineMillis the log time from which on it can neither be decided nor used
+ * @param decision null = there is none
+ * @param usedMillis the log time at which it was used; 0 = it was not
+ */
+public record StoredApproval(
+        String id,
+        Written request,
+        long deadlineMillis,
+        @Nullable Written decision,
+        Status status,
+        long usedMillis) {
+    /**
+     * A document and when it was written.
+     *
+     * @param atMillis log time
+     */
+    public record Written(JsonObject document, long atMillis) {}
+
+    /** The agent of each namespace that holds the requests. */
+    public static final String REQUESTS = "@approvals";
+
+    /** The agent of each namespace that holds the decisions. */
+    public static final String DECISIONS = "@decisions";
+
+    private static final String GRANT = "grant/";
+
+    private static final Pattern WHOLE = Pattern.compile("\\d{1,15}");
+
+    /** What can be done with an approval. */
+    public enum Status {
+        /** It can be decided. */
+        PENDING,
+        /** It can be used. */
+        APPROVED,
+        REFUSED,
+        USED,
+        EXPIRED;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public static Key requestKey(String namespace, String id) {
+        return new Agent(namespace, REQUESTS).key("request/" + id);
+    }
+
+    public static Key openKey(String namespace, String id) {
+        return new Agent(namespace, REQUESTS).key("open/" + id);
+    }
+
+    public static Key decisionKey(String namespace, String id) {
+        return new Agent(namespace, DECISIONS).key("decision/" + id);
+    }
+
+    public static Key grantKey(String namespace, String id, String digest) {
+        return new Agent(namespace, DECISIONS).key(GRANT + id + "/" + digest);
+    }
+
+    /** The approval that a grant belongs to; null = the key is no grant. */
+    public static @Nullable String idOfGrant(Key key) {
+        String name = key.name();
+        int end = name.lastIndexOf('/');
+        return key.agent().id().equals(DECISIONS) && name.startsWith(GRANT) && end > GRANT.length()
+                ? name.substring(GRANT.length(), end)
+                : null;
+    }
+
+    /** One that was asked for just now. */
+    public static StoredApproval pending(String id, Written request) {
+        return new StoredApproval(id, request, deadlineOf(request), null, Status.PENDING, 0);
+    }
+
+    /** Null = it was not requested. */
+    public static @Nullable StoredApproval find(StateView view, String namespace, String id) {
+        Written request = written(view.find(requestKey(namespace, id)));
+        if (request == null) {
+            return null;
+        }
+        Written decision = written(view.find(decisionKey(namespace, id)));
+        Key open = openKey(namespace, id);
+        if (decision == null) {
+            StoredEntry entry = view.find(open);
+            Status status = entry == null || entry.isTombstone() ? Status.EXPIRED : Status.PENDING;
+            return new StoredApproval(id, request, deadlineOf(view, open, request), null, status, 0);
+        }
+        if (text(decision, "decision").equals("refused")) {
+            return new StoredApproval(id, request, deadlineOf(view, open, request), decision, Status.REFUSED, 0);
+        }
+        Key granted = grantKey(namespace, id, text(request, "digest"));
+        StoredEntry grant = view.find(granted);
+        long deadline = deadlineOf(view, granted, request);
+        Status status = statusOf(grant, deadline);
+        long used = status == Status.USED && grant != null ? grant.wallMillis() : 0;
+        return new StoredApproval(id, request, deadline, decision, status, used);
+    }
+
+    /**
+     * When the key ends that holds a value for as long as a request can be decided, or an approval used. An import puts it again
+     * for what is left of its time, while the request looks as if it had been made only then.
+     */
+    private static long deadlineOf(StateView view, Key key, Written request) {
+        // The newest version is a tombstone once the value has ended or was deleted.
+        return view.versions(key, Long.MAX_VALUE, 2, Long.MAX_VALUE).stream()
+                .mapToLong(StoredEntry::expiresMillis)
+                .filter(expiresMillis -> expiresMillis != 0)
+                .map(expiresMillis -> Math.min(expiresMillis, deadlineOf(request)))
+                .findFirst()
+                .orElse(deadlineOf(request));
+    }
+
+    /** A grant that ended before its deadline was deleted by the transaction that used it. */
+    private static Status statusOf(@Nullable StoredEntry grant, long deadlineMillis) {
+        if (grant != null && !grant.isTombstone()) {
+            return Status.APPROVED;
+        }
+        boolean isUsed = grant != null && grant.expiresMillis() == 0 && grant.wallMillis() < deadlineMillis;
+        return isUsed ? Status.USED : Status.EXPIRED;
+    }
+
+    private static @Nullable Written written(@Nullable StoredEntry entry) {
+        JsonBytes value = entry == null ? null : entry.value();
+        return entry != null && value != null && JsonGuard.stored(value) instanceof JsonObject document
+                ? new Written(document, entry.wallMillis())
+                : null;
+    }
+
+    private static String text(Written written, String name) {
+        return written.document().members().get(name) instanceof JsonString text ? text.value() : "";
+    }
+
+    private static long deadlineOf(Written request) {
+        JsonNode ttl = request.document().members().get("ttl_ms");
+        return request.atMillis()
+                + (ttl instanceof JsonNumber millis
+                                && WHOLE.matcher(millis.text()).matches()
+                        ? Long.parseLong(millis.text())
+                        : 0);
+    }
+
+    /** The same with a decision. */
+    public StoredApproval decided(Written by, Status now) {
+        return new StoredApproval(id, request, deadlineMillis, by, now, 0);
+    }
+
+    /** The same after its use. */
+    public StoredApproval used(long atMillis) {
+        return new StoredApproval(id, request, deadlineMillis, decision, Status.USED, atMillis);
+    }
+
+    /** Returns whether the request is well-formed. An operator, or any caller of a cluster without tokens, can put anything there. */
+    public boolean isWhole() {
+        return !text(request, "action").isEmpty()
+                && !digest().isEmpty()
+                && request.document().members().containsKey("arguments")
+                && isTextOrNull("requester")
+                && isTextOrNull("reason");
+    }
+
+    private boolean isTextOrNull(String name) {
+        JsonNode member = request.document().members().get(name);
+        return member instanceof JsonString || member instanceof JsonNull;
+    }
+
+    /** SHA-256 of the action and its arguments as canonical JSON. */
+    public String digest() {
+        return text(request, "digest");
+    }
+
+    /** Says why it cannot be decided or used any more, or not yet. */
+    public ServiceException refusal() {
+        String by = decision == null ? "" : " by " + text(decision, "by");
+        return refusal(
+                id,
+                status.word(),
+                switch (status) {
+                    case PENDING -> "is not decided yet";
+                    case APPROVED -> "was approved" + by;
+                    case REFUSED -> "was refused" + by + (decision == null ? "" : because(text(decision, "reason")));
+                    case USED -> "was used already; ask for another one";
+                    case EXPIRED -> "has expired; ask for another one";
+                });
+    }
+
+    /** Says why a grant that a transaction names cannot be used. */
+    public static ServiceException refusal(StateView view, Key grant) {
+        String id = Objects.requireNonNull(idOfGrant(grant));
+        StoredApproval approval = find(view, grant.agent().namespace(), id);
+        if (approval == null) {
+            return refusal(id, "unknown", "was never requested");
+        }
+        return grant.name().endsWith("/" + approval.digest()) ? approval.refusal() : approval.changed();
+    }
+
+    /** Says that it is for something else. */
+    public ServiceException changed() {
+        return refusal(id, "changed", "is for another action or other arguments");
+    }
+
+    private static String because(String reason) {
+        return reason.isEmpty() ? "" : ": " + reason;
+    }
+
+    /** A refusal that names the approval and, for programs, the reason. */
+    private static ServiceException refusal(String id, String reason, String words) {
+        return new ServiceException(
+                ErrorKind.FENCED,
+                "approval " + id + " " + words + "; nothing was applied",
+                Map.of("approval", id, "reason", reason));
+    }
+}

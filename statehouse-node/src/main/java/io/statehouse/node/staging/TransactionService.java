@@ -1,0 +1,226 @@
+package io.statehouse.node.staging;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.error.TransactionRefusals;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.metrics.NodeMetrics;
+import io.statehouse.node.service.StateService;
+import io.statehouse.node.service.TransactionOutcome;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.command.Reply;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs of staged transactions on their home node: begin, write, delete, commit, abort. */
+public final class TransactionService {
+    private final StateService state;
+    private final AccessPolicy policy;
+    private final LimitGuard guard;
+    private final NodeLimits limits;
+    private final NodeMetrics metrics;
+    private final StagedTransactions staged;
+
+    public TransactionService(
+            StateService state, StateService.Node node, NodeLimits limits, NodeMetrics metrics, Home home) {
+        this.state = state;
+        this.policy = node.policy();
+        this.guard = node.guard();
+        this.limits = limits;
+        this.metrics = metrics;
+        this.staged = new StagedTransactions(
+                limits,
+                guard,
+                home.nanoTime(),
+                () -> StagedTxnId.make(home.clock().millis(), home.random(), home.nodeId()));
+        metrics.watchStaged(staged::count, staged::bytes);
+    }
+
+    /** Where the transactions live, and the time and chance they live by. */
+    public record Home(String nodeId, Clock clock, LongSupplier nanoTime, RandomGenerator random) {}
+
+    /** Begins a transaction; without a timeout it lives for the configured time. */
+    public TxnId begin(CallContext caller, @Nullable Duration timeout, CommitOrigin origin) {
+        policy.require(caller, Role.WRITER, null);
+        guard.check(origin);
+        if (timeout != null && timeout.compareTo(limits.txTimeoutMax()) > 0) {
+            throw Refusals.limitExceeded(
+                    "txTimeoutMaxMillis", limits.txTimeoutMax().toMillis(), timeout.toMillis());
+        }
+        return staged.begin(caller.authority(), timeout == null ? limits.txTimeout() : timeout, origin);
+    }
+
+    public void write(CallContext caller, TxnId id, Key key, JsonBytes value) {
+        stage(caller, id, new KeyOperation.Put(key, value));
+    }
+
+    public void delete(CallContext caller, TxnId id, Key key) {
+        stage(caller, id, new KeyOperation.Delete(key));
+    }
+
+    private void stage(CallContext caller, TxnId id, KeyOperation operation) {
+        state.access().requireStaged(caller, id, operation);
+        guard.check(id);
+        guard.check(operation);
+        staged.add(own(caller, id), operation);
+    }
+
+    /** Under the name that it has here: a transaction is staged by one token, and another may have the same name later. */
+    private static TxnId own(CallContext caller, TxnId id) {
+        return id.ownedBy(caller.authority().secretSha256());
+    }
+
+    /** Commits what was staged. Every outcome but a commit fails the future. */
+    public CompletableFuture<Reply.Committed> commit(CallContext caller, TxnId id) {
+        guard.check(id);
+        return switch (staged.startCommit(own(caller, id))) {
+            case StagedTransactions.Found.Ready ready -> commit(caller, ready.transaction());
+            case StagedTransactions.Found.Doubtful doubtful ->
+                state.resolve(caller, id).thenCompose(fate -> fail(unless(fate, id, TransactionRefusals.expired(id))));
+            case StagedTransactions.Found.Unknown unknown -> commitUnknown(caller, id);
+        };
+    }
+
+    private CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
+        TxnId id = transaction.txnId();
+        CompletableFuture<Reply.Committed> answer;
+        try {
+            guard.checkSendable(transaction);
+            answer = state.commit(caller, transaction);
+        } catch (ServiceException refusal) {
+            staged.reopen(id);
+            throw refusal;
+        }
+        return answer.whenComplete((committed, failure) -> {
+            if (failure == null) {
+                staged.end(id, new StagedTransactions.Ended.Committed(committed.commitTs()));
+            } else {
+                settle(id, Refusals.of(failure));
+            }
+        });
+    }
+
+    private void settle(TxnId id, ServiceException refusal) {
+        switch (refusal.kind()) {
+            // Definitely not proposed: the client may commit again before the timeout.
+            case NOT_LEADER, NOT_READY, OVERLOADED, STORAGE_FULL, PARTS_MISSING, UNAUTHENTICATED, PERMISSION_DENIED ->
+                staged.reopen(id);
+            // Decided and kept under the id: nothing else can become of it.
+            case INVALID_REQUEST,
+                    LIMIT_EXCEEDED,
+                    QUOTA_EXCEEDED,
+                    CONFLICT,
+                    FENCED,
+                    NOT_APPLICABLE,
+                    NOT_FOUND,
+                    RULE_BROKEN,
+                    VERSION_NOT_FOUND,
+                    TXN_NOT_FOUND,
+                    TXN_EXPIRED,
+                    TXN_ALREADY_COMMITTED,
+                    TXN_ABORTED,
+                    TXN_ID_REUSED,
+                    TXN_ID_EXPIRED,
+                    TXN_LOST,
+                    COMPACTED,
+                    CHANGE_REFUSED,
+                    FUTURE_POINT -> staged.end(id, new StagedTransactions.Ended.Aborted());
+            case OUTCOME_UNKNOWN, STORAGE_ERROR, INTERNAL_ERROR -> {
+                metrics.outcomeUnknown();
+                staged.doubt(id);
+            }
+        }
+    }
+
+    /** Neither staged nor recently ended here: only the ledger may know the outcome. */
+    private CompletableFuture<Reply.Committed> commitUnknown(CallContext caller, TxnId id) {
+        if (staged.isStagedByAnyone(id)) {
+            // To resolve it would abort what another token is about to commit.
+            return fail(TransactionRefusals.notFound(id));
+        }
+        if (StagedTxnId.homeOf(id.value()) != null) {
+            // Lost by a restart, or its commit is still on its way: only the log can say so for good.
+            return state.resolve(caller, id)
+                    .thenCompose(fate -> fail(unless(fate, id, TransactionRefusals.notFound(id))));
+        }
+        return state.fate(caller, id).thenCompose(fate -> fail(told(fate, id)));
+    }
+
+    /** The home node cannot be reached: makes sure that nothing more will be applied. */
+    public CompletableFuture<TransactionOutcome> end(CallContext caller, TxnId id) {
+        return state.resolve(caller, id);
+    }
+
+    /** What to say of a transaction that was ended so. */
+    public static ServiceException lost(TxnId id, String home, TransactionOutcome fate) {
+        return unless(fate, id, TransactionRefusals.lost(id, home));
+    }
+
+    /**
+     * The refusal for an id that was just resolved. A transaction without another outcome is aborted; an id older than
+     * ids are remembered cannot commit any more either.
+     */
+    private static ServiceException unless(TransactionOutcome fate, TxnId id, ServiceException ifAborted) {
+        boolean isTooOld = fate instanceof TransactionOutcome.Refused refused
+                && refused.why().kind() == ErrorKind.TXN_ID_EXPIRED;
+        return isTooOld || fate instanceof TransactionOutcome.Aborted ? ifAborted : told(fate, id);
+    }
+
+    private static ServiceException told(TransactionOutcome fate, TxnId id) {
+        return switch (fate) {
+            case TransactionOutcome.Committed committed ->
+                TransactionRefusals.alreadyCommitted(id, committed.reply().commitTs());
+            case TransactionOutcome.Aborted aborted -> TransactionRefusals.aborted(id);
+            case TransactionOutcome.Administered administered -> TransactionRefusals.reused(id);
+            case TransactionOutcome.Refused refused -> refused.why();
+            case TransactionOutcome.Staged staged -> TransactionRefusals.notFound(id);
+            case TransactionOutcome.Unknown unknown -> TransactionRefusals.notFound(id);
+        };
+    }
+
+    private static <T> CompletableFuture<T> fail(ServiceException refusal) {
+        return CompletableFuture.failedFuture(refusal);
+    }
+
+    /** Ends the transaction if it can still end without effect; anything else stays what it is. */
+    public void abort(CallContext caller, TxnId id) {
+        policy.require(caller, Role.WRITER, null);
+        if (staged.abort(own(caller, id))) {
+            metrics.aborted();
+        }
+    }
+
+    /** What the transaction has staged so far, for reading its own writes. */
+    public List<KeyOperation> operations(CallContext caller, TxnId id) {
+        guard.check(id);
+        return staged.operations(own(caller, id));
+    }
+
+    /** What became of an id, staged here or anywhere in the ledger. */
+    public CompletableFuture<TransactionOutcome> fate(CallContext caller, TxnId id) {
+        guard.check(id);
+        return staged.isStaged(own(caller, id))
+                ? CompletableFuture.completedFuture(new TransactionOutcome.Staged())
+                : state.fate(caller, id);
+    }
+
+    /** Frees what is over its time; a timer calls it. */
+    public void expireDue() {
+        metrics.expired(staged.expireDue());
+    }
+}
