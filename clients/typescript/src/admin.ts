@@ -5,19 +5,10 @@ import { type CallOptions, Calls } from "./calls.js";
 import { StatehouseError } from "./errors.js";
 import { newId } from "./ids.js";
 import { readOptions, type StatehouseOptions } from "./options.js";
+import type { Token } from "./values.js";
 import type { AccessGrant, AccessRole, Ask } from "./wire.js";
 
-/** Metadata of an access token. The secret is available only to the caller that created it. */
-export interface Token {
-  readonly name: string;
-  /** Each is ROLE:NAMESPACE, such as "writer:shop" or "admin:*". */
-  readonly grants: readonly string[];
-  /** The name of the token that created this one. */
-  readonly createdBy: string;
-  readonly created: Date;
-  /** When the token expires; undefined if it never does. */
-  readonly expires: Date | undefined;
-}
+export type { Token };
 
 /** The limits of a namespace. 0 means unlimited. */
 export interface QuotaLimits {

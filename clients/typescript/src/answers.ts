@@ -1,6 +1,5 @@
 /** The contract's messages as the values that callers see. */
 
-import type { Token } from "./admin.js";
 import type { Json } from "./json.js";
 import type * as values from "./values.js";
 import { ofError, refusal } from "./verdict.js";
@@ -182,7 +181,7 @@ export function cluster(of: wire.GetClusterStatusResponse): values.ClusterStatus
 }
 
 /** What is known of an access token. */
-export function token(of: wire.TokenInfo): Token {
+export function token(of: wire.TokenInfo): values.Token {
   return {
     name: of.name,
     grants: of.grants.map((one) => `${role(one.role)}:${one.namespace}`),

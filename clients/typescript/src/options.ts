@@ -3,8 +3,8 @@
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
 import { MAIN } from "./placing.js";
-import { defaultAuthorities, type TlsFiles, tlsFetch } from "./tls.js";
-import { Nodes } from "./tries.js";
+import { defaultAuthorities, type Fetch, type TlsFiles, tlsFetch } from "./tls.js";
+import { Nodes, type Retry } from "./tries.js";
 
 /** Client options. Omitted options are read from the environment, if there is one, or take their defaults. */
 export interface StatehouseOptions {
@@ -33,21 +33,6 @@ export interface StatehouseOptions {
   retry?: { [Name in keyof Retry]?: Retry[Name] | undefined } | undefined;
   /** Sends the requests. Default: the platform's `fetch`. */
   fetch?: Fetch | undefined;
-}
-
-/** The subset of `fetch` that the client needs, without platform extensions. */
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
-
-/** Retry policy. All durations are in milliseconds. */
-export interface Retry {
-  /** Timeout of one attempt until the response starts, extended by a second per MB of the request. Default: 2,000. */
-  tryTimeoutMs: number;
-  /** Maximum backoff after the first round of attempts on all nodes. Doubles each round. Default: 10. */
-  firstWaitMs: number;
-  /** Upper limit of the backoff. Default: 250. */
-  longestWaitMs: number;
-  /** Timeout for the client's first successful connection to any node. Default: 3,000. */
-  connectTimeoutMs: number;
 }
 
 /** The resolved configuration of a client. */

@@ -1,7 +1,9 @@
 /** A `fetch` that takes its CA and client certificate from files. Node's own reads `NODE_EXTRA_CA_CERTS` only at startup. */
 
 import { builtin, readText, reloading } from "./files.js";
-import type { Fetch } from "./options.js";
+
+/** The subset of `fetch` that the client needs, without platform extensions. */
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 /** Paths of PEM files, which are reloaded when they change. */
 export interface TlsFiles {

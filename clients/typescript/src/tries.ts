@@ -6,8 +6,19 @@
  */
 
 import { OutcomeUnknown, type StatehouseError, Unavailable } from "./errors.js";
-import type { Retry } from "./options.js";
 import { refusal, retryAfterMs, type Verdict } from "./verdict.js";
+
+/** Retry policy. All durations are in milliseconds. */
+export interface Retry {
+  /** Timeout of one attempt until the response starts, extended by a second per MB of the request. Default: 2,000. */
+  tryTimeoutMs: number;
+  /** Maximum backoff after the first round of attempts on all nodes. Doubles each round. Default: 10. */
+  firstWaitMs: number;
+  /** Upper limit of the backoff. Default: 250. */
+  longestWaitMs: number;
+  /** Timeout for the client's first successful connection to any node. Default: 3,000. */
+  connectTimeoutMs: number;
+}
 
 /** The nodes of a cluster as the calls of one client have found them; the last to answer is asked first. */
 export class Nodes {

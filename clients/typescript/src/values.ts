@@ -204,3 +204,15 @@ export interface Lease {
   readonly holder: string;
   readonly tokens: Readonly<Record<string, number>>;
 }
+
+/** Metadata of an access token. The secret is available only to the caller that created it. */
+export interface Token {
+  readonly name: string;
+  /** Each is ROLE:NAMESPACE, such as "writer:shop" or "admin:*". */
+  readonly grants: readonly string[];
+  /** The name of the token that created this one. */
+  readonly createdBy: string;
+  readonly created: Date;
+  /** When the token expires; undefined if it never does. */
+  readonly expires: Date | undefined;
+}

@@ -37,7 +37,7 @@ function install(folder) {
 
 function checkStatically() {
   for (const folder of [HOME, LANGGRAPH, ...OTHERS]) {
-    run("format and lint; npx biome check --write mends it", "biome", ["check", "--error-on-warnings"], {}, folder);
+    run("format and lint; fix with npx biome check --write", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
   run("types", "tsc", ["--noEmit"]);
   run("released API", process.execPath, ["tools/check-api.js"]);
