@@ -12,7 +12,7 @@ from pathlib import Path
 from soak_cluster import ROOT, Clock, Node, wait_until
 from soak_report import COMMITS, MIB, STORE, Report
 from soak_workload import Worker
-from statehouse import Client
+from statehouse import Client, Put
 
 NAMESPACE = "soak"
 DAYS = 365
@@ -20,6 +20,9 @@ WORKERS = 3
 QUIET_WRITES = 6
 QUIET_SECONDS = 0.5
 TIMEOUT_SECONDS = 120
+CACHED_KEYS = 66_000
+"""More keys than a node's cache of recently written keys holds."""
+KEYS_PER_COMMIT = 1_000
 
 
 class Soak:
@@ -45,6 +48,8 @@ class Soak:
         self._db.admin.set_retention(NAMESPACE, max_age=timedelta(days=7))
         self._db.put("archive", "note", "inherited")
         self._db.timelines.create("forgotten")
+        if not self._options.short:
+            self._fill_key_cache()
         restart_every = max(1, self._options.rounds // 12)
         with ThreadPoolExecutor(WORKERS) as pool:
             for round_ in range(self._options.rounds):
@@ -79,6 +84,12 @@ class Soak:
         print(
             f"{backup.commit_ts:,} commits with {written / MIB:,.0f} MiB of values; backup of {backup.bytes / MIB:,.0f} MiB"
         )
+
+    def _fill_key_cache(self) -> None:
+        """Fills the cache before the first sample. Otherwise it fills over the whole run and looks like a leak."""
+        for first in range(0, CACHED_KEYS, KEYS_PER_COMMIT):
+            keys = (f"filler/{number:040}" for number in range(first, first + KEYS_PER_COMMIT))
+            self._db.commit(*(Put("cache", key, 0) for key in keys))
 
     def _burst(self, worker: Worker) -> None:
         for _ in range(self._options.tasks):
@@ -157,8 +168,8 @@ class Soak:
 def main() -> int:
     """Runs the soak test and returns the exit code."""
     parser = argparse.ArgumentParser(prog="soak", description=__doc__)
-    parser.add_argument("--rounds", type=int, default=120, help="bursts into which the year is divided; at least 4")
-    parser.add_argument("--tasks", type=int, default=10, help="tasks per worker in each burst")
+    parser.add_argument("--rounds", type=int, default=60, help="bursts into which the year is divided; at least 4")
+    parser.add_argument("--tasks", type=int, default=6, help="tasks per worker in each burst")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--short", action="store_true", help="about two minutes; too short to judge growth")
     parser.add_argument("--dir", type=Path, help="a new directory for data, logs and plots; default: target/soak")

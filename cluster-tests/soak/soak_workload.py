@@ -39,7 +39,7 @@ class Worker:
         self._random = random.Random(f"{seed}/{name}")
         self._tasks = 0
         self._expected: dict[str, str] = {}
-        self._saver = StatehouseSaver(db)
+        self._saver = StatehouseSaver(db, namespace=db.options.namespace)
         self._graph = self._agent(self._saver)
 
     def task(self) -> None:
@@ -92,7 +92,7 @@ class Worker:
         for key, value in self._expected.items():
             if db.get(self._name, key).value != value:
                 raise AssertionError(f"{self._name} lost the last value of {key}")
-        saver = StatehouseSaver(db)
+        saver = StatehouseSaver(db, namespace=db.options.namespace)
         for number in range(max(1, self._tasks - LIVE_TASKS), self._tasks + 1):
             saved = saver.get_tuple(_thread(f"{self._name}-{number}"))
             messages = len(saved.checkpoint["channel_values"]["messages"]) if saved else 0
