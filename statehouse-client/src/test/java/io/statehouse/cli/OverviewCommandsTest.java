@@ -198,7 +198,7 @@ class OverviewCommandsTest {
                         throw ScriptedServer.error(
                                 Status.Code.FAILED_PRECONDITION,
                                 ErrorCode.CHANGE_REFUSED,
-                                "no node answers at 127.0.0.1:1",
+                                "no node responds at 127.0.0.1:1",
                                 Map.of("reason", "UNREACHABLE"));
                     }
                     return ChangeMembersResponse.getDefaultInstance();
@@ -211,9 +211,9 @@ class OverviewCommandsTest {
             refusals.set(1);
             var never = shell.run("cluster", "replace", "n2", "--wait", "0");
 
-            assertThat(late.err()).isEqualTo("not done yet: no node answers at 127.0.0.1:1\n");
+            assertThat(late.err()).isEqualTo("not done yet: no node responds at 127.0.0.1:1\n");
             assertThat(late.out()).contains("n4 is a voter");
-            assertThat(never.err()).contains("CHANGE_REFUSED: no node answers at 127.0.0.1:1");
+            assertThat(never.err()).contains("CHANGE_REFUSED: no node responds at 127.0.0.1:1");
             assertThat(never.code()).isEqualTo(CommandExit.ERROR);
         }
     }

@@ -116,7 +116,7 @@ class NodeMainTest {
                         "--tls-key=/no/b.pem"))
                 .contains("there is no file /no/a.pem");
         assertThat(whyRefused(ExitCode.BAD_CONFIGURATION, http, "--raft-addr=127.0.0.1:0", "--data-dir=" + directory))
-                .contains("needs a port that other members know");
+                .contains("needs a fixed port");
         assertThat(whyRefused(ExitCode.STORAGE_FAILED, api, http, raft, "--init", "--data-dir=" + file))
                 .contains("the data directory " + file + " cannot be used: " + file)
                 .doesNotContain("Exception");

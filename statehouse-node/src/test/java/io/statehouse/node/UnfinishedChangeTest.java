@@ -39,7 +39,7 @@ class UnfinishedChangeTest {
         @Override
         public CompletableFuture<Void> change(MembershipChange change) {
             return CompletableFuture.failedFuture(
-                    new LogException.Unavailable("the change of the members was not finished", null));
+                    new LogException.Unavailable("the membership change did not finish", null));
         }
     }
 }

@@ -68,14 +68,14 @@ public final class ConnectionFailure {
             return fault.get().told(NAMES);
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "it does not answer in time";
+            return "it did not respond in time";
         }
         @Nullable String description = status.getDescription();
         if (description == null) {
             return String.valueOf(status.getCode());
         }
         return description.startsWith(CLOSED)
-                ? "it closed the connection: it has ended just now, or has TLS between members (raft.tls.cert) and this one has not"
+                ? "it closed the connection: it has just stopped, or it uses TLS between members" + " (raft.tls.cert) and this member does not"
                 : description;
     }
 }

@@ -49,9 +49,7 @@ public final class HostNames {
         InetAddress found = own.resolve().getAddress();
         return own.isLoopback() || found == null || !found.isLoopbackAddress()
                 ? null
-                : "the own host name " + own.host() + " leads to " + found.getHostAddress()
-                        + " here, at which no other machine finds this node; correct /etc/hosts, or name the"
-                        + " machine's IP address in STATEHOUSE_MEMBERS";
+                : "this node's host name " + own.host() + " resolves to " + found.getHostAddress() + ", which other machines cannot reach; correct /etc/hosts, or use the machine's IP address" + " in STATEHOUSE_MEMBERS";
     }
 
     /** The same until the name leads to where it should, and not to where another container was. */
@@ -62,7 +60,7 @@ public final class HostNames {
         }
         // No constant: this class is used before the node knows how to log, which the first logger decides.
         LoggerFactory.getLogger(HostNames.class)
-                .warn("waiting for the own host name to resolve to an address of this machine host={}", own.host());
+                .warn("waiting for this node's host name to resolve to an address of this machine host={}", own.host());
         boolean isWaiting = true;
         while (isWaiting) {
             isWaiting = System.nanoTime() - deadline < 0 && ConditionWait.isOver(LOOK_EVERY) && !isRight.getAsBoolean();

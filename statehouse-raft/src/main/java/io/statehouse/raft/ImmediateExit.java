@@ -34,7 +34,7 @@ final class ImmediateExit {
         try {
             EXIT.invoke(status);
         } catch (Throwable e) {
-            LOG.error("the process could not be ended at once", e);
+            LOG.error("the process could not exit immediately", e);
         }
     }
 
@@ -60,7 +60,7 @@ final class ImmediateExit {
                     .invoke(linker, address.orElseThrow(), descriptor, options);
             return handle.asType(MethodType.methodType(void.class, int.class));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("the process cannot be ended at once; it will be halted, and killed should that hang", e);
+            LOG.warn("immediate exit is unavailable; the process will be halted instead, and killed if that hangs", e);
             return null;
         }
     }

@@ -15,7 +15,7 @@ public enum Listening {
 
     /** What is to be said behind the address of {@link #NOT_PERMITTED}. */
     public static final String NO_PERMISSION =
-            "the process may not listen there; a port below 1024 needs root or CAP_NET_BIND_SERVICE";
+            "permission denied; a port below 1024 needs root or CAP_NET_BIND_SERVICE";
 
     /** Resolves the host name anew and tries. */
     public static Listening at(HostPort address) {

@@ -51,9 +51,8 @@ public abstract sealed class LogException extends RuntimeException {
         public QueueFull(long bytesMax, long bytes, String caller, long callerBytes) {
             super(
                     bytes > bytesMax
-                            ? "the leader's queue is full: " + bytes + " of " + bytesMax + " bytes would wait"
-                            : "the caller's share of the leader's queue is full: " + callerBytes + " of " + bytesMax
-                                    + " bytes would wait for it alone",
+                            ? "the leader's queue is full: it would hold " + bytes + " of " + bytesMax + " bytes"
+                            : "the caller's share of the leader's queue is full: it would use " + callerBytes + " of " + bytesMax + " bytes",
                     null);
             this.bytesMax = bytesMax;
             this.bytes = bytes;

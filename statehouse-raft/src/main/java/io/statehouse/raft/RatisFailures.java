@@ -18,7 +18,7 @@ public final class RatisFailures {
     public static LogException notLeading(RaftServer.Division division) {
         Member leader = Members.leader(division);
         if (leader != null && leader.id().equals(Members.name(division.getId()))) {
-            return new LogException.Unavailable("this leader has not applied yet what earlier leaders committed", null);
+            return new LogException.Unavailable("this leader has not yet applied the entries of earlier terms", null);
         }
         return new LogException.NotLeader(leader);
     }
@@ -31,13 +31,13 @@ public final class RatisFailures {
         if (unwrap(cause) instanceof LogException known) {
             return known;
         }
-        return new LogException.Unavailable("the entry was not taken into the log", unwrap(cause));
+        return new LogException.Unavailable("the entry was not appended to the log", unwrap(cause));
     }
 
     /** The failure of an entry that may be in a log somewhere and may be applied yet. */
     public static LogException lost(@Nullable Throwable cause) {
         return new LogException.OutcomeUnknown(
-                "the entry was handed to replication and its confirmation was lost", unwrap(cause));
+                "the entry was submitted for replication, but no acknowledgment arrived", unwrap(cause));
     }
 
     /** The failure of a wait that changed nothing. */
@@ -62,18 +62,18 @@ public final class RatisFailures {
     /** The failure of a change of members; asked for again, it goes on from what there is. */
     public static LogException notChanged(@Nullable Throwable cause) {
         Throwable root = unwrap(cause);
-        String unfinished = "the change of the members was not finished";
+        String unfinished = "the membership change did not finish";
         if (root == null) {
             return new LogException.Unavailable(unfinished, null);
         }
         return switch (root) {
             case LogException known -> known;
             case ReconfigurationInProgressException busy ->
-                new LogException.Unavailable("a change of the members is under way", busy);
+                new LogException.Unavailable("a membership change is in progress", busy);
             case ReconfigurationTimeoutException silent ->
-                new LogException.Unavailable("the new member stopped answering while it was catching up", silent);
+                new LogException.Unavailable("the new member stopped responding while it was catching up", silent);
             case SetConfigurationException other ->
-                new LogException.Unavailable("another change of the members was made at the same time", other);
+                new LogException.Unavailable("another membership change was made concurrently", other);
             default -> new LogException.Unavailable(unfinished, root);
         };
     }

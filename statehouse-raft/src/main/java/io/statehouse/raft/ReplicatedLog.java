@@ -82,7 +82,7 @@ public interface ReplicatedLog extends AutoCloseable {
         }
         return view.role() == ClusterView.Role.LEADER && !view.isReady()
                 ? new NotReady(
-                        NotReady.Reason.CATCHING_UP, "this leader has not applied yet what earlier leaders committed")
+                        NotReady.Reason.CATCHING_UP, "this leader has not yet applied the entries of earlier terms")
                 : null;
     }
 
@@ -149,7 +149,7 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     default CompletableFuture<SnapshotTaken> takeSnapshot() {
         return CompletableFuture.failedFuture(new LogException.NoFiles(
-                "this node keeps its state in memory, so there is nothing to force to a disk"));
+                "this node keeps its state in memory, so there is nothing to flush"));
     }
 
     /**

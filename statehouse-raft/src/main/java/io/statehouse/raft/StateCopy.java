@@ -205,7 +205,7 @@ public final class StateCopy implements AutoCloseable {
             }
             Files.deleteIfExists(directory);
         } catch (IOException e) {
-            LOG.warn("a copy of the state is left until the next start path={}", directory, e);
+            LOG.warn("cannot delete a copy of the state; it is removed at the next start path={}", directory, e);
         }
     }
 }

@@ -7,7 +7,7 @@ public final class CompactedException extends RuntimeException {
 
     /** @param oldest the oldest commit as of which the namespace can be read */
     public CompactedException(String namespace, CommitTs oldest) {
-        super("the past of namespace " + namespace + " is kept since commit " + oldest);
+        super("namespace " + namespace + " retains history since commit " + oldest);
         this.namespace = namespace;
         this.oldest = oldest;
     }

@@ -50,7 +50,7 @@ public final class JsonBytes {
     /** Where its text is; only of one that {@link #isInParts}. */
     public LargeValue parts() {
         if (!isInParts()) {
-            throw new IllegalStateException("this value is no large one");
+            throw new IllegalStateException("this is not a large value");
         }
         return LargeValue.ofBytes(stored);
     }

@@ -40,7 +40,7 @@ public final class Sha256 {
         try {
             return (MessageDigest) PROTOTYPE.clone();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("this Java's SHA-256 cannot be cloned", e);
+            throw new IllegalStateException("this JVM's SHA-256 cannot be cloned", e);
         }
     }
 
@@ -48,7 +48,7 @@ public final class Sha256 {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

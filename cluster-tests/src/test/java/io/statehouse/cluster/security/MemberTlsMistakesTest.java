@@ -111,7 +111,7 @@ class MemberTlsMistakesTest {
 
     @Test
     void aCertificateThatHasExpired() throws IOException {
-        says(tls(ours, "n1"), tls(ours, "old"), "has expired");
+        says(tls(ours, "n1"), tls(ours, "old"), "expired");
         says(tls(ours, "old"), tls(ours, "n2"), "does not accept the certificate", "raft.tls.cert and raft.tls.key");
     }
 }

@@ -39,10 +39,10 @@ class MissingRightsTest {
     @Test
     void toAPort() throws Exception {
         assertThat(refused("--init", "--data-dir=" + directory, "--raft-addr=" + PRIVILEGED))
-                .contains("the Raft address " + PRIVILEGED + " cannot be used: the process may not listen there");
+                .contains("the Raft address " + PRIVILEGED + " cannot be used: permission denied");
         for (String setting : new String[] {"--addr=", "--http-addr="}) {
             assertThat(refused("--use-memory", setting + PRIVILEGED))
-                    .contains(PRIVILEGED + ", the process may not listen there");
+                    .contains(PRIVILEGED + ", permission denied");
         }
     }
 

@@ -39,7 +39,7 @@ public final class AppliedWaiters {
         if (waiting.incrementAndGet() > WAITERS_MAX) {
             waiting.decrementAndGet();
             return CompletableFuture.failedFuture(
-                    new LogException.Unavailable("more than " + WAITERS_MAX + " waits are under way", null));
+                    new LogException.Unavailable("more than " + WAITERS_MAX + " requests are waiting", null));
         }
         var waiter = new Waiter(target, tickets.incrementAndGet(), new CompletableFuture<>());
         waiters.add(waiter);

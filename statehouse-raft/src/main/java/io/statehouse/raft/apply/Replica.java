@@ -210,7 +210,7 @@ public final class Replica {
             entries.advance(position.index());
             return true;
         } catch (RuntimeException | Error e) {
-            halt.now(ExitCode.STATE_UNTRUSTED, "cannot pass over log index " + position.index(), e);
+            halt.now(ExitCode.STATE_UNTRUSTED, "cannot skip log index " + position.index(), e);
             throw e;
         }
     }
@@ -246,7 +246,7 @@ public final class Replica {
             observer.flushed(System.nanoTime() - began);
             return durable;
         } catch (StoreFailedException e) {
-            halt.now(ExitCode.STORAGE_FAILED, "cannot force the state to the disk", e);
+            halt.now(ExitCode.STORAGE_FAILED, "cannot flush the state to disk", e);
             throw e;
         }
     }
@@ -351,8 +351,7 @@ public final class Replica {
         }
         for (Command command : batch.commands()) {
             if (command.neededLevel() > most) {
-                throw new StoreFailedException("the log holds a command of feature level " + command.neededLevel()
-                        + ", and this member takes part in " + most + " at most");
+                throw new StoreFailedException("the log contains a command of feature level " + command.neededLevel() + ", but this member supports at most " + most);
             }
         }
     }

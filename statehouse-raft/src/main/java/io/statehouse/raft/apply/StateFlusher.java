@@ -86,12 +86,12 @@ public final class StateFlusher implements AutoCloseable {
             flush(isPurgeWanted);
         } catch (LogException.Unavailable e) {
             LOG.debug(
-                    "nothing to force, the state is closed member={}",
+                    "nothing to flush, the state is closed member={}",
                     options.self().id());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            halt.now(ExitCode.STORAGE_FAILED, "cannot force the state to the disk", e);
+            halt.now(ExitCode.STORAGE_FAILED, "cannot flush the state to disk", e);
             throw e;
         }
     }

@@ -47,7 +47,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
     /** Reads all of it. The operator may name it by a link, such as one to the latest; a link within it is refused. */
     static BackupDirectory prove(Path path, long bytesMax) throws IOException {
         if (!Files.isDirectory(path)) {
-            throw refused(path + " is no directory");
+            throw refused(path + " is not a directory");
         }
         byte[] list = text(path.resolve(BackupNames.SUMS));
         SortedMap<String, String> sums = sums(list);
@@ -78,7 +78,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         for (String line : lines(list)) {
             Matcher match = SUM_LINE.matcher(line);
             if (!match.matches()) {
-                throw refused(BackupNames.SUMS + " holds a line that is no checksum of a plain file name");
+                throw refused(BackupNames.SUMS + " has a line that is not a checksum and a plain file name");
             }
             if (match.group(2).equals(BackupNames.SUMS) || sums.put(match.group(2), match.group(1)) != null) {
                 throw refused(BackupNames.SUMS + " names " + match.group(2) + " twice, or lists itself");
@@ -100,15 +100,15 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         try (var entries = Files.newDirectoryStream(path)) {
             for (Path entry : entries) {
                 if (!Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
-                    throw refused(entry + " is no plain file");
+                    throw refused(entry + " is not a regular file");
                 }
                 if (!expected.remove(entry.getFileName().toString())) {
-                    throw refused(entry + " is not named by " + BackupNames.SUMS);
+                    throw refused(entry + " is not listed in " + BackupNames.SUMS);
                 }
             }
         }
         if (!expected.isEmpty()) {
-            throw refused(path + " lacks " + expected);
+            throw refused(path + " is missing " + expected);
         }
     }
 
@@ -118,7 +118,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
             bytes = Math.addExact(bytes, Files.size(path.resolve(name)));
         }
         if (bytes > bytesMax) {
-            throw refused(path + " holds " + bytes + " bytes, but there is room for " + bytesMax);
+            throw refused(path + " needs " + bytes + " bytes, but only " + bytesMax + " are available");
         }
     }
 
@@ -149,13 +149,13 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         for (String line : lines(text)) {
             Matcher match = ABOUT_LINE.matcher(line);
             if (!match.matches()) {
-                throw refused(BackupNames.ABOUT + " holds a line that is no name=word");
+                throw refused(BackupNames.ABOUT + " has a line that is not NAME=VALUE");
             }
             about.put(match.group(1), match.group(2));
         }
         if (number(about, "format") != FORMAT) {
             throw refused(
-                    BackupNames.ABOUT + " is of format " + about.get("format") + "; this release knows " + FORMAT);
+                    BackupNames.ABOUT + " has format " + about.get("format") + "; this release supports " + FORMAT);
         }
         return about;
     }
@@ -163,7 +163,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
     private static String word(Map<String, String> about, String name) {
         String word = about.get(name);
         if (word == null) {
-            throw refused(BackupNames.ABOUT + " does not say " + name);
+            throw refused(BackupNames.ABOUT + " is missing " + name);
         }
         return word;
     }
@@ -172,13 +172,13 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         try {
             return Long.parseLong(word(about, name));
         } catch (NumberFormatException e) {
-            throw refused(BackupNames.ABOUT + " says no number for " + name);
+            throw refused(BackupNames.ABOUT + " has a non-numeric " + name);
         }
     }
 
     private static byte[] text(Path file) throws IOException {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw refused(file + " is missing or no plain file; a backup that was not finished has none");
+            throw refused(file + " is missing or not a regular file; the backup may be incomplete");
         }
         if (Files.size(file) > TEXT_BYTES_MAX) {
             throw refused(file + " is larger than " + TEXT_BYTES_MAX + " bytes");
@@ -195,7 +195,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
                     .lines()
                     .toList();
         } catch (CharacterCodingException e) {
-            throw refused("the backup holds text that is no UTF-8");
+            throw refused("the backup contains text that is not UTF-8");
         }
     }
 

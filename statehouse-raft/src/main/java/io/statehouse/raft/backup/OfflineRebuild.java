@@ -56,7 +56,7 @@ public final class OfflineRebuild {
         Path data = dataDirectory.toAbsolutePath().normalize();
         var state = new SnapshotDirectory(DiskGuard.stateDirectory(data), Limits.DEFAULT, Halt.ofProcess());
         if (!Files.isDirectory(DiskGuard.stateDirectory(data))) {
-            throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, data + " is no data directory of a node");
+            throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, data + " is not a node's data directory");
         }
         try {
             return runAlone(data, state);
@@ -143,7 +143,7 @@ public final class OfflineRebuild {
         if (bytes > room) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,
-                    "the state has " + bytes + " bytes, and there is room for " + Math.max(0, room) + " beside it");
+                    "the state needs " + bytes + " bytes, but only " + Math.max(0, room) + " are available for a second copy");
         }
     }
 }

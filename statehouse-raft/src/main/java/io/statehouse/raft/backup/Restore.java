@@ -79,8 +79,7 @@ public final class Restore {
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,
-                    "the user " + FileProblem.user() + " may not use " + e.getFile()
-                            + "; a backup and a data directory are their owner's alone: give both to this user with chown -R",
+                    "the user " + FileProblem.user() + " has no permission for " + e.getFile() + "; only their owner can access a backup or a data directory: give both to this user with" + " chown -R",
                     e);
         } catch (IOException | StoreFailedException e) {
             throw new StartRefusedException(
@@ -120,7 +119,7 @@ public final class Restore {
         if (!found.isEmpty()) {
             throw new StartRefusedException(
                     ExitCode.IDENTITY_REFUSED,
-                    data + " is not empty, it holds " + found + "; a backup is restored into an empty directory only");
+                    data + " is not empty, it contains " + found + "; restore into an empty directory");
         }
     }
 
@@ -153,8 +152,7 @@ public final class Restore {
         try (var whole = StateMachine.open(RocksStore.open(staging), Limits.DEFAULT)) {
             CommitTs last = whole.progress().commitTs();
             if (!last.equals(backup.at())) {
-                throw BackupDirectory.refused("the backup says that it ends at commit_ts " + backup.at()
-                        + ", and its state ends at commit_ts " + last);
+                throw BackupDirectory.refused("the backup claims to end at commit_ts " + backup.at() + ", but its state ends at commit_ts " + last);
             }
             CommitTs at = switch (point) {
                 case RestorePoint.End end -> last;
@@ -172,11 +170,10 @@ public final class Restore {
     private static StartRefusedException noSuchPoint(Journal journal, CommitTs last) {
         String held = last.equals(CommitTs.ZERO)
                 ? "no commits"
-                : "the commits 1 to " + last + ", the first of "
-                        + Instant.ofEpochMilli(journal.wallMillis(CommitTs.ZERO.next()));
+                : "commits 1 to " + last + ", starting at " + Instant.ofEpochMilli(journal.wallMillis(CommitTs.ZERO.next()));
         return new StartRefusedException(
                 ExitCode.BAD_CONFIGURATION,
-                "there is no such point in the backup; it holds " + held + "; nothing was written");
+                "there is no such point in the backup; it contains " + held + "; nothing was written");
     }
 
     private static void takeBack(Path staging, CommitTs at) {

@@ -25,7 +25,7 @@ final class SuspendDetector {
             double seconds = Double.parseDouble(text.substring(0, text.indexOf(' ')));
             return (long) (seconds * MILLIS_PER_SECOND) - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         } catch (IOException | RuntimeException e) {
-            LOG.debug("this system does not say for how long it slept", e);
+            LOG.debug("this system does not report time spent in suspend", e);
             return 0;
         }
     }

@@ -57,8 +57,7 @@ final class BadRecord {
         Length length = LogRecord.lengthAt(file, start);
         Length actual = lengthThatFits();
         if (actual != null) {
-            return "its length says " + (length == null ? "nothing" : length.value()) + " and its checksum holds for "
-                    + actual.value();
+            return "its length field is " + (length == null ? "nothing" : length.value()) + ", but its checksum matches a length of " + actual.value();
         }
         return isCutShort(length) ? null : "no part of it is missing, and its checksum does not match";
     }

@@ -34,7 +34,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
             for (Object word : words) {
                 String text = word.toString();
                 if (text.isEmpty() || text.chars().anyMatch(c -> c <= ' ')) {
-                    throw new IllegalArgumentException(name + " cannot hold the word '" + text + "'");
+                    throw new IllegalArgumentException(name + " cannot contain the word '" + text + "'");
                 }
                 texts.add(text);
             }
@@ -106,7 +106,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
         try {
             return Integer.parseInt(words.get(1));
         } catch (NumberFormatException e) {
-            throw new UnreadableException("its format is no number", false);
+            throw new UnreadableException("its format is not a number", false);
         }
     }
 
@@ -146,7 +146,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
     String word(String name) throws UnreadableException {
         List<String> words = find(name);
         if (words == null || words.size() != 1) {
-            throw new UnreadableException("it does not say one " + name, false);
+            throw new UnreadableException("it must have exactly one " + name, false);
         }
         return words.get(0);
     }

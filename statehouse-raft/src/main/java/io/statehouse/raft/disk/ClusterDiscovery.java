@@ -36,10 +36,10 @@ final class ClusterDiscovery {
         if (others.isEmpty()) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    self.id() + " is to join a cluster, but STATEHOUSE_MEMBERS names no other member of it");
+                    self.id() + " is set to join a cluster, but STATEHOUSE_MEMBERS lists no other member");
         }
         LOG.info(
-                "looking for a running cluster to join; founding none member={} asking={}",
+                "looking for a running cluster to join member={} asking={}",
                 self.id(),
                 others.stream().map(Member::id).toList());
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -49,9 +49,7 @@ final class ClusterDiscovery {
                 return NodeIdentity.joining(self.id(), IdentityCheck.newIncarnation(), member);
             }
             if (System.nanoTime() - deadline > 0) {
-                throw IdentityCheck.refused("no member of a running cluster answered within " + PATIENCE.toMinutes()
-                        + " minutes; start them, then start this node again. To found a new cluster, start all members"
-                        + " without --join (STATEHOUSE_JOIN)");
+                throw IdentityCheck.refused("no member of a running cluster responded within " + PATIENCE.toMinutes() + " minutes; start them, then restart this node. To bootstrap a new cluster, start all" + " members without --join (STATEHOUSE_JOIN)");
             }
             if (!ConditionWait.isOver(ROUND)) {
                 throw IdentityCheck.refused("stopped while " + self.id() + " was looking for its cluster");
@@ -85,8 +83,7 @@ final class ClusterDiscovery {
         if (waiting.size() == others.size()) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "there is no cluster to join: " + waiting + " are founding one and wait for " + self.id()
-                            + "; start it with --init and without --join (STATEHOUSE_JOIN)");
+                    "there is no cluster to join: " + waiting + " are bootstrapping one and waiting for " + self.id() + "; start it with --init and without --join (STATEHOUSE_JOIN)");
         }
         return found;
     }

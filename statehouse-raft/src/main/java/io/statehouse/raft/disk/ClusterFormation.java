@@ -86,7 +86,7 @@ final class ClusterFormation {
                 }
             }
             if (!ConditionWait.isOver(ROUND)) {
-                throw IdentityCheck.refused("stopped while " + self.id() + " was forming");
+                throw IdentityCheck.refused("stopped while " + self.id() + " was forming a cluster");
             }
         }
     }
@@ -118,8 +118,6 @@ final class ClusterFormation {
     }
 
     private static StartRefusedException lostPatience(FormationRound.Waiting waiting) {
-        return IdentityCheck.refused("the founding members " + waiting.missing() + " were not met within "
-                + PATIENCE.toMinutes()
-                + " minutes; start them with --init and the same STATEHOUSE_MEMBERS, then start this node again");
+        return IdentityCheck.refused("the founding members " + waiting.missing() + " did not respond within " + PATIENCE.toMinutes() + " minutes; start them with --init and the same STATEHOUSE_MEMBERS, then restart this node");
     }
 }

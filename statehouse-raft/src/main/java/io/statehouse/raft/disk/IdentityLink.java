@@ -169,14 +169,11 @@ final class IdentityLink implements IdentityProbe {
             if (status.getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new LogException.ChangeRefused(
                         LogException.Reason.OTHER_NODE,
-                        "what answers at " + newcomer.raftAddress()
-                                + " is not the port between members (raft.addr) of node '" + newcomer.id()
-                                + "'; is it that of its API?");
+                        newcomer.raftAddress() + " is not the Raft port (raft.addr) of node '" + newcomer.id() + "'; is it the API port?");
             }
             throw new LogException.ChangeRefused(
                     LogException.Reason.UNREACHABLE,
-                    "no node answers at " + newcomer.raftAddress() + "; start node '" + newcomer.id()
-                            + "' there with an empty data directory and --join");
+                    "no node responds at " + newcomer.raftAddress() + "; start node '" + newcomer.id() + "' there with an empty data directory and --join");
         }
     }
 
@@ -192,8 +189,7 @@ final class IdentityLink implements IdentityProbe {
         } catch (UnreadableException e) {
             throw new StartRefusedException(
                     ExitCode.IDENTITY_REFUSED,
-                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: "
-                            + e.getMessage() + "; are all members of the same release?",
+                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: " + e.getMessage() + "; do all members run the same release?",
                     e);
         } finally {
             channel.shutdownNow();

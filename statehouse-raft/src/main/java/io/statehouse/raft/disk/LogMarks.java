@@ -93,7 +93,7 @@ record LogMarks(
     private static List<String> words(ChecksummedLines sealed, String name, int count) throws UnreadableException {
         List<String> words = sealed.find(name);
         if (words == null || words.size() != count) {
-            throw new UnreadableException("it does not say " + name, false);
+            throw new UnreadableException("it is missing " + name, false);
         }
         return words;
     }

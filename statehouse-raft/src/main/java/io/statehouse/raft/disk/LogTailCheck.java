@@ -93,8 +93,7 @@ final class LogTailCheck {
 
     private void requireSameTerm(LogPosition entry, LogPosition known, String by) {
         if (entry.index() == known.index() && entry.term() != known.term()) {
-            throw refused("entry " + entry.index() + " has term " + entry.term() + " in the log and " + known.term()
-                    + " in " + by + "; they are not of the same node");
+            throw refused("entry " + entry.index() + " has term " + entry.term() + " in the log and " + known.term() + " in " + by + "; they are from different nodes");
         }
     }
 
@@ -123,14 +122,13 @@ final class LogTailCheck {
     private static String describe(SegmentScan scan, Problem problem) {
         String damage = problem.damage();
         return "entry " + problem.index() + " in " + scan.segment().name() + " at offset " + problem.offset() + ": "
-                + (damage == null ? "it is cut short in a closed file" : damage);
+                + (damage == null ? "it is truncated in a closed file" : damage);
     }
 
     /** What is known to have been in the log is in it, or in the state and brought there by a snapshot. */
     private void requireReach() {
         if (Math.max(last.index(), durable.index()) < marks.committed().index()) {
-            throw refused("the log ends at entry " + last.index() + ", but held "
-                    + marks.committed().index() + ", which was committed");
+            throw refused("the log ends at entry " + last.index() + ", but entry " + marks.committed().index() + " was committed");
         }
         if (last.index() < durable.index()
                 && durable.index() > marks.installed().index()) {
@@ -146,12 +144,10 @@ final class LogTailCheck {
         }
         LogPosition end = stop.end();
         if (last.index() != end.index() || (end.term() > 0 && last.term() != end.term())) {
-            throw refused("the log ends at entry " + last.index() + " of term " + last.term()
-                    + ", but ended in order at entry " + end.index() + " of term " + end.term());
+            throw refused("the log ends at entry " + last.index() + " of term " + last.term() + ", but ended at entry " + end.index() + " of term " + end.term() + " at the last clean shutdown");
         }
         if (scan != null && (scan.fileBytes() != stop.bytes() || !scan.crc().equals(stop.crc()))) {
-            throw refused(scan.segment().name() + " has " + scan.fileBytes() + " bytes with checksum " + scan.crc()
-                    + ", but had " + stop.bytes() + " with " + stop.crc() + " when this node stopped in order");
+            throw refused(scan.segment().name() + " has " + scan.fileBytes() + " bytes with checksum " + scan.crc() + ", but had " + stop.bytes() + " with " + stop.crc() + " at the last clean shutdown");
         }
     }
 
@@ -159,8 +155,7 @@ final class LogTailCheck {
         Problem problem = scan.problem();
         if (problem != null) {
             LOG.warn(
-                    "cut off a record that a crash left incomplete; it was never acknowledged"
-                            + " file={} offset={} bytes={} index={} last_index={} committed={} applied={}",
+                    "truncated a record that a crash left incomplete; it was never acknowledged file={}" + " offset={} bytes={} index={} last_index={} committed={} applied={}",
                     scan.segment().name(),
                     problem.offset(),
                     scan.fileBytes() - scan.intactBytes(),
@@ -207,7 +202,7 @@ final class LogTailCheck {
         SegmentFile segment = segments.get(segments.size() - 1);
         SegmentScan scan = SegmentScan.of(segment, LogPosition.NONE, entry -> {});
         if (scan.problem() != null) {
-            throw new IOException("the log was damaged while this node ran: " + describe(scan, scan.problem()));
+            throw new IOException("the log was damaged while this node was running: " + describe(scan, scan.problem()));
         }
         return new CleanStop(scan.last(), segment.name(), scan.fileBytes(), scan.crc());
     }

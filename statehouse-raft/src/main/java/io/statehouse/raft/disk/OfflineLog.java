@@ -32,7 +32,7 @@ public final class OfflineLog {
     public static OfflineLog of(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(IdentityCheck.FILE);
         if (!Files.exists(file)) {
-            throw IdentityCheck.refused(dataDirectory + " is no data directory of a node");
+            throw IdentityCheck.refused(dataDirectory + " is not a node's data directory");
         }
         try {
             NodeIdentity identity =

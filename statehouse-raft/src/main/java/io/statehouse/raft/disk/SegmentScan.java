@@ -77,7 +77,7 @@ record SegmentScan(
             matching++;
         }
         boolean isTorn = BadRecord.zerosFrom(file, matching) == matching;
-        return new Problem(0, segment.first(), isTorn ? null : "it does not begin with the header of a Raft log");
+        return new Problem(0, segment.first(), isTorn ? null : "it does not start with a Raft log header");
     }
 
     private static @Nullable Problem problemWith(
@@ -88,11 +88,11 @@ record SegmentScan(
         }
         LogPosition found = record.position();
         if (found.index() != expected) {
-            return new Problem(offset, expected, "entry " + found.index() + " stands where " + expected + " belongs");
+            return new Problem(offset, expected, "found entry " + found.index() + " where " + expected + " was expected");
         }
         if (found.term() < last.term()) {
             return new Problem(
-                    offset, expected, "its term " + found.term() + " is older than " + last.term() + " before it");
+                    offset, expected, "its term " + found.term() + " is lower than the preceding term " + last.term());
         }
         return null;
     }

@@ -67,7 +67,7 @@ public final class FeatureLevels extends PeriodicTask {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // An exception that left would end all looks.
-            LOG.warn("the feature level was not raised; it is tried again", e);
+            LOG.warn("the feature level was not raised; it will be retried", e);
         }
     }
 

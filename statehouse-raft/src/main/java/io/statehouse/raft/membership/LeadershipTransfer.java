@@ -67,7 +67,7 @@ public final class LeadershipTransfer {
     /** Blocks until another member leads, and returns its id; one at a time. */
     public String run(@Nullable String memberId) throws InterruptedException {
         if (!lock.tryLock()) {
-            throw new LogException.Unavailable("leadership is being handed over already", null);
+            throw new LogException.Unavailable("leadership is already being handed over", null);
         }
         try {
             return runAlone(memberId);
@@ -84,7 +84,7 @@ public final class LeadershipTransfer {
                 String unused = run(null);
             }
         } catch (LogException e) {
-            LOG.warn("leaving without a successor member={} reason={}", Members.name(division.getId()), e.getMessage());
+            LOG.warn("stopping without a successor member={} reason={}", Members.name(division.getId()), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -138,7 +138,7 @@ public final class LeadershipTransfer {
                 .map(Heir::appender)
                 .orElseThrow(() -> new LogException.Unavailable(
                         memberId == null
-                                ? "no other voter has answered recently"
+                                ? "no other voter has responded recently"
                                 : "member '" + memberId + "' is not a voter of this cluster",
                         null));
     }
@@ -164,7 +164,7 @@ public final class LeadershipTransfer {
         RaftPeerId id = successor.getFollowerId();
         long deadline = System.nanoTime() + timeout.toNanos();
         await(deadline, proposals::isIdle, "pending proposals did not finish");
-        await(deadline, () -> holdsAll(successor), "member '" + id + "' does not catch up");
+        await(deadline, () -> holdsAll(successor), "member '" + id + "' did not catch up");
         callElection(id);
         await(deadline, () -> id.equals(division.getInfo().getLeaderId()), "member '" + id + "' was not elected");
         return Members.name(id);
@@ -193,7 +193,7 @@ public final class LeadershipTransfer {
             }
         } catch (IOException | StatusRuntimeException e) {
             // The second is what a successor that has gone looks like; it must not end a close halfway.
-            throw new LogException.Unavailable("member '" + successor + "' could not be asked to lead", e);
+            throw new LogException.Unavailable("the leadership transfer request to member '" + successor + "' failed", e);
         }
     }
 

@@ -200,7 +200,7 @@ public final class MemberConnections extends PeriodicTask {
                 missed.remove(now.id());
                 LOG.info("a member has moved from={} to={}", configured, now);
             } else if (!now.equals(missed.put(now.id(), now))) {
-                LOG.warn("a member announced a new address and does not answer there member={}", now);
+                LOG.warn("a member announced a new address but does not respond there member={}", now);
             }
         } finally {
             checked.remove(announcement.peerId());
@@ -215,7 +215,7 @@ public final class MemberConnections extends PeriodicTask {
                     && division.getMemberId().getGroupId().getUuid().equals(found.clusterId());
         } catch (RuntimeException e) {
             // It is no address, or something else listens there.
-            LOG.debug("what answers at an announced address is no member address={}", member.raftAddress(), e);
+            LOG.debug("the node at an announced address is not a member address={}", member.raftAddress(), e);
             return false;
         }
     }

@@ -81,7 +81,7 @@ public final class Membership {
                 return first.end().copy();
             }
             throw new LogException.ChangeRefused(
-                    Reason.IN_PROGRESS, "another change of the members is under way: " + first.change());
+                    Reason.IN_PROGRESS, "another membership change is in progress: " + first.change());
         }
         try {
             var unused = begin(change).whenComplete((done, failure) -> {
@@ -138,7 +138,7 @@ public final class Membership {
     }
 
     private static @Nullable Void onNotUpdated(Throwable failure) {
-        LOG.debug("the addresses were not changed; it is tried again", failure);
+        LOG.debug("the addresses were not changed; it will be retried", failure);
         return null;
     }
 
@@ -150,7 +150,7 @@ public final class Membership {
         }
         requireMajority(wanted, voters);
         LOG.info(
-                "changing the members member={} from={} to={}",
+                "changing the membership member={} from={} to={}",
                 Members.name(division.getId()),
                 ids(voters),
                 ids(wanted));
@@ -221,8 +221,7 @@ public final class Membership {
                         == null) {
             throw new LogException.ChangeRefused(
                     Reason.USED_DIRECTORY,
-                    "the data directory of node '" + identity.nodeId() + "' is of a member that was removed; start it"
-                            + " with an empty data directory and --join");
+                    "the data directory of node '" + identity.nodeId() + "' belongs to a removed member; start it with an empty data directory and --join");
         }
     }
 
@@ -238,7 +237,7 @@ public final class Membership {
         RaftPeer voter = named(memberId, voters);
         if (voter == null) {
             throw new LogException.ChangeRefused(
-                    Reason.NO_SUCH_MEMBER, "no voter is named '" + memberId + "'; there are " + ids(voters));
+                    Reason.NO_SUCH_MEMBER, "no voter is named '" + memberId + "'; the voters are " + ids(voters));
         }
         return voter;
     }
@@ -249,14 +248,12 @@ public final class Membership {
             if (Members.name(other.getId()).equals(newcomer.id())) {
                 throw new LogException.ChangeRefused(
                         Reason.NAME_TAKEN,
-                        "a voter is named '" + newcomer.id()
-                                + "' already; if its disk was lost: statehousectl cluster replace " + newcomer.id());
+                        "a voter named '" + newcomer.id() + "' already exists; if its disk was lost: statehousectl cluster replace " + newcomer.id());
             }
             if (other.getAddress().equals(newcomer.raftAddress())) {
                 throw new LogException.ChangeRefused(
                         Reason.ADDRESS_TAKEN,
-                        "voter '" + Members.name(other.getId()) + "' has the Raft address " + newcomer.raftAddress()
-                                + " already");
+                        "voter '" + Members.name(other.getId()) + "' already has the Raft address " + newcomer.raftAddress());
             }
         }
     }
@@ -269,9 +266,7 @@ public final class Membership {
         if (2 * silent >= wanted.size()) {
             throw new LogException.ChangeRefused(
                     Reason.NO_MAJORITY,
-                    silent + " of the " + wanted.size()
-                            + " voters after the change do not answer, so it would leave no majority; bring them back"
-                            + " first");
+                    silent + " of the " + wanted.size() + " voters after the change are not responding, which would leave no majority; bring them" + " back first");
         }
     }
 

@@ -75,7 +75,7 @@ public final class RemovalDetector extends PeriodicTask {
             }
         } catch (RuntimeException e) {
             LOG.warn(
-                    "cannot find out whether this is a member member={}",
+                    "cannot determine whether this node is still a member member={}",
                     options.self().id(),
                     e);
         }
@@ -115,7 +115,7 @@ public final class RemovalDetector extends PeriodicTask {
         guard.recordRemoved();
         halt.now(
                 ExitCode.REMOVED,
-                "the cluster has removed this member; to let it in again, start it with an empty data directory and --join",
+                "the cluster has removed this member; to add it again, start it with an empty data" + " directory and --join",
                 null);
     }
 
@@ -141,7 +141,7 @@ public final class RemovalDetector extends PeriodicTask {
             try {
                 answers.add(question.get());
             } catch (ExecutionException e) {
-                LOG.debug("ignoring a member that is not the leader or does not answer", e);
+                LOG.debug("ignoring a member that is not the leader or does not respond", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Set.of();

@@ -119,7 +119,7 @@ public final class PeerLink implements AutoCloseable {
             @Override
             public void onNext(byte[] reply) {
                 if (failures.remove(present.id()) != null) {
-                    LOG.info("member {} is reached again", present.id());
+                    LOG.info("member {} is reachable again", present.id());
                 }
                 answer.complete(PeerMethods.number(reply));
             }

@@ -173,7 +173,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private @Nullable Status refusal(@Nullable String service, @Nullable String meantFor) {
         if (service != null && CLOSED.contains(service)) {
-            return Status.PERMISSION_DENIED.withDescription("this service is not offered to the network");
+            return Status.PERMISSION_DENIED.withDescription("this service is not available over the network");
         }
         String own = Members.name(self.peerId);
         return meantFor == null || meantFor.equals(own)

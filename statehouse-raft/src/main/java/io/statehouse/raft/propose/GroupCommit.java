@@ -114,7 +114,7 @@ public final class GroupCommit implements AutoCloseable {
                 propose(batchId, queue.take(options.batchCommandsMax(), options.batchBytesMax()));
             }
         } catch (InterruptedException e) {
-            LOG.debug("proposer ends member={}", options.self().id());
+            LOG.debug("proposer stopped member={}", options.self().id());
         }
     }
 
@@ -146,8 +146,7 @@ public final class GroupCommit implements AutoCloseable {
                 batchId,
                 commands.stream().map(PendingCommand::command).toList()));
         if (entry.length > RaftSettings.ENTRY_BYTES_MAX) {
-            throw new IllegalStateException("an entry of " + commands.size() + " commands has " + entry.length + " of "
-                    + RaftSettings.ENTRY_BYTES_MAX + " bytes");
+            throw new IllegalStateException("an entry of " + commands.size() + " commands has " + entry.length + " bytes; the limit is " + RaftSettings.ENTRY_BYTES_MAX);
         }
         return entry;
     }
@@ -189,12 +188,12 @@ public final class GroupCommit implements AutoCloseable {
     public NotReady obstacle() {
         if (!queue.isOpen()) {
             return new NotReady(
-                    NotReady.Reason.HANDING_OVER, "this leader is just taking leadership over, or handing it over");
+                    NotReady.Reason.HANDING_OVER, "a leadership change is in progress");
         }
         return queue.isFull()
                 ? new NotReady(
                         NotReady.Reason.QUEUE_FULL,
-                        "the leader's queue is full: " + options.queueBytesMax() + " bytes wait")
+                        "the leader's queue is full: " + options.queueBytesMax() + " bytes are queued")
                 : null;
     }
 

@@ -90,7 +90,7 @@ final class LeadershipRound {
     void endAfter(Duration timeout) {
         if (System.nanoTime() - startNanos > timeout.toNanos()) {
             proof.completeExceptionally(
-                    new TimeoutException("no majority has answered within " + timeout.toMillis() + " ms"));
+                    new TimeoutException("no majority responded within " + timeout.toMillis() + " ms"));
         }
     }
 

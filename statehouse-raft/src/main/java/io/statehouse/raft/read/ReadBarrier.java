@@ -78,7 +78,7 @@ public final class ReadBarrier {
             return starting.proof();
         } catch (RuntimeException e) {
             // Ratis answers with unchecked exceptions while it starts and while it closes.
-            return CompletableFuture.failedFuture(new LogException.Unavailable("this member does not run", e));
+            return CompletableFuture.failedFuture(new LogException.Unavailable("this member is not running", e));
         }
     }
 

@@ -128,7 +128,7 @@ public final class RatisLog implements ReplicatedLog {
         try {
             HostPort address = HostPort.parse(text);
             if (address.port() == 0) {
-                throw new IllegalArgumentException("'" + text + "' needs a port that other members know");
+                throw new IllegalArgumentException("'" + text + "' needs a fixed port that other members can connect to");
             }
             return address;
         } catch (IllegalArgumentException e) {
@@ -144,7 +144,7 @@ public final class RatisLog implements ReplicatedLog {
     public RunningMember running() {
         var member = running;
         if (member == null) {
-            throw new LogException.Unavailable("this member does not run", null);
+            throw new LogException.Unavailable("this member is not running", null);
         }
         return member;
     }

@@ -122,7 +122,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
-        LOG.info("leader is known member={} leader={}", self.getPeerId(), leader);
+        LOG.info("leader changed member={} leader={}", self.getPeerId(), leader);
     }
 
     @Override
@@ -149,9 +149,9 @@ final class RatisStateMachine extends BaseStateMachine {
     /** One of the threads that Ratis keeps for this member has ended by an exception. */
     void onThreadFailed(Thread thread, Throwable cause) {
         if (isAlive()) {
-            halt.now(ExitCode.ZOMBIE, "a thread of Ratis has failed: " + thread.getName(), cause);
+            halt.now(ExitCode.ZOMBIE, "a Ratis thread failed: " + thread.getName(), cause);
         } else {
-            LOG.info("a thread of Ratis failed while the replica was being closed: {}", thread.getName(), cause);
+            LOG.info("a Ratis thread failed while the replica was being closed: {}", thread.getName(), cause);
         }
     }
 

@@ -64,11 +64,11 @@ final class Readiness {
         if (!hasMajority(division.getRaftConf().getCurrentPeers())) {
             return new NotReady(
                     NotReady.Reason.NO_MAJORITY,
-                    link.withFailures("this leader gets no answers from a majority of the members"));
+                    link.withFailures("this leader cannot reach a majority of the members"));
         }
         if (!division.getInfo().isLeaderReady()) {
             return new NotReady(
-                    NotReady.Reason.CATCHING_UP, "this leader has not applied yet what earlier leaders committed");
+                    NotReady.Reason.CATCHING_UP, "this leader has not yet applied the entries of earlier terms");
         }
         if (!clock.agreed().isDone()) {
             return new NotReady(

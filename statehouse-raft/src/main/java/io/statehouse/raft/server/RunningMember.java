@@ -211,7 +211,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         removal.start();
         features.start();
         long reached = replica.commits().reached();
-        LOG.info("member runs member={} cluster={} commit_ts={}", options.self().id(), clusterId, reached);
+        LOG.info("member started member={} cluster={} commit_ts={}", options.self().id(), clusterId, reached);
     }
 
     public RaftServer.Division division() {
@@ -280,7 +280,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
 
     void onLeaderReady() {
         LOG.info(
-                "this member leads member={} term={} commit_ts={}",
+                "this member is the leader member={} term={} commit_ts={}",
                 options.self().id(),
                 division.getInfo().getCurrentTerm(),
                 replica.commits().reached());

@@ -119,7 +119,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
                 batch = List.of();
             }
         } catch (InterruptedException e) {
-            LOG.debug("apply thread ends member={}", self.id());
+            LOG.debug("apply thread stopped member={}", self.id());
         } catch (RuntimeException | Error e) {
             poison(batch, e);
         }
@@ -137,7 +137,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     }
 
     private void poison(List<PendingCommand> batch, Throwable cause) {
-        LOG.error("apply failed, this log takes no more commands member={}", self.id(), cause);
+        LOG.error("apply failed; this log accepts no more commands member={}", self.id(), cause);
         var unknown = new LogException.OutcomeUnknown("apply failed", cause);
         batch.forEach(pending -> pending.reply().completeExceptionally(unknown));
         queue.close(() -> new LogException.Unavailable("apply failed earlier", cause));
@@ -209,7 +209,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     @Override
     public CompletableFuture<Void> change(MembershipChange change) {
         return CompletableFuture.failedFuture(new LogException.ChangeRefused(
-                LogException.Reason.NOT_A_CLUSTER, "a log in memory has one member for ever"));
+                LogException.Reason.NOT_A_CLUSTER, "an in-memory log always has exactly one member"));
     }
 
     @Override

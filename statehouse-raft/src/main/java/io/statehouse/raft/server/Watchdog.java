@@ -66,7 +66,7 @@ final class Watchdog extends PeriodicTask {
             replica.requireHealthy();
             lookAtMember();
         } catch (LogException.Unavailable e) {
-            LOG.debug("watchdog skips its check, the state is closed", e);
+            LOG.debug("watchdog check skipped, the state is closed", e);
         } catch (RuntimeException | Error e) {
             halt.now(ExitCode.ZOMBIE, "the watchdog cannot check the replica", e);
         }
@@ -77,7 +77,7 @@ final class Watchdog extends PeriodicTask {
             // It may see this before Ratis tells the state machine.
             removal.end();
         } else if (!proposals.isAlive()) {
-            halt.now(ExitCode.ZOMBIE, "a thread of this replica has ended", null);
+            halt.now(ExitCode.ZOMBIE, "a thread of this replica has died", null);
         } else if (reload.isFound(replica.isReloadExpected())) {
             halt.now(ExitCode.ZOMBIE, "an installed snapshot was not opened", null);
         } else {
@@ -99,12 +99,11 @@ final class Watchdog extends PeriodicTask {
             apply.excuse();
         }
         if (apply.isFound(applied, committed)) {
-            String found = "apply stands at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
-                    + " seconds while " + committed + " is committed";
+            String found = "apply has been stuck at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds() + " seconds while " + committed + " is committed";
             if (replica.query(StateMachine::storeFigures).isHoldingWrites()) {
                 // A restart would begin the merge of files anew that writes wait for, and never come to its end.
                 apply.excuse();
-                LOG.warn("{}: writes wait until the disk has merged enough files", found);
+                LOG.warn("{}: writes are stalled until compaction catches up", found);
             } else {
                 halt.now(ExitCode.ZOMBIE, found, null);
             }
@@ -114,8 +113,7 @@ final class Watchdog extends PeriodicTask {
         } else if (flush.isFound(log.getFlushIndex(), log.getNextIndex() - 1)) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
-                    "this leader has forced nothing to its disk for " + FLUSH_LOOKS_MAX * EVERY.toSeconds()
-                            + " seconds, and the others can go on without it",
+                    "this leader has completed no fsync for " + FLUSH_LOOKS_MAX * EVERY.toSeconds() + " seconds, and the other members can continue without it",
                     null);
         }
     }

@@ -59,18 +59,18 @@ public final class SettingsCheck {
         require(
                 Log.corruptionPolicy(properties) == Log.CorruptionPolicy.EXCEPTION,
                 Log.CORRUPTION_POLICY_KEY,
-                "drops acknowledged entries behind a damaged one");
+                "drops acknowledged entries after a damaged one");
     }
 
     private static void checkReads(RaftProperties properties) {
         require(
                 !Read.leaderLeaseEnabled(properties),
                 Read.LEADER_LEASE_ENABLED_KEY,
-                "serves stale reads when a clock stands still");
+                "serves stale reads when a clock stalls");
         require(
                 Read.leaderHeartbeatCheckEnabled(properties),
                 Read.LEADER_HEARTBEAT_CHECK_ENABLED_KEY,
-                "would let a deposed leader answer");
+                "would let a deposed leader serve reads");
         require(
                 Read.ReadIndex.type(properties) == Read.ReadIndex.Type.COMMIT_INDEX,
                 Read.ReadIndex.TYPE_KEY,
@@ -81,7 +81,7 @@ public final class SettingsCheck {
         require(
                 RaftServerConfigKeys.LeaderElection.preVote(properties),
                 RaftServerConfigKeys.LeaderElection.PRE_VOTE_KEY,
-                "lets a member that was away depose a healthy leader");
+                "lets a returning member depose a healthy leader");
         require(
                 !RaftServerConfigKeys.LeaderElection.memberMajorityAdd(properties),
                 RaftServerConfigKeys.LeaderElection.MEMBER_MAJORITY_ADD_KEY,
@@ -90,7 +90,7 @@ public final class SettingsCheck {
                 Rpc.timeoutMin(properties).isPositive()
                         && Rpc.timeoutMin(properties).compareTo(Rpc.timeoutMax(properties)) < 0,
                 Rpc.TIMEOUT_MAX_KEY,
-                "is not above " + Rpc.TIMEOUT_MIN_KEY + ": members would stand for election together for ever");
+                "is not above " + Rpc.TIMEOUT_MIN_KEY + ": elections would end in split votes forever");
     }
 
     private static void checkSizes(RaftProperties properties) {
@@ -120,15 +120,15 @@ public final class SettingsCheck {
         require(
                 !Log.Appender.installSnapshotEnabled(properties),
                 Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY,
-                "replaces the state by files that were never forced to the disk");
+                "replaces the state with files that were never fsynced");
         require(
                 Log.purgeUptoSnapshotIndex(properties),
                 Log.PURGE_UPTO_SNAPSHOT_INDEX_KEY,
-                "lets one dead member keep the log for ever");
+                "lets one dead member block log purging forever");
         require(
                 Log.purgePreservationLogNum(properties) > 0,
                 Log.PURGE_PRESERVATION_LOG_NUM_KEY,
-                "sends a snapshot to every follower that is one entry late");
+                "sends a snapshot to every follower that is one entry behind");
         require(
                 !Snapshot.autoTriggerEnabled(properties) && !Snapshot.triggerWhenStopEnabled(properties),
                 Snapshot.AUTO_TRIGGER_ENABLED_KEY,

@@ -23,7 +23,7 @@ public final class FrameTimeout implements Iterator<byte[]>, AutoCloseable {
         var arrival = new CompletableFuture<Void>();
         var unused = arrival.orTimeout(stallMax.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> {
-                    call.cancel("nothing came for " + stallMax.toMillis() + " ms", late);
+                    call.cancel("nothing was received for " + stallMax.toMillis() + " ms", late);
                     return null;
                 });
         try {

@@ -46,8 +46,7 @@ public final class SnapshotFetch {
         private static final long serialVersionUID = 1L;
 
         private NoRoomException(long free) {
-            super("there is no room for the snapshot: " + free + " bytes are free, and " + FREE_BYTES_MIN
-                    + " must be left; free space on the disk");
+            super("not enough disk space for the snapshot: " + free + " bytes are free, and " + FREE_BYTES_MIN + " must remain; free space on the disk");
         }
     }
 

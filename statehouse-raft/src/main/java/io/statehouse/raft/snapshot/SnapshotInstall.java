@@ -92,7 +92,7 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private TermIndex install(Member leader, TermIndex firstInLog) {
         try {
-            LOG.info("snapshot install begins leader={} first_index={}", leader.id(), firstInLog.getIndex());
+            LOG.info("installing a snapshot leader={} first_index={}", leader.id(), firstInLog.getIndex());
             Path incoming = directory.incoming();
             fetch(leader, incoming);
             LogPosition installed = verify(incoming);
@@ -101,7 +101,7 @@ public final class SnapshotInstall implements AutoCloseable {
             LOG.info("snapshot installed leader={} term={} index={}", leader.id(), installed.term(), installed.index());
             return TermIndex.valueOf(installed.term(), installed.index());
         } catch (IOException | StoreFailedException e) {
-            throw new LogException.Unavailable("cannot install a snapshot of " + leader.id(), e);
+            throw new LogException.Unavailable("cannot install a snapshot from " + leader.id(), e);
         } finally {
             appliedAtAttempt = replica.entries().reached();
         }

@@ -27,7 +27,7 @@ record SnapshotManifest(List<FileSum> files) {
 
     static void requirePlainName(String name) {
         if (!isPlainName(name)) {
-            throw new IllegalArgumentException("'" + name + "' is no plain file name");
+            throw new IllegalArgumentException("'" + name + "' is not a plain file name");
         }
     }
 
@@ -48,11 +48,11 @@ record SnapshotManifest(List<FileSum> files) {
         var in = new DataInputStream(new ByteArrayInputStream(encoded));
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
-            throw new IOException("a snapshot manifest of format " + format + "; this release knows " + FORMAT);
+            throw new IOException("the snapshot manifest has format " + format + "; this release supports " + FORMAT);
         }
         int count = in.readInt();
         if (count < 0 || count > FILES_MAX) {
-            throw new IOException("a snapshot of " + count + " files; at most " + FILES_MAX + " are taken");
+            throw new IOException("the snapshot has " + count + " files; the limit is " + FILES_MAX);
         }
         var files = new ArrayList<FileSum>();
         for (int i = 0; i < count; i++) {

@@ -100,7 +100,7 @@ public final class SnapshotSender implements AutoCloseable {
             threads.execute(() -> sendCheckpoint(offer, follower, ready));
         } catch (RejectedExecutionException e) {
             follower.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription(TRANSFERS_MAX + " snapshots are being sent already")
+                    .withDescription(TRANSFERS_MAX + " snapshots are already being sent")
                     .withCause(e)
                     .asRuntimeException());
         }
@@ -120,7 +120,7 @@ public final class SnapshotSender implements AutoCloseable {
                 follower.onCompleted();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("sending a snapshot failed; the follower will ask again", e);
+            LOG.warn("sending a snapshot failed; the follower will retry", e);
             follower.onError(
                     Status.ABORTED.withDescription(e.getMessage()).withCause(e).asRuntimeException());
         } catch (InterruptedException e) {
@@ -167,10 +167,10 @@ public final class SnapshotSender implements AutoCloseable {
             throws IOException, InterruptedException {
         while (!follower.isReady()) {
             if (follower.isCancelled()) {
-                throw new IOException("the follower gave up");
+                throw new IOException("the follower cancelled the transfer");
             }
             if (!ready.tryAcquire(STALL_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IOException("the follower took nothing for " + STALL_MAX.toSeconds() + " seconds");
+                throw new IOException("the follower read nothing for " + STALL_MAX.toSeconds() + " seconds");
             }
         }
     }

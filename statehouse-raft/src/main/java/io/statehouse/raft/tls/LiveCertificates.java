@@ -82,7 +82,7 @@ public final class LiveCertificates {
             context.init(new KeyManager[] {keyManager()}, new TrustManager[] {trustManager()}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has TLS", e);
+            throw new IllegalStateException("TLS is not available", e);
         }
     }
 
@@ -113,7 +113,7 @@ public final class LiveCertificates {
             previous = current;
             current = read;
             complaint = "";
-            LOG.info("certificates read again certificate={} generation={}", files.certificate(), read.generation());
+            LOG.info("certificates reloaded certificate={} generation={}", files.certificate(), read.generation());
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             complain(FileProblem.of(e));
         }
@@ -123,7 +123,7 @@ public final class LiveCertificates {
         if (!reason.equals(complaint)) {
             complaint = reason;
             LOG.warn(
-                    "changed certificates cannot be used, the last good ones stay certificate={} reason={}",
+                    "the changed certificates cannot be used; keeping the previous ones certificate={} reason={}",
                     files.certificate(),
                     reason);
         }

@@ -72,7 +72,7 @@ record LoadedCertificates(
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findFirst()
-                .orElseThrow(() -> new GeneralSecurityException("this Java makes no " + type.getSimpleName()));
+                .orElseThrow(() -> new GeneralSecurityException("this JVM provides no " + type.getSimpleName()));
     }
 
     /** What tells one state of the files from the next, without reading them. */

@@ -33,7 +33,7 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
         return Pem.identity(certificate, key).chain().stream()
                 .map(each -> each.getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())
-                .orElseThrow(() -> new GeneralSecurityException(certificate + " holds no certificate"));
+                .orElseThrow(() -> new GeneralSecurityException(certificate + " contains no certificate"));
     }
 
     /** What others will have against the certificate now; empty when it is in force. */
@@ -43,13 +43,9 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
             own.checkValidity();
             return Optional.empty();
         } catch (CertificateExpiredException e) {
-            return Optional.of("the certificate " + certificate + " has expired at "
-                    + own.getNotAfter().toInstant()
-                    + " and others refuse it; put a new one in its place, which is taken up"
-                    + " without a restart, or put this machine's clock right");
+            return Optional.of("the certificate " + certificate + " expired at " + own.getNotAfter().toInstant() + ", so peers reject it; replace the file (no restart is needed), or correct this machine's" + " clock");
         } catch (CertificateNotYetValidException e) {
-            return Optional.of("the certificate " + certificate + " is not valid before "
-                    + own.getNotBefore().toInstant() + " and others refuse it; put this machine's clock right");
+            return Optional.of("the certificate " + certificate + " is not valid before " + own.getNotBefore().toInstant() + ", so peers reject it; correct this machine's clock");
         }
     }
 }

@@ -272,7 +272,7 @@ class FormingTest {
 
         assertThatThrownBy(() -> open(options, new IdentityLink(MemberTls.NONE)))
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("names no other member");
+                .hasMessageContaining("lists no other member");
     }
 
     @Test

@@ -48,7 +48,7 @@ class IdentityLinkTest {
                     .singleElement()
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .asString()
-                    .contains("member n2", "or has TLS between members (raft.tls.cert) and this one has not");
+                    .contains("member n2", "or it uses TLS between members (raft.tls.cert)");
         } finally {
             logger.detachAppender(said);
         }

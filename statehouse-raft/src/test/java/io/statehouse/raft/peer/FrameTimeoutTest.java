@@ -35,7 +35,7 @@ class FrameTimeoutTest {
 
                 assertThatThrownBy(() -> new FrameTimeout(frames, call, STALL).hasNext())
                         .isInstanceOf(StatusRuntimeException.class)
-                        .hasMessageContaining("nothing came");
+                        .hasMessageContaining("nothing was received");
             } finally {
                 channel.shutdownNow();
             }

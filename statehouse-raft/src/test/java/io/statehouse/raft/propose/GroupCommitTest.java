@@ -291,7 +291,7 @@ class GroupCommitTest {
 
         @Override
         public LogException refusal(@Nullable Throwable cause) {
-            return new LogException.Unavailable("the entry was not taken into the log", cause);
+            return new LogException.Unavailable("the entry was not appended to the log", cause);
         }
     }
 }

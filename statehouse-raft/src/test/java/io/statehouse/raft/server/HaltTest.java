@@ -92,7 +92,7 @@ class HaltTest {
 
             await().atMost(LocalCluster.SOON)
                     .untilAsserted(() -> assertThat(cluster.halts())
-                            .containsExactly("n1 ZOMBIE a thread of Ratis has failed: " + events.getName()));
+                            .containsExactly("n1 ZOMBIE a Ratis thread failed: " + events.getName()));
         }
     }
 
@@ -110,7 +110,7 @@ class HaltTest {
 
             await().atMost(LocalCluster.SOON)
                     .untilAsserted(() -> assertThat(cluster.halts())
-                            .anyMatch(halt -> halt.startsWith(follower + " ZOMBIE a thread of Ratis has failed")));
+                            .anyMatch(halt -> halt.startsWith(follower + " ZOMBIE a Ratis thread failed")));
         }
     }
 

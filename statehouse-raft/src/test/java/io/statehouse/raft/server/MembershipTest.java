@@ -119,7 +119,7 @@ class MembershipTest {
                             .isInstanceOf(CompletionException.class)
                             .cause()
                             .isInstanceOf(LogException.ChangeRefused.class)
-                            .hasMessageContaining("1 of the 2 voters after the change do not answer"));
+                            .hasMessageContaining("1 of the 2 voters after the change are not responding"));
 
             cluster.commit(LogCommands.put("t1", "task", "1"));
         }
@@ -144,7 +144,7 @@ class MembershipTest {
                     cluster,
                     leader,
                     new MembershipChange.Add(new Member("n9", "127.0.0.1:9", "127.0.0.1:1")),
-                    "no node answers at 127.0.0.1:9");
+                    "no node responds at 127.0.0.1:9");
         }
     }
 
@@ -201,7 +201,7 @@ class MembershipTest {
                             || !cluster.log(leader).cluster().newcomers().isEmpty());
             assertThat(first).as("the copy takes longer than the look").isNotDone();
             assertRefused(
-                    cluster, leader, new MembershipChange.Remove(lost), "another change of the members is under way");
+                    cluster, leader, new MembershipChange.Remove(lost), "another membership change is in progress");
             var again = cluster.log(leader).change(replace);
 
             first.join();

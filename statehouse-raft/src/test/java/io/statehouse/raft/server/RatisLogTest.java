@@ -159,7 +159,7 @@ class RatisLogTest {
         assertThat(transfer.handle((successor, failure) -> String.valueOf(failure)))
                 .succeedsWithin(LocalCluster.SOON)
                 .asString()
-                .doesNotContain("does not catch up");
+                .doesNotContain("did not catch up");
     }
 
     @Test

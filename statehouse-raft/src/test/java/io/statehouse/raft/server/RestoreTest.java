@@ -148,7 +148,7 @@ class RestoreTest {
         Restore.run(backup, mixed.resolve("n2"), "n2", new RestorePoint.AtCommit(new CommitTs(8)));
 
         assertThatThrownBy(() -> LocalCluster.start(mixed, 2).close())
-                .hasStackTraceContaining("a new cluster begins with the same backup on all founding members");
+                .hasStackTraceContaining("restore the same backup on all founding members");
     }
 
     private Path backupOfPuts() throws IOException {
@@ -171,7 +171,7 @@ class RestoreTest {
 
         assertThatThrownBy(
                         () -> LocalCluster.start(directory.resolve("mixed"), 2).close())
-                .hasStackTraceContaining("a new cluster begins with the same backup on all founding members");
+                .hasStackTraceContaining("restore the same backup on all founding members");
     }
 
     @Test

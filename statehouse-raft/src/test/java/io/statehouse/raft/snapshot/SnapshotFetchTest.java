@@ -70,7 +70,7 @@ class SnapshotFetchTest {
         assertThatThrownBy(() -> new SnapshotFetch(staging, () -> SnapshotFetch.FREE_BYTES_MIN - 1)
                         .receive(List.of(piece("a", FIRST)).iterator()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no room for the snapshot");
+                .hasMessageContaining("not enough disk space for the snapshot");
         assertThat(staging.resolve("a")).doesNotExist();
     }
 

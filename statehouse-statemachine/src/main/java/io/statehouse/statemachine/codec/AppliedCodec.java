@@ -124,11 +124,10 @@ public final class AppliedCodec {
         AppliedRow row = parse(bytes);
         if (row.getFormat() != FORMAT) {
             throw new StoreFailedException(
-                    "the store has format " + row.getFormat() + ", this release knows " + FORMAT);
+                    "the store has format " + row.getFormat() + "; this release supports " + FORMAT);
         }
         if (row.getFeatureLevel() > FeatureLevel.LATEST) {
-            throw new StoreFailedException("the store has feature level " + row.getFeatureLevel()
-                    + ", this release knows " + FeatureLevel.LATEST + "; start a newer one");
+            throw new StoreFailedException("the store has feature level " + row.getFeatureLevel() + "; this release supports " + FeatureLevel.LATEST + "; start a newer release");
         }
         return new Applied(
                 new LogPosition(row.getTerm(), row.getIndex()),

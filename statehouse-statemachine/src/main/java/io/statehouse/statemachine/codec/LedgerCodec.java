@@ -52,7 +52,7 @@ public final class LedgerCodec {
     }
 
     public static KeptReply decode(byte[] bytes) {
-        LedgerRow row = Stored.parse(LedgerRow.parser(), bytes, "a kept reply");
+        LedgerRow row = Stored.parse(LedgerRow.parser(), bytes, "a stored reply");
         Fingerprint fingerprint = Fingerprint.ofBytes(row.getFingerprint().toByteArray());
         return new KeptReply(
                 fingerprint, row.getKeptWallMs(), toReply(row), row.getAborted().getForGood());
@@ -108,7 +108,7 @@ public final class LedgerCodec {
                         row.getNotApplicable().getReason());
             case INVALID ->
                 new Reply.Invalid(row.getInvalid().getField(), row.getInvalid().getReason());
-            case REPLY_NOT_SET -> throw new StoreFailedException("the ledger holds a reply this release does not know");
+            case REPLY_NOT_SET -> throw new StoreFailedException("the ledger contains a reply that this release does not support");
         };
     }
 

@@ -169,7 +169,7 @@ public final class TimelineCodec {
     }
 
     public static Count decodeCount(byte[] bytes) {
-        TimelineCountRow row = Stored.parse(TimelineCountRow.parser(), bytes, "how many timelines there are");
+        TimelineCountRow row = Stored.parse(TimelineCountRow.parser(), bytes, "the timeline count");
         return new Count(row.getLast(), row.getLiving());
     }
 

@@ -146,7 +146,6 @@ public final class RenewedDeadlines {
                 return put;
             }
         }
-        throw new StoreFailedException("version " + head.version() + " of a key is its head and not in commit "
-                + commit.commitTs() + "; this replica must stop");
+        throw new StoreFailedException("the head version " + head.version() + " of a key is not in commit " + commit.commitTs() + "; this replica must stop");
     }
 }

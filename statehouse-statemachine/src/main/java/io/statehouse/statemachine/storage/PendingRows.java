@@ -119,7 +119,7 @@ final class PendingRows {
         @Override
         public Row next() {
             if (rowsThen != size) {
-                throw new ConcurrentModificationException("a unit got rows while it was read in order");
+                throw new ConcurrentModificationException("rows were added to a unit during iteration");
             }
             if (!hasNext()) {
                 throw new NoSuchElementException();

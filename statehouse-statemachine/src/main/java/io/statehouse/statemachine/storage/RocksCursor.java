@@ -87,7 +87,7 @@ final class RocksCursor implements Cursor {
 
     private byte[] requireRow() {
         if (key == null) {
-            throw new IllegalStateException("the cursor stands on no row of " + table);
+            throw new IllegalStateException("the cursor is not positioned on a row of " + table);
         }
         return key;
     }

@@ -130,7 +130,7 @@ final class RocksSettings implements AutoCloseable {
     void requireHealthy() {
         StoreFailedException failure = failures.first;
         if (failure != null) {
-            throw new StoreFailedException("the database failed before; this replica must stop", failure);
+            throw new StoreFailedException("the database failed earlier; this replica must stop", failure);
         }
     }
 

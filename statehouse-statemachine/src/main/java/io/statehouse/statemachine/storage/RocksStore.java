@@ -218,7 +218,7 @@ public final class RocksStore implements Store {
         settings.requireHealthy();
         try {
             if (database().getLongProperty(BACKGROUND_ERRORS) > 0) {
-                throw new StoreFailedException("the database counts errors in the background; this replica must stop");
+                throw new StoreFailedException("the database reports background errors; this replica must stop");
             }
         } catch (RocksDBException e) {
             throw failed("cannot read the background error count of the database", e);

@@ -77,7 +77,7 @@ public final class TreeStore implements Store, Snapshot {
 
     @Override
     public void checkpoint(Path directory) {
-        throw new UnsupportedOperationException("a store in memory has no files to copy to " + directory);
+        throw new UnsupportedOperationException("an in-memory store has no files to copy to " + directory);
     }
 
     /** Memory has no files. */
@@ -154,7 +154,7 @@ public final class TreeStore implements Store, Snapshot {
 
         private Map.Entry<byte[], byte[]> row() {
             if (current == null) {
-                throw new IllegalStateException("the cursor stands on no row");
+                throw new IllegalStateException("the cursor is not positioned on a row");
             }
             return current;
         }

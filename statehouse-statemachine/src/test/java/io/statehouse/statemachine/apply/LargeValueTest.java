@@ -265,7 +265,7 @@ class LargeValueTest extends LargeValueSession {
         byte[] place = new PartCodec.Place(NAMESPACE, PartId.of(bytes(TWO))).ofContent();
 
         change(unit -> unit.put(Table.READERS, place, bytes(ONE)));
-        assertThat(verdict().reason()).isEqualTo("a part of a large value is not what its hash says");
+        assertThat(verdict().reason()).isEqualTo("a part of a large value is inconsistent with its hash");
         change(unit -> unit.delete(Table.READERS, place));
         assertThat(verdict().reason()).isEqualTo("a part of a large value is missing");
         assertThat(verdict().firstBad()).isEqualTo(new CommitTs(2));

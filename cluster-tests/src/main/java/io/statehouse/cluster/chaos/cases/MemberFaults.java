@@ -102,7 +102,7 @@ final class MemberFaults {
                 ask(
                         scene,
                         "add a node where nobody answers",
-                        "no node answers at " + NOWHERE,
+                        "no node responds at " + NOWHERE,
                         operator -> operator.addMember(new NewMember("n9", NOWHERE, NOWHERE)));
                 ask(
                         scene,

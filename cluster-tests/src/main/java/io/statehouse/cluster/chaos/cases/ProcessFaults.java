@@ -30,7 +30,7 @@ final class ProcessFaults {
     static final Acceptance LOG_TIME_IS_TRUE = Demands.saw(LOG_TIME, TRUE);
 
     private static final long LATENESS_MILLIS_MAX = 10_000;
-    private static final String CLOCK_IS_FAR = "this clock is far";
+    private static final String CLOCK_IS_FAR = "this node's clock differs";
     private static final int FLICKERS_MIN = 3;
 
     private ProcessFaults() {}
