@@ -128,7 +128,7 @@ class ClientFailoverTest {
                 ClientOptions.of(closedAddress() + "," + closedAddress()).callTimeout(Duration.ofMillis(800)))) {
             assertThatThrownBy(() -> client.put("ada", "task", VALUE))
                     .isInstanceOf(StatehouseException.Unavailable.class)
-                    .hasMessageContaining("no answer within 800 ms");
+                    .hasMessageContaining("no response within 800 ms");
         }
     }
 

@@ -13,7 +13,7 @@ public record BuildInfo(String version, String gitSha) {
         Properties properties = new Properties();
         try (InputStream stream = BuildInfo.class.getResourceAsStream(RESOURCE)) {
             if (stream == null) {
-                throw new IllegalStateException("this jar has no " + RESOURCE);
+                throw new IllegalStateException(RESOURCE + " is missing from the jar");
             }
             properties.load(stream);
         } catch (IOException e) {

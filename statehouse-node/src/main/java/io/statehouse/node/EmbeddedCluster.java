@@ -92,7 +92,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      */
     public void start(int node) {
         if (nodes[index(node)] != null) {
-            throw new IllegalStateException("node " + node + " runs already");
+            throw new IllegalStateException("node " + node + " is already running");
         }
         Map<Setting, String> settings = new EnumMap<>(Setting.class);
         settings.put(Setting.NODE_ID, id(node));
@@ -113,7 +113,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public void stop(int node) {
         EmbeddedStatehouse running = nodes[index(node)];
         if (running == null) {
-            throw new IllegalStateException("node " + node + " does not run");
+            throw new IllegalStateException("node " + node + " is not running");
         }
         nodes[index(node)] = null;
         running.close();
@@ -126,7 +126,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      */
     public int leader() {
         int[] found = {0};
-        EmbeddedStatehouse.await("no node of the embedded cluster leads", () -> {
+        EmbeddedStatehouse.await("the embedded cluster has no leader", () -> {
             found[0] = leaderNow();
             return found[0] != 0;
         });

@@ -46,15 +46,13 @@ final class OfflineWork {
 
     private ExitCode salvage(OfflineCommand.Salvage wish) {
         Salvage.Saved saved = Salvage.run(wish.dataDirectory(), wish.backup());
-        say("Saved what " + saved.nodeId() + " holds up to commit_ts " + saved.at() + " into " + wish.backup()
-                + "; its log ends at " + text(saved.last()));
+        say("Saved the state of " + saved.nodeId() + " up to commit_ts " + saved.at() + " into " + wish.backup() + "; its log ends at " + text(saved.last()));
         say("Restore every founding member of a new cluster from it: statehoused restore");
         return ExitCode.OK;
     }
 
     private ExitCode repairLog(OfflineCommand.RepairLog wish) {
-        say("The log in " + wish.dataDirectory() + " is whole and ends at "
-                + text(Salvage.repairLog(wish.dataDirectory())));
+        say("The log in " + wish.dataDirectory() + " is intact and ends at " + text(Salvage.repairLog(wish.dataDirectory())));
         return ExitCode.OK;
     }
 
@@ -72,7 +70,7 @@ final class OfflineWork {
             return ExitCode.AUDIT_DAMAGED;
         } catch (IOException e) {
             throw new StartRefusedException(
-                    ExitCode.STORAGE_FAILED, "cannot read the audit in " + wish.audit() + ": " + FileProblem.of(e));
+                    ExitCode.STORAGE_FAILED, "cannot read the audit log in " + wish.audit() + ": " + FileProblem.of(e));
         }
     }
 

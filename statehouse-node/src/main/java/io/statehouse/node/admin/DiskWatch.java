@@ -83,8 +83,7 @@ public final class DiskWatch implements AutoCloseable {
         if (space.totalBytes() > 0 && space.freeBytes() < RaftOptions.FREE_BYTES_MIN) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
-                    "only " + space.freeBytes() + " bytes of the disk are free; free space, or delete " + Ballast.NAME
-                            + " in the data directory for the time being, and start again",
+                    "only " + space.freeBytes() + " bytes of the disk are free; free space, or temporarily delete " + Ballast.NAME + " in the data directory, and restart",
                     null);
         } else if (gauge.isFull()) {
             handOverIfLeading();
@@ -127,7 +126,7 @@ public final class DiskWatch implements AutoCloseable {
                 Ballast.take(directory);
             }
         } catch (IOException e) {
-            LOG.warn("cannot keep space in {} for a disk that is full", directory.resolve(Ballast.NAME), e);
+            LOG.warn("cannot reserve emergency disk space in {}", directory.resolve(Ballast.NAME), e);
         }
     }
 

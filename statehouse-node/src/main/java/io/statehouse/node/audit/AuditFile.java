@@ -109,9 +109,7 @@ public final class AuditFile implements AutoCloseable {
             AuditChain.Line begun = AuditChain.parse(head);
             AuditChain.Line ended = AuditChain.parse(last);
             if (begun == null || ended == null) {
-                throw new IOException("the first or the last line of " + file
-                        + " is not an audit line, so the hash chain cannot continue; look at it"
-                        + " with statehoused verify-audit, move the directory away and start again");
+                throw new IOException("the first or the last line of " + file + " is not an audit line, so the hash chain cannot continue; inspect it with statehoused" + " verify-audit, then move the directory away and restart");
             }
             return new End(file, begun.number() + 1, ended, reader.wholeBytes());
         }
@@ -158,7 +156,7 @@ public final class AuditFile implements AutoCloseable {
 
     private void requireKnownEnd() throws IOException {
         if (isLost) {
-            throw new IOException("the disk has failed before; repair it and start the node again");
+            throw new IOException("the disk failed earlier; repair it and restart the node");
         }
     }
 
@@ -173,7 +171,7 @@ public final class AuditFile implements AutoCloseable {
     }
 
     private UncheckedIOException failed(String what, IOException failure) {
-        return new UncheckedIOException("cannot " + what + " the audit in " + place.directory(), failure);
+        return new UncheckedIOException("cannot " + what + " the audit log in " + place.directory(), failure);
     }
 
     private void rotate() throws IOException {

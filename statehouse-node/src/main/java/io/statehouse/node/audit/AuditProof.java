@@ -59,11 +59,10 @@ public final class AuditProof {
             found.add(proof.stream(String.valueOf(path.getFileName()), List.of(path)));
         }
         if (found.isEmpty()) {
-            throw new BrokenException(path + " holds no audit");
+            throw new BrokenException(path + " contains no audit log");
         }
         if (wanted != null && !proof.isWantedSeen) {
-            throw new BrokenException("no line in " + path + " has the chain " + wanted
-                    + ": lines were cut off, rotated away, or written anew");
+            throw new BrokenException("no line in " + path + " has the chain hash " + wanted + ": lines were truncated, rotated out or rewritten");
         }
         return found;
     }
@@ -98,8 +97,7 @@ public final class AuditProof {
             throw broken(
                     file,
                     1,
-                    "goes on after line number " + head.number() + ", but the file before ends with number "
-                            + before.number() + " or another chain: something between them is missing or was changed");
+                    "continues after line number " + head.number() + ", but the previous file ends with number " + before.number() + " or a different chain hash: lines between them are missing or were changed");
         }
         return head;
     }
@@ -122,7 +120,7 @@ public final class AuditProof {
                                 + " was expected: lines are missing, or it was changed");
             }
             if (!line.isBoundTo(last.chain())) {
-                throw broken(file, place, "is not bound to the line before: one of the two was changed");
+                throw broken(file, place, "does not chain to the previous line: one of the two was changed");
             }
             isWantedSeen |= line.chain().equals(wanted);
             last = line;
@@ -131,8 +129,7 @@ public final class AuditProof {
             throw broken(
                     file,
                     place + 1,
-                    "lacks its end: it is being written just now, was cut short by a crash, which the node's next start mends,"
-                            + " or was changed");
+                    "is incomplete: it is still being written, was truncated by a crash (the next start" + " repairs this), or was changed");
         }
         return last;
     }

@@ -37,7 +37,7 @@ public final class AuditWriter implements AutoCloseable {
         try {
             thread.execute(this::writeWaiting);
         } catch (RejectedExecutionException e) {
-            line.place.completeExceptionally(new UncheckedIOException(new IOException("the audit is closed", e)));
+            line.place.completeExceptionally(new UncheckedIOException(new IOException("the audit log is closed", e)));
         }
         return line.place;
     }

@@ -16,12 +16,10 @@ public final class Addresses {
 
     static HostPort parse(String name, String text) {
         if (text.indexOf(',') >= 0) {
-            throw new ConfigException(name + " is one HOST:PORT, not a list: " + text
-                    + "; the list of nodes that clients call is STATEHOUSE_ADDRESS");
+            throw new ConfigException(name + " must be one HOST:PORT, not a list: " + text + "; STATEHOUSE_ADDRESS lists the nodes that clients connect to");
         }
         if (PORT_ALONE.matcher(text).matches()) {
-            throw new ConfigException(name + " names no host: " + text + "; write 0.0.0.0"
-                    + text.substring(text.indexOf(':')) + " to listen on all addresses of this machine");
+            throw new ConfigException(name + " has no host: " + text + "; use 0.0.0.0" + text.substring(text.indexOf(':')) + " to listen on all addresses of this machine");
         }
         try {
             return HostPort.parse(text);
@@ -35,8 +33,7 @@ public final class Addresses {
         HostPort address = parse(name, text);
         if (!HOST_NAME.matcher(address.host()).matches()) {
             throw new ConfigException(
-                    name + ": " + address.host()
-                            + " is not a host name: it may have letters, digits, - and . only; rename the host or use its IP address");
+                    name + ": " + address.host() + " is not a host name: only letters, digits, - and . are allowed; rename the host or use" + " its IP address");
         }
         return address;
     }

@@ -40,10 +40,10 @@ public record NodeReducers(List<Path> jars, Duration timeMax, int snapshotEvents
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
             files.forEach(jars::add);
         } catch (IOException | DirectoryIteratorException e) {
-            throw new ConfigException(setting + " is no directory that can be read: " + FileProblem.of(e));
+            throw new ConfigException(setting + " is not a readable directory: " + FileProblem.of(e));
         }
         if (jars.size() > JARS_MAX) {
-            throw new ConfigException(setting + " holds " + jars.size() + " jars; at most " + JARS_MAX);
+            throw new ConfigException(setting + " contains " + jars.size() + " jars; the limit is " + JARS_MAX);
         }
         Collections.sort(jars);
         return jars;

@@ -134,7 +134,7 @@ final class OfflineFlags {
         @Nullable Long commit = result.matchedOptionValue(TO_COMMIT_TS, null);
         @Nullable String time = result.matchedOptionValue(TO_TIME, null);
         if (commit != null && time != null) {
-            throw new ConfigException("say " + TO_COMMIT_TS + " or " + TO_TIME + ", not both");
+            throw new ConfigException("specify " + TO_COMMIT_TS + " or " + TO_TIME + ", not both");
         }
         if (time != null) {
             return new RestorePoint.AtTime(wallMillis(time));
@@ -159,7 +159,7 @@ final class OfflineFlags {
             throw new ConfigException(TO_TIME + ": " + e.getMessage());
         } catch (DateTimeException e) {
             throw new ConfigException(
-                    TO_TIME + ": '" + time + "' is no time with its zone, such as 2026-11-21T10:15:30Z");
+                    TO_TIME + ": '" + time + "' is not a time with a zone, such as 2026-11-21T10:15:30Z");
         }
     }
 }

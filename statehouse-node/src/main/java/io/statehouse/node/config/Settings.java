@@ -109,7 +109,7 @@ public final class Settings {
     private List<String> blankSwitches() {
         return values.keySet().stream()
                 .filter(setting -> setting.isSwitch() && text(setting).isEmpty())
-                .map(setting -> name(setting) + " is blank, which means false; say true to turn it on")
+                .map(setting -> name(setting) + " is blank, which means false; set it to true to turn it on")
                 .toList();
     }
 
@@ -119,7 +119,7 @@ public final class Settings {
             public synchronized @Nullable Object put(Object key, Object value) {
                 Object before = super.put(key, value);
                 if (before != null) {
-                    warnings.add(key + " stands more than once in " + file + "; the last one counts");
+                    warnings.add(key + " appears more than once in " + file + "; the last value is used");
                 }
                 return before;
             }
@@ -160,7 +160,7 @@ public final class Settings {
         String value = Quotes.without(text);
         if (!setting.isSecret() && COMMENT.matcher(value).find()) {
             throw new ConfigException(
-                    setting.key() + " (" + origin + ") is '" + value + "'; a comment must stand on a line of its own");
+                    setting.key() + " (" + origin + ") is '" + value + "'; a comment must be on its own line");
         }
         return new Given(value, origin);
     }
@@ -185,8 +185,7 @@ public final class Settings {
     private static List<String> blankEnvs(Map<String, String> environment, Setting setting, Given instead) {
         return setting.envs().stream()
                 .filter(environment::containsKey)
-                .map(env -> "environment variable " + env + " is blank and ignored; " + setting.key() + " is as the "
-                        + instead.origin() + " says")
+                .map(env -> "environment variable " + env + " is blank and ignored; " + setting.key() + " is taken from the " + instead.origin())
                 .toList();
     }
 
@@ -221,7 +220,7 @@ public final class Settings {
     /** A blank one would be wherever the process was started. */
     Path directory(Setting setting) {
         if (text(setting).isEmpty()) {
-            throw new ConfigException(name(setting) + " is blank; name a directory, such as ./data");
+            throw new ConfigException(name(setting) + " is blank; specify a directory, such as ./data");
         }
         return path(setting);
     }
@@ -231,8 +230,7 @@ public final class Settings {
             return TypedPath.of(text(setting));
         } catch (InvalidPathException e) {
             throw new ConfigException(
-                    name(setting) + " has characters that the locale of this process cannot encode in a path: "
-                            + text(setting) + "; set one of UTF-8: LC_ALL=C.UTF-8");
+                    name(setting) + " has characters that the locale of this process cannot encode in a path: " + text(setting) + "; use a UTF-8 locale: LC_ALL=C.UTF-8");
         } catch (IllegalArgumentException e) {
             throw new ConfigException(name(setting) + ": " + e.getMessage());
         }

@@ -59,7 +59,7 @@ public record SpanTarget(URI endpoint, Sampling sampling, Map<String, String> re
         URI endpoint = httpUrl(text);
         if (endpoint == null && !text.isEmpty()) {
             throw new ConfigException(
-                    settings.name(Setting.OTEL_ENDPOINT) + " is not like http://collector:4318/v1/traces: " + text);
+                    settings.name(Setting.OTEL_ENDPOINT) + " is not a URL such as http://collector:4318/v1/traces: " + text);
         }
         return endpoint;
     }

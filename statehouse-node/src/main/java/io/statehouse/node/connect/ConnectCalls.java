@@ -125,8 +125,7 @@ public final class ConnectCalls implements AutoCloseable {
             throw new HttpRefusal(
                     HttpStatus.NOT_FOUND_404,
                     Status.Code.UNIMPLEMENTED,
-                    "there is no call " + path + "; did you mean " + Spelling.nearest(path, methods.keySet().stream())
-                            + "?");
+                    "unknown method " + path + "; did you mean " + Spelling.nearest(path, methods.keySet().stream()) + "?");
         }
         return method;
     }
@@ -139,14 +138,13 @@ public final class ConnectCalls implements AutoCloseable {
             throw new HttpRefusal(
                     HttpStatus.METHOD_NOT_ALLOWED_405,
                     Status.Code.UNKNOWN,
-                    method.getBareMethodName() + " is called by POST" + (mayGet ? " or GET" : "") + ", not by " + used);
+                    method.getBareMethodName() + " requires POST" + (mayGet ? " or GET" : "") + ", not " + used);
         }
         if (method.getType() != MethodType.UNARY && method.getType() != MethodType.SERVER_STREAMING) {
             throw new HttpRefusal(
                     HttpStatus.HTTP_VERSION_NOT_SUPPORTED_505,
                     Status.Code.UNIMPLEMENTED,
-                    method.getBareMethodName() + " takes a stream of requests, which HTTP/1.1 cannot carry beside its"
-                            + " answers; call it by gRPC");
+                    method.getBareMethodName() + " is a bidirectional stream, which HTTP/1.1 does not support; use gRPC");
         }
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A call that came over HTTP, as the services of gRPC and their interceptors know it. */
 final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
-    private static final String LATE = "the call has not ended within its Connect-Timeout-Ms";
+    private static final String LATE = "the call did not finish within its Connect-Timeout-Ms";
 
     private final ServerMethodDefinition<Q, R> served;
     private final Answer answer;

@@ -106,7 +106,7 @@ record JsonToMessage(JsonForm form) {
             }
         }
         String known = type.getFields().isEmpty()
-                ? "it has none"
+                ? "it has no fields"
                 : "did you mean "
                         + Spelling.nearest(name, type.getFields().stream().map(FieldDescriptor::getJsonName)) + "?";
         throw new Misfit(name, type.getName() + " has no such field; " + known);
@@ -150,7 +150,7 @@ record JsonToMessage(JsonForm form) {
         OneofDescriptor choice = field.getRealContainingOneof();
         if (choice != null && builder.hasOneof(choice)) {
             FieldDescriptor other = builder.getOneofFieldDescriptor(choice);
-            throw new Misfit("", "excludes " + other.getJsonName() + ", which is given too");
+            throw new Misfit("", "cannot be combined with " + other.getJsonName());
         }
         if (field.isMapField()) {
             entries(builder, field, object(node));
@@ -253,7 +253,7 @@ record JsonToMessage(JsonForm form) {
         if (!(node instanceof JsonString string)) {
             throw expected(
                     JsonForm.holdsJson(field)
-                            ? "base64 of JSON text (or leave out Connect-Protocol-Version, and write JSON as it is)"
+                            ? "base64 of JSON text (or omit Connect-Protocol-Version and send plain JSON)"
                             : "base64",
                     node);
         }
@@ -283,7 +283,7 @@ record JsonToMessage(JsonForm form) {
             throw expected("a string", node);
         }
         if (LoneSurrogates.areIn(string.value())) {
-            throw new Misfit("", "contains a lone surrogate, which only JSON values may");
+            throw new Misfit("", "contains a lone surrogate, which is allowed only in JSON values");
         }
         return string.value();
     }

@@ -60,8 +60,7 @@ public record McpCalls(ConnectCalls calls) {
             throw new HttpRefusal(
                     HttpStatus.METHOD_NOT_ALLOWED_405,
                     Status.Code.UNIMPLEMENTED,
-                    "messages of MCP are sent by POST; a GET goes on with a stream that was broken, and names its last"
-                            + " event by " + LAST_EVENT_ID);
+                    "send MCP messages with POST; GET only resumes an interrupted stream, and requires " + LAST_EVENT_ID);
         }
         RequestHead head = RequestHead.post(request, false);
         if (!head.isJson()) {

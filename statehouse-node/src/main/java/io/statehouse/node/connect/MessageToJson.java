@@ -61,7 +61,7 @@ final class MessageToJson {
                     .omittingInsignificantWhitespace()
                     .print(message);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a message that has no form in JSON", e);
+            throw new IllegalStateException("the message cannot be represented in JSON", e);
         }
     }
 

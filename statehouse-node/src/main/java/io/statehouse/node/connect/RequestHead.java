@@ -67,9 +67,7 @@ record RequestHead(
             return contentType.substring(UNARY.length());
         }
         String wanted = isEnveloped
-                ? "this call answers with a stream: send application/connect+json or application/connect+proto, and the"
-                        + " request in an envelope of the Connect protocol; or application/json without"
-                        + " Connect-Protocol-Version, and the answer is lines of JSON"
+                ? "this method returns a stream: send application/connect+json or application/connect+proto" + " with the request in a Connect envelope, or send application/json without" + " Connect-Protocol-Version to receive JSON Lines"
                 : "send application/json, or application/proto for a binary message";
         throw new HttpRefusal(
                 HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
@@ -86,7 +84,7 @@ record RequestHead(
             throw new HttpRefusal(
                     HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
                     Status.Code.UNKNOWN,
-                    "encoding is " + type + "; json and proto are understood");
+                    "unsupported encoding " + type + "; use json or proto");
         }
         String version = query.getValue("connect");
         String compression = or(query.getValue("compression"), IDENTITY);
@@ -110,7 +108,7 @@ record RequestHead(
             throw new HttpRefusal(
                     HttpStatus.BAD_REQUEST_400,
                     Status.Code.INVALID_ARGUMENT,
-                    "message is not URL-safe base64, as base64=1 says: " + e.getMessage());
+                    "base64=1 is set, but message is not URL-safe base64: " + e.getMessage());
         }
     }
 
@@ -122,11 +120,11 @@ record RequestHead(
     Status problem() {
         if (!compression.equals(IDENTITY) && !isCompressed()) {
             return Status.UNIMPLEMENTED.withDescription(
-                    "compression " + compression + " is not understood; gzip and identity are");
+                    "unsupported compression " + compression + "; use gzip or identity");
         }
         if (version != null && !version.equals("1")) {
             return Status.INVALID_ARGUMENT.withDescription(
-                    "version " + version + " of the Connect protocol is not spoken; 1 is");
+                    "unsupported Connect protocol version " + version + "; use 1");
         }
         if (timeout != null && !TIMEOUT.matcher(timeout).matches()) {
             return Status.INVALID_ARGUMENT.withDescription(

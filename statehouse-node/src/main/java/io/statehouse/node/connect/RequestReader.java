@@ -148,11 +148,11 @@ final class RequestReader implements Runnable {
         ByteBuffer rest = ByteBuffer.wrap(received);
         if (received.length == 0) {
             throw Status.UNIMPLEMENTED
-                    .withDescription("this call takes one request, and none came")
+                    .withDescription("this method takes one request, but none was sent")
                     .asRuntimeException();
         }
         if (received.length < Envelopes.PREFIX_BYTES) {
-            throw Refusals.invalid("request", "the envelope ends early");
+            throw Refusals.invalid("request", "the envelope is truncated");
         }
         int flags = rest.get();
         long length = Integer.toUnsignedLong(rest.getInt());
@@ -161,17 +161,17 @@ final class RequestReader implements Runnable {
         }
         if (length > rest.remaining()) {
             throw Refusals.invalid(
-                    "request", "the envelope says " + length + " bytes, and " + rest.remaining() + " came");
+                    "request", "the envelope declares " + length + " bytes, but " + rest.remaining() + " were received");
         }
         if (length < rest.remaining()) {
             throw Status.UNIMPLEMENTED
-                    .withDescription("this call takes one request, and more came")
+                    .withDescription("this method takes one request, but several were sent")
                     .asRuntimeException();
         }
         boolean isCompressed = (flags & Envelopes.COMPRESSED) != 0;
         if (isCompressed && !form.isCompressed()) {
             throw Status.INTERNAL
-                    .withDescription("the request is compressed, and Connect-Content-Encoding does not say how")
+                    .withDescription("the request is compressed, but Connect-Content-Encoding does not name the compression")
                     .asRuntimeException();
         }
         byte[] message = new byte[rest.remaining()];

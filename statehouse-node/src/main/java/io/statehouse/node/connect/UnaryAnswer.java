@@ -46,7 +46,7 @@ final class UnaryAnswer extends Answer {
             }
         } else {
             ConnectError error =
-                    ConnectError.of(status.isOk() ? Status.INTERNAL.withDescription("no answer") : status, trailers);
+                    ConnectError.of(status.isOk() ? Status.INTERNAL.withDescription("no response") : status, trailers);
             exchange.head(error.httpStatus(), "application/json", all);
             answer = error.line();
         }

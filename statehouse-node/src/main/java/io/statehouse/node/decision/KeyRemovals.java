@@ -63,12 +63,12 @@ public final class KeyRemovals {
         } catch (TimeoutException e) {
             removal.cancel(false);
         } catch (CancellationException e) {
-            throw Refusals.notReady("the caller has ended the call");
+            throw Refusals.notReady("the caller cancelled the call");
         } catch (ExecutionException e) {
             throw Refusals.of(e.getCause() == null ? e : e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Refusals.notReady("this node stops");
+            throw Refusals.notReady("this node is stopping");
         }
     }
 

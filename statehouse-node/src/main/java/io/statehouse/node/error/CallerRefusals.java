@@ -12,9 +12,7 @@ public final class CallerRefusals {
     public static ServiceException beyondShare(String limit, long max, String caller, long holds) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                caller + " holds " + holds + " of " + limit + " " + max
-                        + " on this node, which is all that one caller may while the rest is kept for others; end"
-                        + " some, or try later",
+                caller + " holds " + holds + " of " + limit + " " + max + " on this node, which is the fair share of one caller; release some, or retry later",
                 Refusals.with(Refusals.reached(limit, max, holds), "caller", caller));
     }
 
@@ -22,18 +20,14 @@ public final class CallerRefusals {
         String caller = full.caller().isEmpty() ? "the caller" : full.caller();
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "commits of " + caller + " that wait at the leader would take " + full.callerBytes() + " of the "
-                        + full.bytesMax() + " bytes of its queue (" + limit
-                        + "), more than one caller may while the rest is kept for others; nothing was applied, wait for"
-                        + " answers to earlier commits before sending more",
+                "the queued commits of " + caller + " would take " + full.callerBytes() + " of the " + full.bytesMax() + " bytes of the leader's queue (" + limit + "), which exceeds the fair share of one caller; nothing was applied, wait for earlier" + " commits to finish before sending more",
                 Refusals.with(Refusals.reached(limit, full.bytesMax(), full.callerBytes()), "caller", caller));
     }
 
     public static ServiceException tokens(long own, long all, long max) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "there are " + all + " of " + max + " tokens in the cluster (tokensMax), " + own
-                        + " of them for the caller's namespaces alone; the rest is kept for others: revoke some",
+                "the cluster has " + all + " of at most " + max + " tokens (tokensMax), " + own + " of them for the caller's namespaces; the rest is reserved for others: revoke unused tokens",
                 Refusals.limit("tokensMax", max, own));
     }
 
@@ -41,17 +35,14 @@ public final class CallerRefusals {
     public static ServiceException notBegun(Duration waited) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the call waited " + waited.toMillis()
-                        + " ms (call.timeout.ms) behind others; nothing was applied, ask again later",
+                "the call was queued for " + waited.toMillis() + " ms (call.timeout.ms); nothing was applied, retry later",
                 Map.of("limit", "callTimeout", "retry_after_ms", Refusals.RETRY_AFTER_MILLIS));
     }
 
     static ServiceException beyondShareOfParts(long max, long own) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                own + " parts of large values would wait for commits of this caller, or of this namespace, which is"
-                        + " more than its share of the " + max + " that the cluster keeps (" + Limits.UPLOADED_PARTS
-                        + "); commit what was sent, or try later",
+                "this caller or namespace would have " + own + " uncommitted parts of large values, which exceeds its share of the cluster's " + max + " (" + Limits.UPLOADED_PARTS + "); commit the uploaded values, or retry later",
                 Refusals.reached(Limits.UPLOADED_PARTS, max, own));
     }
 
@@ -59,7 +50,7 @@ public final class CallerRefusals {
     public static ServiceException noRequest(String reason) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                reason + "; nothing was applied, send the request with the call",
+                reason + "; nothing was applied, send the request right after starting the call",
                 Map.of("limit", "callTimeout", "retry_after_ms", Refusals.RETRY_AFTER_MILLIS));
     }
 }

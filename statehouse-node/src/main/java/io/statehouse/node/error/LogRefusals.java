@@ -41,8 +41,7 @@ public final class LogRefusals {
         }
         return new ServiceException(
                 ErrorKind.NOT_LEADER,
-                "this node does not lead; the leader is " + leader.id() + " at " + leader.apiAddress()
-                        + "; nothing was applied",
+                "this node is not the leader; the leader is " + leader.id() + " at " + leader.apiAddress() + "; nothing was applied",
                 Map.of(
                         "leader_id", leader.id(),
                         "leader_address", leader.apiAddress(),

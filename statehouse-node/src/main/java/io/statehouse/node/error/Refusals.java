@@ -48,7 +48,7 @@ public final class Refusals {
     public static ServiceException overloaded(String limit, long max, long actual) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                limit + " is " + max + " on this node, and it is reached; try later",
+                limit + " is " + max + " on this node, and has been reached; retry later",
                 reached(limit, max, actual));
     }
 
@@ -56,8 +56,7 @@ public final class Refusals {
     public static ServiceException storageFull(long freeBytes, long reserveBytes) {
         return new ServiceException(
                 ErrorKind.STORAGE_FULL,
-                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes
-                        + " that are kept for deletes (disk.reserve.bytes); nothing was applied",
+                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes + " reserved for deletes (disk.reserve.bytes); nothing was applied",
                 with(limit("diskReserveBytes", reserveBytes, freeBytes), "retry_after_ms", STORAGE_RETRY_AFTER_MILLIS));
     }
 
@@ -90,7 +89,7 @@ public final class Refusals {
     public static ServiceException tooSlow(CommitTs resume, long stallMillis) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the reader took nothing for " + stallMillis + " ms (watchStallMax); resume at commit_ts " + resume,
+                "the client read nothing for " + stallMillis + " ms (watchStallMax); resume at commit_ts " + resume,
                 Map.of("limit", "watchStallMax", "resume_ts", resume.toString(), "retry_after_ms", RETRY_AFTER_MILLIS));
     }
 
@@ -98,7 +97,7 @@ public final class Refusals {
     public static ServiceException tooSlow(long stallMillis, String lost) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the reader took nothing for " + stallMillis + " ms (watchStallMax); " + lost,
+                "the client read nothing for " + stallMillis + " ms (watchStallMax); " + lost,
                 Map.of("limit", "watchStallMax", "retry_after_ms", RETRY_AFTER_MILLIS));
     }
 
@@ -113,13 +112,13 @@ public final class Refusals {
     public static ServiceException unfinished(String reason) {
         return new ServiceException(
                 ErrorKind.NOT_READY,
-                reason + "; the change may go on, ask for it again",
+                reason + "; the change may still be in progress, repeat the request",
                 Map.of("retry_after_ms", RETRY_AFTER_MILLIS));
     }
 
     public static ServiceException outcomeUnknown(String reason) {
         return new ServiceException(
-                ErrorKind.OUTCOME_UNKNOWN, reason + "; ask for the transaction id to learn the outcome", Map.of());
+                ErrorKind.OUTCOME_UNKNOWN, reason + "; look up the transaction id to learn the outcome", Map.of());
     }
 
     /** The same refusal with the id to ask for, where the outcome is unknown and no id is named yet. */
@@ -136,8 +135,7 @@ public final class Refusals {
     public static ServiceException unauthenticated() {
         return new ServiceException(
                 ErrorKind.UNAUTHENTICATED,
-                "this cluster asks for a token: authorization: Bearer sh1.NAME.SECRET; the one shown, if any, is not"
-                        + " known",
+                "the token is missing or invalid; this cluster requires the header authorization: Bearer" + " sh1.NAME.SECRET",
                 Map.of());
     }
 
@@ -154,7 +152,7 @@ public final class Refusals {
     public static ServiceException unaudited(UncheckedIOException failure) {
         return new ServiceException(
                 ErrorKind.STORAGE_ERROR,
-                "the audit cannot be written on this node, so nothing was done; repair its disk, or ask another node",
+                "the audit log cannot be written on this node, so nothing was done; repair its disk, or" + " use another node",
                 Map.of(),
                 failure);
     }
@@ -162,15 +160,14 @@ public final class Refusals {
     public static ServiceException future(CommitTs asked, CommitTs latest) {
         return new ServiceException(
                 ErrorKind.FUTURE_POINT,
-                "commit_ts " + asked + " has not happened; the latest is " + latest,
+                "commit_ts " + asked + " is in the future; the latest is " + latest,
                 Map.of("latest_commit_ts", latest.toString()));
     }
 
     private static ServiceException of(CompactedException failure) {
         return new ServiceException(
                 ErrorKind.COMPACTED,
-                "namespace " + failure.namespace() + " keeps its past since commit_ts " + failure.oldest()
-                        + "; the requested commit is older",
+                "namespace " + failure.namespace() + " retains history since commit_ts " + failure.oldest() + "; the requested commit is older",
                 Map.of(
                         "namespace",
                         failure.namespace(),
@@ -188,10 +185,7 @@ public final class Refusals {
     public static ServiceException mergeTooLarge(String limit, long max, long actual) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "the merge takes " + actual + ", and " + limit + " is " + max
-                        + "; nothing was applied. Merge one agent after the other. If one alone is too much, commit some of"
-                        + " the keys to the parent yourself: what both hold alike is not merged. A list that you copied must"
-                        + " then be decided as ours, or its items are appended twice",
+                "the merge needs " + actual + ", but " + limit + " is " + max + "; nothing was applied. Merge one agent at a time. If a single agent is too large, first" + " commit some of its keys to the parent yourself; equal values are not merged. Resolve a" + " list that you copied this way as ours, or its items are appended twice",
                 limit(limit, max, actual));
     }
 
@@ -213,9 +207,7 @@ public final class Refusals {
     public static ServiceException fenced(String resource) {
         return new ServiceException(
                 ErrorKind.FENCED,
-                "the lease on " + resource
-                        + " is not the caller's any more: another has taken it, or its time is over; nothing was"
-                        + " applied",
+                "lease on " + resource + " lost: it expired or was taken over; nothing was applied",
                 Map.of("resource", resource));
     }
 
@@ -225,7 +217,7 @@ public final class Refusals {
             case Reply.Committed committed -> TransactionRefusals.alreadyCommitted(id, committed.commitTs());
             case Reply.Conflict conflict -> conflict(conflict);
             case Reply.NotApplicable edit -> notApplicable(edit);
-            case Reply.Done done -> throw new IllegalArgumentException("no caller asked for this reply: " + done);
+            case Reply.Done done -> throw new IllegalArgumentException("unexpected reply: " + done);
             // A policy was set under the id, so it cannot be a transaction's.
             case Reply.RetentionSet set -> TransactionRefusals.reused(id);
             case Reply.TokensChanged changed -> TransactionRefusals.reused(id);
@@ -237,12 +229,7 @@ public final class Refusals {
             case Reply.IdExpired expired ->
                 TransactionRefusals.of(
                         ErrorKind.TXN_ID_EXPIRED,
-                        "the transaction id is too old: by the clock of the client it was made at "
-                                + Instant.ofEpochMilli(expired.madeAtMillis())
-                                + ", and ids are remembered since "
-                                + Instant.ofEpochMilli(expired.oldestAcceptedMillis())
-                                + "; nothing was applied. If the id is new, set the clock of the client, or compare"
-                                + " those of the nodes (statehousectl doctor)",
+                        "the transaction id is too old: by the client's clock it was created at " + Instant.ofEpochMilli(expired.madeAtMillis()) + ", and the oldest accepted time is " + Instant.ofEpochMilli(expired.oldestAcceptedMillis()) + "; nothing was applied. If the id is new, correct the client's clock, or check the nodes'" + " clocks (statehousectl doctor)",
                         id);
         };
     }
@@ -269,16 +256,14 @@ public final class Refusals {
         String what = exceeded.limit().equals(Limits.BYTES_QUOTA) ? " bytes" : " agents";
         return new ServiceException(
                 ErrorKind.QUOTA_EXCEEDED,
-                whose + " would have " + exceeded.actual() + what + "; its quota allows " + exceeded.max() + " ("
-                        + exceeded.limit() + "): delete, or have it raised",
+                whose + " would have " + exceeded.actual() + what + "; its quota allows " + exceeded.max() + " (" + exceeded.limit() + "): delete data, or raise the quota",
                 details);
     }
 
     public static ServiceException tooMany(String namespace, long max, long retryAfterMillis) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "namespace " + namespace + " may have " + max
-                        + " operations in a second (quotaOperationsPerSecond); nothing was applied",
+                "namespace " + namespace + " is limited to " + max + " operations per second (quotaOperationsPerSecond); nothing was applied",
                 Map.of(
                         "limit", "quotaOperationsPerSecond",
                         "max", Long.toString(max),
@@ -288,25 +273,21 @@ public final class Refusals {
     private static ServiceException notApplicable(Reply.NotApplicable edit) {
         return new ServiceException(
                 ErrorKind.NOT_APPLICABLE,
-                "operation " + edit.operation() + " does not fit what key "
-                        + edit.key().name() + " holds: " + edit.reason() + "; nothing was applied",
+                "operation " + edit.operation() + " cannot be applied to the value of key " + edit.key().name() + ": " + edit.reason() + "; nothing was applied",
                 with(detailsOf(edit.key()), "operation", Integer.toString(edit.operation())));
     }
 
     private static ServiceException partsMissing(Key key) {
         return new ServiceException(
                 ErrorKind.PARTS_MISSING,
-                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name())
-                        + " lacks a part: it was not sent, or no commit referred to it in time; nothing was applied, send"
-                        + " the parts and commit again",
+                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name()) + " is missing a part: it was not uploaded, or expired before a commit referenced it;" + " nothing was applied, upload the parts and commit again",
                 detailsOf(key));
     }
 
     public static ServiceException inParts(long bytes) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "this value has " + bytes + " bytes, and a message takes values of up to "
-                        + Limits.DEFAULT.valueBytesMax() + "; read it in parts (options.parts), as newer clients do",
+                "this value has " + bytes + " bytes; the limit for one message is " + Limits.DEFAULT.valueBytesMax() + "; read it in parts (options.parts), or upgrade the client",
                 limit("valueBytesMax", Limits.DEFAULT.valueBytesMax(), bytes));
     }
 

@@ -32,7 +32,7 @@ public final class TransactionRefusals {
     }
 
     public static ServiceException reused(TxnId id) {
-        return of(ErrorKind.TXN_ID_REUSED, "transaction id was used before for other contents", id);
+        return of(ErrorKind.TXN_ID_REUSED, "transaction id was already used for a different request", id);
     }
 
     /** The refusal of a transaction without its contents, for callers that may not read them. */

@@ -117,7 +117,7 @@ public final class DiffService {
         check(query.before());
         check(query.after());
         if ((query.before().key() == null) != (query.after().key() == null)) {
-            throw Refusals.invalid("key", "set on one side only");
+            throw Refusals.invalid("key", "must be set on both sides or neither");
         }
         policy.require(caller, Role.READER, query.before().agent().namespace());
         String namespace = query.after().agent().namespace();
@@ -134,7 +134,7 @@ public final class DiffService {
         if (key != null) {
             guard.check(side.agent().key(key));
         } else if (side.version() != 0) {
-            throw Refusals.invalid("version", "set without a key");
+            throw Refusals.invalid("version", "requires a key");
         }
     }
 

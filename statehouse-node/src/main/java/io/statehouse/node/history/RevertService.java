@@ -143,11 +143,11 @@ public final class RevertService {
             guard.check(request.agent().key(key));
         }
         if (key == null && request.toVersion() != 0) {
-            throw Refusals.invalid("to_version", "set without a key");
+            throw Refusals.invalid("to_version", "requires a key");
         }
         boolean hasPoint = !(request.to() instanceof ReadPoint.Moment.Present);
         if (hasPoint == (request.toVersion() != 0)) {
-            throw Refusals.invalid("to", hasPoint ? "set together with to_version" : "empty");
+            throw Refusals.invalid("to", hasPoint ? "cannot be combined with to_version" : "empty");
         }
         if (request.origin().labels().stream().anyMatch(label -> label.name().startsWith(LABEL))) {
             throw Refusals.invalid("origin.labels", LABEL + " and " + NAMESPACE_LABEL + " are set by the server");
@@ -292,9 +292,7 @@ public final class RevertService {
         if (actual > max) {
             throw new ServiceException(
                     ErrorKind.LIMIT_EXCEEDED,
-                    "the revert takes at least " + actual + ", and " + limit + " is " + max
-                            + "; nothing was applied. Revert some of the keys one by one before the agent: those that are"
-                            + " as they were need no operation",
+                    "the revert needs at least " + actual + ", but " + limit + " is " + max + "; nothing was applied. Revert some keys individually first, then the agent; keys that are" + " already reverted do not count",
                     Refusals.limit(limit, max, actual));
         }
     }

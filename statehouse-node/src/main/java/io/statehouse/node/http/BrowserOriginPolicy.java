@@ -37,16 +37,14 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
             refuse(
                     response,
                     callback,
-                    "this node is not known by the Host '" + Printable.of(String.valueOf(host))
-                            + "'; call it by an address, or add the name to http.hosts (STATEHOUSE_HTTP_HOSTS)\n");
+                    "the Host '" + Printable.of(String.valueOf(host)) + "' is not allowed; use an IP address, or add the name to http.hosts (STATEHOUSE_HTTP_HOSTS)\n");
             return false;
         }
         if (!isWelcome(origin, host)) {
             refuse(
                     response,
                     callback,
-                    "pages of the Origin '" + Printable.of(String.valueOf(origin))
-                            + "' may not call; add it to http.origins (STATEHOUSE_HTTP_ORIGINS)\n");
+                    "the Origin '" + Printable.of(String.valueOf(origin)) + "' is not allowed; add it to http.origins (STATEHOUSE_HTTP_ORIGINS)\n");
             return false;
         }
         if (origin != null) {

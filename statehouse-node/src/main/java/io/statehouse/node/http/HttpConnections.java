@@ -38,7 +38,7 @@ final class HttpConnections implements SelectorManager.AcceptListener {
         try {
             connection.close();
         } catch (IOException e) {
-            LOG.debug("a refused connection was not closed well", e);
+            LOG.debug("cannot close a refused connection", e);
         }
     }
 

@@ -161,7 +161,7 @@ public final class HttpServer implements AutoCloseable {
                             .waiters()
                             .of(Shares.host(request.getConnectionMetaData().getRemoteSocketAddress()))
                             .execute(() -> answerMetrics(request, response, callback));
-                default -> throw new IllegalStateException("a page without an answer");
+                default -> throw new IllegalStateException("a handler produced no response");
             }
             return true;
         }

@@ -60,8 +60,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return new Reply(true, answer == null ? null : JsonWriter.text(answer));
         }
         if (batch.items().isEmpty() || batch.items().size() > BATCH_MAX) {
-            String why = "a batch has 1 to " + BATCH_MAX + " requests, not "
-                    + batch.items().size();
+            String why = "a batch must have 1 to " + BATCH_MAX + " requests, not " + batch.items().size();
             return new Reply(true, JsonWriter.text(error(new JsonNull(), INVALID_REQUEST, "Invalid Request", why)));
         }
         // Each is text as soon as it is there: what a value takes in memory is many times its text.
@@ -78,11 +77,11 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
     /** @param answered how many characters the answers before this one in the batch have */
     private @Nullable JsonNode one(JsonNode request, Function<Boolean, CallContext> callers, int answered) {
         if (!(request instanceof JsonObject object)) {
-            return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "a request is an object");
+            return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "a request must be an object");
         }
         JsonNode id = object.members().getOrDefault("id", new JsonNull());
         if (!(id instanceof JsonString || id instanceof JsonNumber || id instanceof JsonNull)) {
-            return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "an id is a string, a number or null");
+            return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "an id must be a string, a number or null");
         }
         if (!(object.members().get("jsonrpc") instanceof JsonString version)
                 || !version.value().equals("2.0")) {

@@ -35,7 +35,7 @@ final class RequestBody implements AutoCloseable {
                     return false;
                 }
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new SocketTimeoutException("the body did not come within the time of a call (call.timeout)");
+                    throw new SocketTimeoutException("the body did not arrive within the call timeout (call.timeout.ms)");
                 }
             }
         }

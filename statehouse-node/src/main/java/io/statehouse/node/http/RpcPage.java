@@ -49,7 +49,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                     response,
                     callback,
                     HttpStatus.METHOD_NOT_ALLOWED_405,
-                    "only POST here; there are pages at /ui/, /healthz, /readyz and /metrics\n");
+                    "only POST is allowed here; GET works at /ui/, /healthz, /readyz and /metrics\n");
             return;
         }
         if (!isJson(request.getHeaders().get(HttpHeader.CONTENT_TYPE))) {
@@ -57,7 +57,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                     response,
                     callback,
                     HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,
-                    "only application/json; say so with the header content-type\n");
+                    "the content-type must be application/json\n");
             return;
         }
         take(request, response, callback);
@@ -177,7 +177,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                 response,
                 callback,
                 HttpStatus.PAYLOAD_TOO_LARGE_413,
-                "a body has at most " + BODY_BYTES_MAX + " bytes (bodyBytesMax)\n");
+                "the body exceeds " + BODY_BYTES_MAX + " bytes (bodyBytesMax)\n");
     }
 
     /** Says that the connection ends: what is left of the body is not read, and a next request on it would be lost. */

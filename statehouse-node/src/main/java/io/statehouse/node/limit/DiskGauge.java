@@ -65,7 +65,7 @@ public final class DiskGauge {
         try {
             space = probe.look(reserveBytes);
         } catch (IOException e) {
-            LOG.warn("cannot see how much room the disk has", e);
+            LOG.warn("cannot read the free disk space", e);
             return false;
         }
         boolean was = isFull;
@@ -74,7 +74,7 @@ public final class DiskGauge {
         if (isFull != was) {
             LOG.warn(
                     "the disk {} free_bytes={} reserve_bytes={}",
-                    isFull ? "is nearly full, only deletes are taken" : "has room again, writes are taken",
+                    isFull ? "is nearly full; only deletes are accepted" : "has free space again; writes are accepted",
                     free,
                     reserveBytes);
         }

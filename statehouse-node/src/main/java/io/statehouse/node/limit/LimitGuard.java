@@ -203,7 +203,7 @@ public final class LimitGuard {
             throw Refusals.invalid(field, "empty");
         }
         if (LoneSurrogates.areIn(text)) {
-            throw Refusals.invalid(field, "half of a surrogate pair");
+            throw Refusals.invalid(field, "contains a lone surrogate");
         }
     }
 

@@ -80,8 +80,8 @@ public final class WaitDeadlines implements AutoCloseable {
         return within(
                 timeout,
                 commit,
-                () -> Refusals.outcomeUnknown("there was no answer in time"),
-                () -> Refusals.outcomeUnknown("this node stops"));
+                () -> Refusals.outcomeUnknown("timed out waiting for a response"),
+                () -> Refusals.outcomeUnknown("this node is stopping"));
     }
 
     /** The same with the failures that say so. */

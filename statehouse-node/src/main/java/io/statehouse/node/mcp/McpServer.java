@@ -137,7 +137,7 @@ public final class McpServer {
             throw refusal;
         }
         if (refusal.kind() == ErrorKind.INTERNAL_ERROR || refusal.kind() == ErrorKind.STORAGE_ERROR) {
-            FaultLog.ofProcess().write(LOG, "a message of MCP failed", failure);
+            FaultLog.ofProcess().write(LOG, "an MCP message failed", failure);
         }
         return refusal;
     }
@@ -168,7 +168,7 @@ public final class McpServer {
         Revision.requireBatches(message.headers());
         if (requests.isEmpty() || requests.size() > BATCH_MAX) {
             throw McpError.malformed(
-                    McpError.INVALID_REQUEST, "a batch has 1 to " + BATCH_MAX + " messages, not " + requests.size());
+                    McpError.INVALID_REQUEST, "a batch must have 1 to " + BATCH_MAX + " messages, not " + requests.size());
         }
         var responses = new StringJoiner(",", "[", "]").setEmptyValue("");
         for (int index = 0; index < requests.size(); index++) {
@@ -245,8 +245,7 @@ public final class McpServer {
     private static void requireSame(String present, String begun) throws McpError {
         if (!begun.isEmpty() && !begun.equals(present)) {
             throw McpError.invalid(
-                    "the stream began in cluster " + begun + ", and this is cluster " + present
-                            + ", which has other commits; subscribe again and read the resources",
+                    "the stream started in cluster " + begun + ", but this is cluster " + present + ", which has different commits; subscribe again and read the resources",
                     DocumentBuilder.empty().with("cluster_id", present));
         }
     }

@@ -59,7 +59,7 @@ final class MemoryTools {
         if (version != wanted) {
             // recall does not show what was forgotten.
             String advice = version > 0 && !Keys.hasValue(view, key)
-                    ? "; it was forgotten, and is saved anew with if_version " + version
+                    ? "; it was forgotten; to save it again, pass if_version " + version
                     : "; recall it and decide again";
             throw new ServiceException(
                     ErrorKind.CONFLICT,

@@ -67,7 +67,7 @@ final class Revision {
         if (!version.equals(NEWEST)) {
             throw McpError.malformed(
                     McpError.UNSUPPORTED_VERSION,
-                    "revision " + version + " of the protocol is not spoken here",
+                    "unsupported protocol revision " + version,
                     DocumentBuilder.empty().with("supported", all()).with("requested", version));
         }
         return true;
@@ -83,7 +83,7 @@ final class Revision {
 
     static McpError noBatches(String version) {
         return McpError.malformed(
-                McpError.INVALID_REQUEST, "revision " + version + " has no batches; send one message per request");
+                McpError.INVALID_REQUEST, "revision " + version + " does not support batches; send one message per request");
     }
 
     private static void requireSame(String name, String header, String message) throws McpError {

@@ -41,6 +41,6 @@ final class ShownValue {
                 : to.with("resource", ResourceUri.of(key))
                         .with(
                                 "more",
-                                "the resource has the present value; statehousectl get --version prints earlier ones");
+                                "the resource has the current value; statehousectl get --version prints earlier ones");
     }
 }

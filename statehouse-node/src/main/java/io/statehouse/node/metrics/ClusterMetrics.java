@@ -127,7 +127,7 @@ final class ClusterMetrics {
     private void quantile(String quantile, ToDoubleFunction<LogFigures.Spread> value) {
         Gauge.builder("statehouse.raft.log.flush.recent", () -> value.applyAsDouble(figures.segmentFlush()))
                 .baseUnit("seconds")
-                .description("How long the recent flushes of the Raft log took")
+                .description("Duration of recent flushes of the Raft log")
                 .tag("quantile", quantile)
                 .register(registry);
     }

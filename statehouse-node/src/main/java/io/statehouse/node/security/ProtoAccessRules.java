@@ -121,7 +121,7 @@ public final class ProtoAccessRules {
         Rule rule = METRICS.equals(rpc) ? METRICS_RULE : RULES.get(rpc);
         if (rule == null) {
             throw new IllegalStateException(
-                    "there is no rule who may call " + rpc + "; its .proto file must say so with the option (access)");
+                    rpc + " has no access rule; add the option (access) in its .proto file");
         }
         return rule;
     }

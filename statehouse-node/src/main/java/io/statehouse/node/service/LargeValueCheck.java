@@ -105,7 +105,7 @@ final class LargeValueCheck {
             }
         }
         if (!text.isLacking && text.bytes != value.bytes()) {
-            throw Refusals.invalid("parts", "they have " + text.bytes + " bytes together, not " + value.bytes());
+            throw Refusals.invalid("parts", "they total " + text.bytes + " bytes, not " + value.bytes());
         }
         return !text.isLacking;
     }

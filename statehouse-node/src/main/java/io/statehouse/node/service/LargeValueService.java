@@ -84,9 +84,7 @@ public final class LargeValueService {
                 machine -> machine.retention(TimelineId.MAIN, namespace).floor());
         return new ServiceException(
                 ErrorKind.COMPACTED,
-                "no version in namespace " + namespace + " has part " + part.sha256()
-                        + " any more: the value was replaced or deleted, and retention has erased it;"
-                        + " read the key again",
+                "part " + part.sha256() + " no longer exists in namespace " + namespace + ": the value was replaced or deleted, and retention has erased it; read the key again",
                 Map.of("namespace", namespace, "sha256", part.sha256(), "oldest_commit_ts", oldest.toString()));
     }
 

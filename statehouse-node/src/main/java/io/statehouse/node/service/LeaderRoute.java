@@ -184,7 +184,7 @@ final class LeaderRoute {
                             REPLACED_CHECK,
                             reply,
                             TimeoutException::new,
-                            () -> Refusals.outcomeUnknown("this node stops"))
+                            () -> Refusals.outcomeUnknown("this node is stopping"))
                     .whenComplete((done, failure) -> {
                         if (failure instanceof TimeoutException) {
                             caller.threads().execute(() -> awaitUnlessReplaced(leader, reply));
@@ -199,7 +199,7 @@ final class LeaderRoute {
             if (now == null || now.id().equals(leader.id()) || reply.isDone()) {
                 await(leader, reply);
             } else {
-                failed(Refusals.outcomeUnknown("node " + leader.id() + " does not lead any more and has not answered"));
+                failed(Refusals.outcomeUnknown("node " + leader.id() + " lost leadership before it responded"));
             }
         }
 

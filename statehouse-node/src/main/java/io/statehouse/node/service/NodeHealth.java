@@ -71,7 +71,7 @@ public final class NodeHealth {
                 return new NotReady(Reason.NOT_A_MEMBER, NO_MEMBER);
             }
             if (calls.isFull()) {
-                return new NotReady(Reason.CALLS_FULL, "this node refuses calls: " + calls + " are under way");
+                return new NotReady(Reason.CALLS_FULL, "this node is refusing calls: " + calls + " are in flight");
             }
             // A follower's disk keeps no write from the cluster.
             return disk.isFull() && log.leadership().role() == ClusterView.Role.LEADER ? diskFull() : null;
@@ -84,8 +84,7 @@ public final class NodeHealth {
         DiskGauge.Space space = disk.space();
         return new NotReady(
                 Reason.DISK_FULL,
-                "this leader takes only deletes: its disk has " + space.freeBytes() + " bytes free, and "
-                        + space.reserveBytes() + " are kept for deletes (disk.reserve.bytes)");
+                "this leader accepts only deletes: its disk has " + space.freeBytes() + " bytes free, and " + space.reserveBytes() + " are reserved for deletes (disk.reserve.bytes)");
     }
 
     public void requireReady() {

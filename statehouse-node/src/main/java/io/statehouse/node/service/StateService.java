@@ -346,7 +346,7 @@ public final class StateService {
     public <T> CompletableFuture<T> lookUntilFound(
             CallContext caller, String namespace, ReadPoint point, Function<PastViews, Optional<T>> question) {
         if (caller.isLate()) {
-            return CompletableFuture.failedFuture(Refusals.notReady("the comparison did not end in time"));
+            return CompletableFuture.failedFuture(Refusals.notReady("the comparison timed out"));
         }
         return look(caller, namespace, point, question)
                 .thenCompose(found -> found.isPresent()
@@ -404,7 +404,7 @@ public final class StateService {
             if (failure instanceof TimeoutException) {
                 wait.cancel(false);
                 return CompletableFuture.failedFuture(Refusals.notReady(
-                        "this node did not reach the asked state within " + timeout.toMillis() + " ms"));
+                        "this node did not reach the requested commit within " + timeout.toMillis() + " ms"));
             }
             return CompletableFuture.failedFuture(failure);
         });

@@ -57,7 +57,7 @@ public final class Overlay {
     /** A page of entries; it may be longer than asked by the keys that are staged. */
     public ListPage<NamedEntry> scan(StateView view, Agent agent, PageRequest request) {
         if (!operations.isEmpty() && request.order() != PageRequest.Order.FIRST_NAME) {
-            throw Refusals.invalid("list.order", "what a transaction has staged is listed by its first key");
+            throw Refusals.invalid("list.order", "a listing in a staged transaction supports only ascending key order");
         }
         ListPage<NamedEntry> page = view.scan(agent, request);
         List<Key> staged = stagedKeys(agent, request, page.next());

@@ -57,8 +57,8 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
                         "decisions",
                         "key " + key.name() + " of " + key.agent().id()
                                 + (isLeft
-                                        ? " is decided, and only agent " + agent + " is merged"
-                                        : " does not differ on the timeline and its parent"));
+                                        ? " has a decision, but only agent " + agent + " is being merged"
+                                        : " does not differ between the timeline and its parent"));
             }
         }
     }
@@ -78,7 +78,7 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         return switch (change.isConflict() ? conflicts : Choice.THEIRS) {
             case OURS -> new Decision.Ours();
             case THEIRS -> new Decision.Theirs();
-            case REFUSE -> throw Refusals.changedOnBoth(change.group(), "; compare them, and say which one to take");
+            case REFUSE -> throw Refusals.changedOnBoth(change.group(), "; compare them and choose one");
         };
     }
 

@@ -111,7 +111,7 @@ public final class MergeService {
         void requireFit(MergeChoices.Decision decision) {
             if (isConflict && !isTakeable) {
                 throw Refusals.changedOnBoth(
-                        key, ", and it belongs to a list whose items are numbered otherwise there");
+                        key, ", and it belongs to a list whose items are numbered differently there");
             }
             boolean isOwnValue = appended.isEmpty() && !LayerKeys.isOfLayer(key.agent());
             if (decision instanceof MergeChoices.Decision.Other && !isOwnValue) {

@@ -191,7 +191,7 @@ class JsonFormTest {
     void whatExcludesEachOtherOrIsGivenTwiceIsRefused() {
         assertThatThrownBy(() -> read("{\"agentId\":\"a\",\"agent_id\":\"b\"}")).hasMessageContaining("given twice");
         assertThatThrownBy(() -> read("{\"options\":{\"commitTs\":1,\"wallTimeMs\":1}}"))
-                .hasMessage("options.wallTimeMs: excludes commitTs, which is given too");
+                .hasMessage("options.wallTimeMs: cannot be combined with commitTs");
         assertThatThrownBy(() -> read("{\"options\":{\"format\":\"JSON\"}}"))
                 .hasMessageContaining("did you mean VALUE_FORMAT_JSON?");
         assertThat(read("{\"agentId\":null}")).isEqualTo(GetStateRequest.getDefaultInstance());

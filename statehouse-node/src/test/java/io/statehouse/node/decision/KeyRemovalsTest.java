@@ -174,7 +174,7 @@ class KeyRemovalsTest {
         assertThat(wait)
                 .failsWithin(1, TimeUnit.MINUTES)
                 .withThrowableOfType(ExecutionException.class)
-                .withMessageContaining("the caller has ended the call");
+                .withMessageContaining("the caller cancelled the call");
     }
 
     @Test

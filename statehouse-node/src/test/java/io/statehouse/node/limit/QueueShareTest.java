@@ -92,7 +92,7 @@ class QueueShareTest {
     void aQueueThatIsFullForAllIsNobodysShare() {
         ServiceException all = Refusals.of(new LogException.QueueFull(1_000, 1_100, "token modest", 100));
 
-        assertThat(all).hasMessage("queueBytesMax is 1000 on this node, and it is reached; try later");
+        assertThat(all).hasMessage("queueBytesMax is 1000 on this node, and has been reached; retry later");
         assertThat(all.details()).doesNotContainKey("caller");
     }
 }

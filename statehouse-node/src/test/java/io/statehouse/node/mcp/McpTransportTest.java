@@ -204,7 +204,7 @@ class McpTransportTest {
         var torn = client.raw("{\"jsonrpc\":");
         assertThat(torn.statusCode()).isEqualTo(400);
         assertThat(torn.body()).contains("\"code\":-32700").doesNotContain("\"id\"");
-        assertThat(client.raw("[]").body()).contains("\"code\":-32600", "a batch has 1 to 100 messages, not 0");
+        assertThat(client.raw("[]").body()).contains("\"code\":-32600", "a batch must have 1 to 100 messages, not 0");
 
         assertThat(client.raw(message("tools/list"), VERSION, NEWEST).body())
                 .contains("\"code\":-32020", "the header Mcp-Method is missing");

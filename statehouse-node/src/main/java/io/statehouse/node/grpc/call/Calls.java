@@ -321,7 +321,7 @@ public final class Calls implements ServerInterceptor {
             return;
         }
         try {
-            R response = form.apply(Objects.requireNonNull(answer, "no answer"));
+            R response = form.apply(Objects.requireNonNull(answer, "no response"));
             int bytes = response.getSerializedSize();
             if (bytes > limits.responseBytesMax() && !isOneValue(response)) {
                 throw Refusals.limitExceeded("responseBytesMax", limits.responseBytesMax(), bytes);

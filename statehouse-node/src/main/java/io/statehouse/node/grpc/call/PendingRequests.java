@@ -69,7 +69,7 @@ public final class PendingRequests {
                 if (call.hasRequest()) {
                     call.endUnlessBegun(CallerRefusals.notBegun(time));
                 } else {
-                    end(call, "the request did not come within " + time.toMillis() + " ms (call.timeout.ms)");
+                    end(call, "the request did not arrive within " + time.toMillis() + " ms (call.timeout.ms)");
                 }
             }
         }
@@ -77,7 +77,7 @@ public final class PendingRequests {
 
     private void endForRoom(ServedCall<?, ?> call) {
         crowded.reached(call.account(), max, count.get(), byCaller.getOrDefault(call.account(), 0));
-        end(call, "the maximum number of calls (" + max + ") already wait for their requests");
+        end(call, "the maximum number of calls (" + max + ") are already waiting for their requests");
     }
 
     private static void end(ServedCall<?, ?> call, String reason) {

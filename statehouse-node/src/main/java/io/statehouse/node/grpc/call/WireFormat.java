@@ -87,7 +87,7 @@ public final class WireFormat {
     private record IncomingMarshaller<Q>(Marshaller<Q> marshaller) implements Marshaller<Incoming<Q>> {
         @Override
         public InputStream stream(Incoming<Q> incoming) {
-            throw new UnsupportedOperationException("a server sends no requests");
+            throw new UnsupportedOperationException("a server does not send requests");
         }
 
         @Override

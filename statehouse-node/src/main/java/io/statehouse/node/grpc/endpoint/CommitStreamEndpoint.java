@@ -80,7 +80,7 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
         if (response != null) {
             return answer.setCommitted(response).build();
         }
-        return answer.setError(StatusMapper.toError(failure == null ? new NullPointerException("no answer") : failure))
+        return answer.setError(StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
                 .build();
     }
 }

@@ -74,7 +74,7 @@ record MemberEndpoint(
                         way, MemberServiceGrpc.getListMembersMethod(), ListMembersRequest.getDefaultInstance(), caller)
                 .thenApply(answer -> answer.getMembers(0))
                 .completeOnTimeout(
-                        silent(member, "no answer within " + ANSWER_MILLIS_MAX + " ms"),
+                        silent(member, "no response within " + ANSWER_MILLIS_MAX + " ms"),
                         ANSWER_MILLIS_MAX,
                         TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> silent(member, reason(Refusals.unwrap(failure))));

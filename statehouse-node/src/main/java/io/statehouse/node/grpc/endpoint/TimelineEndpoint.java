@@ -179,7 +179,7 @@ record TimelineEndpoint(
             }
             Key key = new Agent(timeline, namespace, decision.getAgentId()).key(decision.getKey());
             if (decisions.put(key, decided(decision)) != null) {
-                throw Refusals.invalid("decisions", "key " + key.name() + " is decided twice");
+                throw Refusals.invalid("decisions", "key " + key.name() + " has more than one decision");
             }
         }
         return new MergeService.Request(
@@ -198,7 +198,7 @@ record TimelineEndpoint(
     private static String onlyAgent(@Nullable String before, MergeDecision decision) {
         if (before != null) {
             throw Refusals.invalid(
-                    "decisions", "agents " + before + " and " + decision.getAgentId() + "; merge one after the other");
+                    "decisions", "decisions name two agents, " + before + " and " + decision.getAgentId() + "; merge one agent at a time");
         }
         return decision.getAgentId();
     }
@@ -220,7 +220,7 @@ record TimelineEndpoint(
         return switch (choice(decision.getChoice())) {
             case OURS -> new MergeChoices.Decision.Ours();
             case THEIRS -> new MergeChoices.Decision.Theirs();
-            case REFUSE -> throw Refusals.invalid("decisions", "key " + decision.getKey() + " is not decided");
+            case REFUSE -> throw Refusals.invalid("decisions", "key " + decision.getKey() + " has no decision");
         };
     }
 

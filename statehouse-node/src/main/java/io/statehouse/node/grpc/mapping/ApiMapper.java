@@ -80,7 +80,7 @@ public final class ApiMapper {
             return structs.toJson(request.getValue());
         }
         if (request.hasValue()) {
-            throw Refusals.invalid("json", "set together with value");
+            throw Refusals.invalid("json", "cannot be combined with value");
         }
         return json("json", request.getJson());
     }
@@ -129,7 +129,7 @@ public final class ApiMapper {
             case APPEND_PARTS ->
                 new KeyOperation.Append(key, PartsMapper.value(operation.getAppendParts()), lifetime(operation));
             case DELETE_PREFIX -> new KeyOperation.DeletePrefix(key.agent(), key.name());
-            case ACTION_NOT_SET -> throw Refusals.invalid("operations", "an operation without an action");
+            case ACTION_NOT_SET -> throw Refusals.invalid("operations", "an operation has no action");
         };
     }
 
@@ -139,13 +139,13 @@ public final class ApiMapper {
             case VALUE -> structs.toJson(put.getValue());
             case DATA -> DataUrl.toJson(put.getData());
             case PARTS -> PartsMapper.value(put.getParts());
-            case CONTENT_NOT_SET -> throw Refusals.invalid("put_if_absent", "without a value");
+            case CONTENT_NOT_SET -> throw Refusals.invalid("put_if_absent", "requires a value");
         };
     }
 
     private KeyOperation edit(Key key, KeyOperation.Change change, String field, TransactionOperation operation) {
         if (operation.hasExpiresMs() || operation.getTtlMs() != 0) {
-            throw Refusals.invalid("ttl_ms", "an edit keeps the deadline that the value has");
+            throw Refusals.invalid("ttl_ms", "an edit cannot change the expiry time of a value");
         }
         ByteString argument = switch (change) {
             case ADD -> operation.getAdd();
@@ -157,7 +157,7 @@ public final class ApiMapper {
 
     private static Lifetime lifetime(TransactionOperation operation) {
         if (operation.hasExpiresMs() && operation.getTtlMs() != 0) {
-            throw Refusals.invalid("expires_ms", "set together with ttl_ms");
+            throw Refusals.invalid("expires_ms", "cannot be combined with ttl_ms");
         }
         if (operation.hasExpiresMs()) {
             return new Lifetime.Until(operation.getExpiresMs());
@@ -173,12 +173,12 @@ public final class ApiMapper {
             case UNCHANGED_SINCE -> new CommitCondition.UnchangedSince(key, commitTs(condition.getUnchangedSince()));
             case AGENT_UNCHANGED_SINCE -> {
                 if (!key.name().isEmpty()) {
-                    throw Refusals.invalid("conditions", "agent_unchanged_since with a key");
+                    throw Refusals.invalid("conditions", "agent_unchanged_since cannot be combined with a key");
                 }
                 yield new CommitCondition.AgentUnchangedSince(
                         key.agent(), commitTs(condition.getAgentUnchangedSince()));
             }
-            case REQUIREMENT_NOT_SET -> throw Refusals.invalid("conditions", "a condition without a requirement");
+            case REQUIREMENT_NOT_SET -> throw Refusals.invalid("conditions", "a condition has no requirement");
         };
     }
 
@@ -205,7 +205,7 @@ public final class ApiMapper {
     /** A call that would pass over the timeline would answer of main. */
     private static void requireMain(ReadOptions options) {
         if (options.getTimeline() != 0) {
-            throw Refusals.invalid("options.timeline", "this call reads main alone");
+            throw Refusals.invalid("options.timeline", "this call supports only the main timeline");
         }
     }
 
@@ -257,7 +257,7 @@ public final class ApiMapper {
     private static JournalQuery.Scope scope(ReplayRequest request) {
         if (request.getAllNamespaces()) {
             if (!request.getNamespace().isEmpty() || !request.getAgentId().isEmpty() || request.getAllAgents()) {
-                throw Refusals.invalid("all_namespaces", "set together with namespace, agent_id or all_agents");
+                throw Refusals.invalid("all_namespaces", "cannot be combined with namespace, agent_id or all_agents");
             }
             requireMain(request.getOptions());
             return new JournalQuery.Scope.Whole(true);
@@ -267,7 +267,7 @@ public final class ApiMapper {
             return new JournalQuery.Scope.OfAgent(agent(timeline, request.getNamespace(), request.getAgentId()));
         }
         if (!request.getAgentId().isEmpty()) {
-            throw Refusals.invalid("agent_id", "set together with all_agents");
+            throw Refusals.invalid("agent_id", "cannot be combined with all_agents");
         }
         return scope(timeline, request.getNamespace(), "");
     }

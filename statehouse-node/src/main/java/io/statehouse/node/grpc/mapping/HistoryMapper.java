@@ -150,7 +150,7 @@ public final class HistoryMapper {
 
     private static long versionOf(long version) {
         if (version == 0) {
-            throw Refusals.invalid("version", "versions are counted from 1");
+            throw Refusals.invalid("version", "versions start at 1");
         }
         return ApiMapper.unsigned(version);
     }
@@ -259,7 +259,7 @@ public final class HistoryMapper {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw Refusals.invalid("page_token", "not a token of this service");
+            throw Refusals.invalid("page_token", "invalid page token");
         }
     }
 }

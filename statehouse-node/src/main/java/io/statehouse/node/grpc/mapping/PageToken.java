@@ -41,7 +41,7 @@ record PageToken(CommitTs at, String after, long left) {
             return new PageToken(
                     new CommitTs(Long.parseLong(text.substring(0, separator))), text.substring(separator + 1), left);
         } catch (IllegalArgumentException | StringIndexOutOfBoundsException e) {
-            throw Refusals.invalid("page_token", "not a token of this service");
+            throw Refusals.invalid("page_token", "invalid page token");
         }
     }
 }

@@ -36,7 +36,7 @@ public final class PartsMapper {
 
     public static PartId part(String field, ByteString hash) {
         if (hash.size() != Sha256.BYTES) {
-            throw Refusals.invalid(field, "has " + hash.size() + " bytes, and a SHA-256 has " + Sha256.BYTES);
+            throw Refusals.invalid(field, "has " + hash.size() + " bytes; a SHA-256 hash has " + Sha256.BYTES);
         }
         return PartId.ofHash(hash.toByteArray());
     }

@@ -36,7 +36,7 @@ public final class ReadCost {
     void readStartOfMany(@Nullable StoredEntry entry, ValueForm form) {
         readStart(entry == null ? null : entry.value(), form);
         if (parts > PARTS_MAX) {
-            throw Refusals.limitExceeded("largeValueStartsMax (ask for fewer keys at once)", PARTS_MAX, parts);
+            throw Refusals.limitExceeded("largeValueStartsMax (request fewer keys at once)", PARTS_MAX, parts);
         }
     }
 

@@ -130,7 +130,7 @@ final class Selection {
             case COMPARISON_LESS_OR_EQUAL -> order != null && order <= 0;
             case COMPARISON_GREATER -> order != null && order > 0;
             case COMPARISON_GREATER_OR_EQUAL -> order != null && order >= 0;
-            case UNRECOGNIZED -> throw new IllegalStateException("refused before");
+            case UNRECOGNIZED -> throw new IllegalStateException("rejected by validation");
         };
     }
 }

@@ -150,7 +150,7 @@ public record StateReads(
                 left -= (long) PagedListing.ITEM_OVERHEAD_BYTES + answer.getSerializedSize();
                 if (left < 0) {
                     throw Refusals.limitExceeded(
-                            "responseBytesMax (ask for fewer keys at once)", responseBytesMax, responseBytesMax + 1L);
+                            "responseBytesMax (request fewer keys at once)", responseBytesMax, responseBytesMax + 1L);
                 }
                 response.addGets(answer);
             }
@@ -179,7 +179,7 @@ public record StateReads(
     private static void requireNone(boolean isSet, String field) {
         if (isSet) {
             throw Refusals.invalid(
-                    field, "set for one of many; the moment and the form are those of the whole request");
+                    field, "cannot be set for one key; the read point and the format apply to the whole request");
         }
     }
 
@@ -226,7 +226,7 @@ public record StateReads(
             return Overlay.NONE;
         }
         if (options.getAtCase() != ReadOptions.AtCase.AT_NOT_SET) {
-            throw Refusals.invalid("options.txn_id", "set together with a point in the past");
+            throw Refusals.invalid("options.txn_id", "cannot be combined with a historical read");
         }
         TxnId id = new TxnId(options.getTxnId());
         return new Overlay(id, transactions.operations(caller, id));

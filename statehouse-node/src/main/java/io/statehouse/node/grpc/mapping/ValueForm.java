@@ -111,8 +111,7 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
     static Listed tooLarge(Struct struct, long bytesMax) {
         int bytes = struct.getSerializedSize();
         return instead(refused(
-                "has " + bytes + " bytes, and a message has room for " + bytesMax
-                        + " (response.bytes.max); read it as JSON (options.format), or alone with GetStateAtVersion",
+                "has " + bytes + " bytes, but a response is limited to " + bytesMax + " (response.bytes.max); read it as JSON (options.format), or individually with" + " GetStateAtVersion",
                 "responseBytesMax",
                 bytesMax,
                 bytes));
@@ -130,8 +129,7 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
 
     private ServiceException tooDeep(int depth) {
         return refused(
-                "nests " + depth + " messages, and the protobuf library of this caller reads " + messagesDeepMax
-                        + "; read it as JSON (options.format)",
+                "nests " + depth + " messages, but the caller's protobuf library allows " + messagesDeepMax + "; read it as JSON (options.format)",
                 "protobufDepthMax",
                 messagesDeepMax,
                 depth);

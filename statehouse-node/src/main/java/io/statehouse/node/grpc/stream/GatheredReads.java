@@ -86,12 +86,12 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     private static void requireOfThePresent(ReadOptions options) {
         if (!options.getTxnId().isEmpty()) {
             throw Refusals.invalid(
-                    "options.txn_id", "a read stream takes no reads of a staged transaction; use GetState");
+                    "options.txn_id", "a read stream does not support reads in a staged transaction; use GetState");
         }
         if (options.getConsistency() != Consistency.CONSISTENCY_LINEARIZABLE
                 || options.getAtCase() != ReadOptions.AtCase.AT_NOT_SET) {
             throw Refusals.invalid(
-                    "options", "a read stream takes linearizable reads of the latest state only; use GetState");
+                    "options", "a read stream supports only linearizable reads of the latest state; use GetState");
         }
     }
 

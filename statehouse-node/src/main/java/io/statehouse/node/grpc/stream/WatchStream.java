@@ -155,7 +155,7 @@ public final class WatchStream {
         if (events.isInTouch()) {
             inTouchNanos = System.nanoTime();
         } else if (isOlder(inTouchNanos, bounds.leaderlessMax)) {
-            throw Refusals.notReady("this node knows no leader and may be cut off");
+            throw Refusals.notReady("this node knows no leader and may be partitioned");
         }
     }
 
