@@ -142,7 +142,7 @@ def test_what_is_not_there(db: Client) -> None:
 
 
 def test_a_moment_that_has_not_come(db: Client) -> None:
-    with pytest.raises(FuturePoint, match="has not happened"):
+    with pytest.raises(FuturePoint, match="is in the future"):
         db.get("ada", "plan", at=10**9)
 
 

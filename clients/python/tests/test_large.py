@@ -167,7 +167,7 @@ def test_parts_that_never_arrive_are_not_sent_for_ever(
 ) -> None:
     ask = db._calls.ask
     monkeypatch.setattr(db._calls, "ask", lambda method, *rest: method is _wire.PUT_PART or ask(method, *rest))
-    with pytest.raises(Refused, match="lacks a part") as raised:
+    with pytest.raises(Refused, match="is missing a part") as raised:
         db.put("ada", "plan", "never sent" * 200_000)
     assert (raised.value.code, asked) == ("PARTS_MISSING", ["Commit"] * 4)
     assert not db.get("ada", "plan").exists

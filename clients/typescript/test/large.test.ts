@@ -109,7 +109,7 @@ test("a commit that may find its parts later is aborted before it is called refu
     url.endsWith("/Commit") && ++commits === 1 ? new Response("", { status: 502 }) : fetch(url, init);
   const { db } = await watched("PutPart", () => Response.json({ sha256: btoa("x".repeat(32)) }), { fetch: lossy });
   const id = newId();
-  await assert.rejects(db.commit([put("ada", "page", large("first"))], { id }), /lacks a part/);
+  await assert.rejects(db.commit([put("ada", "page", large("first"))], { id }), /is missing a part/);
   assert.deepEqual([commits, (await db.fate(id)).status], [4, "aborted"]);
 });
 

@@ -242,7 +242,7 @@ class AgentClientTest {
 
         assertThatExceptionOfType(ToolException.class)
                 .isThrownBy(() -> client.agentLayer().tools("worker").once("k", "mail", MAIL, () -> deep))
-                .withMessageStartingWith("the effect happened")
+                .withMessageStartingWith("the tool ran")
                 .satisfies(failure -> assertThat(failure.reason()).isEqualTo(ToolException.Reason.AMBIGUOUS));
     }
 
@@ -338,6 +338,6 @@ class AgentClientTest {
 
         assertThatExceptionOfType(ToolException.class)
                 .isThrownBy(() -> agents.tools("worker").once("mail", "send", MAIL, () -> MAIL))
-                .withMessageContaining("the effect happened; result not stored: a set");
+                .withMessageContaining("the tool ran; result not stored: a set");
     }
 }

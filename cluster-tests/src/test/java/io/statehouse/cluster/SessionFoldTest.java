@@ -168,7 +168,7 @@ class SessionFoldTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> agents.fold("s", new Numbers(), new Folded<>(List.of(), 2)))
-                .withMessageContaining("session s has 1 events; the earlier result is of 2");
+                .withMessageContaining("session s has 1 events, but the earlier result covers 2");
         assertThatExceptionOfType(StatehouseException.Refused.class)
                 .isThrownBy(() -> agents.fold("never", new Numbers()))
                 .satisfies(refused -> assertThat(refused.code()).isEqualTo(RefusalCode.KEY_NOT_FOUND));

@@ -58,7 +58,7 @@ public final class Statehousectl {
             if (unwritten == null || surroundings.out().isReaderGone()) {
                 return CommandExit.of(code);
             }
-            String done = code == CommandExit.OK.number() ? "; the command itself has succeeded" : "";
+            String done = code == CommandExit.OK.number() ? "; the command itself succeeded" : "";
             session.output().failure("cannot write to stdout: " + unwritten.getMessage() + done);
             return CommandExit.ERROR;
         }
@@ -134,16 +134,14 @@ public final class Statehousectl {
         // Editors make one long dash of two.
         String option = word.replaceFirst("^[\u2013\u2014]-?", "--");
         if (option.startsWith("-")) {
-            return "there is no option " + word
-                    + meant(option.replaceAll("=.*", ""), spec.optionsMap().keySet());
+            return "unknown option " + word + meant(option.replaceAll("=.*", ""), spec.optionsMap().keySet());
         }
         if (spec.subcommands().isEmpty()) {
             return String.valueOf(e.getMessage());
         }
         // Of the commands only those are loaded that the arguments may mean.
         boolean isRoot = spec.parent() == null;
-        return "there is no command " + word
-                + meant(word, isRoot ? Commands.names() : spec.subcommands().keySet());
+        return "unknown command " + word + meant(word, isRoot ? Commands.names() : spec.subcommands().keySet());
     }
 
     private static String meant(String word, Collection<String> known) {

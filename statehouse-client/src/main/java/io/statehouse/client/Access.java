@@ -50,8 +50,7 @@ public record Access(
                     .mapToObj(Character::toString)
                     .findFirst()
                     .ifPresent(character -> {
-                        throw new IllegalArgumentException("the token has the character '" + Printable.of(character)
-                                + "', which no token has; copy it again from where it was made");
+                        throw new IllegalArgumentException("the token contains the invalid character '" + Printable.of(character) + "'; copy the token again");
                     });
         }
     }
@@ -117,7 +116,7 @@ public record Access(
             String text = bare(TextInput.read(file, TOKEN_FILE_BYTES_MAX));
             if (text.chars().anyMatch(Character::isWhitespace)) {
                 throw new IllegalArgumentException(
-                        "the token file " + file + " holds more than one word; it must hold a token and nothing else");
+                        "the token file " + file + " contains more than one word; it must contain only a token");
             }
             return text;
         } catch (NoSuchFileException e) {

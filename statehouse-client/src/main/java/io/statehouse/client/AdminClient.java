@@ -181,7 +181,7 @@ public final class AdminClient {
     private NodeAddress node(String endpoint) {
         if (NodeAddress.asksForTls(endpoint) && caller.options().access().tls() == null) {
             throw new IllegalArgumentException(
-                    "endpoint '" + endpoint + "' asks for TLS, and this client was opened without");
+                    "endpoint '" + endpoint + "' requires TLS, but this client is not configured for it");
         }
         return NodeAddress.parse(endpoint);
     }

@@ -85,7 +85,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         return new AttemptFailure(
                 Kind.IN_DOUBT,
                 RefusalCode.OTHER,
-                "no answer within " + time.toMillis() + " ms",
+                "no response within " + time.toMillis() + " ms",
                 Map.of(),
                 Status.Code.DEADLINE_EXCEEDED);
     }

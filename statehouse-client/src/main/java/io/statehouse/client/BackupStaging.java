@@ -87,7 +87,7 @@ final class BackupStaging implements AutoCloseable {
 
     private static void requireUnused(Path target, Path named) throws IOException {
         if (target.getFileName() == null) {
-            throw new BackupFailedException(named + " is no place for a backup");
+            throw new BackupFailedException(named + " is not a valid backup directory");
         }
         if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -100,11 +100,10 @@ final class BackupStaging implements AutoCloseable {
         }
         if (!isEmpty) {
             throw new BackupFailedException(
-                    named + " exists and is no empty directory; a backup is written into a new one");
+                    named + " exists and is not an empty directory; use a new directory");
         }
         if (isMountPoint(target)) {
-            throw new BackupFailedException(named + " is where a disk is mounted, and a finished backup cannot get its"
-                    + " name; write it into a new directory there, such as " + named.resolve("backup"));
+            throw new BackupFailedException(named + " is a mount point, so the finished backup cannot be renamed to it; use a new" + " subdirectory, such as " + named.resolve("backup"));
         }
     }
 
@@ -118,8 +117,7 @@ final class BackupStaging implements AutoCloseable {
     void begin(long announced) throws IOException {
         long room = Files.getFileStore(staging).getUsableSpace() - FREE_BYTES_KEPT;
         if (announced < 0 || announced > room) {
-            throw new BackupFailedException("the backup has " + announced + " bytes, and there is room for "
-                    + Math.max(0, room) + " in " + target.getParent());
+            throw new BackupFailedException("the backup needs " + announced + " bytes, but only " + Math.max(0, room) + " are available in " + target.getParent());
         }
         bytesMax = announced;
     }
@@ -133,7 +131,7 @@ final class BackupStaging implements AutoCloseable {
         }
         bytes += data.size();
         if (bytes > bytesMax) {
-            throw new BackupFailedException("the node sends more than the " + bytesMax + " bytes it announced");
+            throw new BackupFailedException("the node sent more than the " + bytesMax + " bytes it announced");
         }
         file.append(data);
     }
@@ -141,11 +139,11 @@ final class BackupStaging implements AutoCloseable {
     private Arrival create(String name) throws IOException {
         if (!PLAIN_NAME.matcher(name).matches() || name.equals(BackupNames.SUMS) || name.equals(BackupNames.ABOUT)) {
             throw new BackupFailedException(
-                    "the node sends a file named '" + name + "', which is not an allowed file name");
+                    "the node sent a file named '" + name + "', which is not an allowed file name");
         }
         if (sums.containsKey(name) || sums.size() >= FILES_MAX) {
             throw new BackupFailedException(
-                    "the node sends '" + name + "' twice, or more than " + FILES_MAX + " files");
+                    "the node sent '" + name + "' twice, or more than " + FILES_MAX + " files");
         }
         return new Arrival(name, begin(staging.resolve(name)));
     }
@@ -199,7 +197,7 @@ final class BackupStaging implements AutoCloseable {
     private void requireComplete(BackupManifest manifest) throws IOException {
         if (manifest.getFormat() != FORMAT) {
             throw new BackupFailedException(
-                    "the backup is of format " + manifest.getFormat() + "; this client knows " + FORMAT);
+                    "the backup has format " + manifest.getFormat() + "; this client supports " + FORMAT);
         }
         SortedMap<String, String> sent = new TreeMap<>();
         for (BackupFile file : manifest.getFilesList()) {
@@ -207,11 +205,11 @@ final class BackupStaging implements AutoCloseable {
         }
         for (Map.Entry<String, String> file : sent.entrySet()) {
             if (!file.getValue().equals(sums.get(file.getKey()))) {
-                throw new BackupFailedException("'" + file.getKey() + "' did not arrive as it was sent");
+                throw new BackupFailedException("'" + file.getKey() + "' does not match its size or checksum in the manifest");
             }
         }
         if (sent.size() != sums.size() || sums.isEmpty()) {
-            throw new BackupFailedException("the node sent other files than its manifest names");
+            throw new BackupFailedException("the files that the node sent do not match its manifest");
         }
     }
 

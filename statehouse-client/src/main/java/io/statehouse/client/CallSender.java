@@ -29,7 +29,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     /** The same with other options, on the same timeline. */
     CallSender with(ClientOptions changed) {
         if (timeline != 0 && !changed.namespace().equals(options.namespace())) {
-            throw new IllegalStateException("a timeline belongs to its namespace; ask the client that is on main");
+            throw new IllegalStateException("a timeline belongs to one namespace; use a client on the main timeline");
         }
         return new CallSender(failover, changed, timeline, isAwaited);
     }
@@ -186,9 +186,9 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
             answer.cancel(true);
             Thread.currentThread().interrupt();
             if (transactionId == null) {
-                throw new StatehouseException.Unavailable("interrupted while waiting for an answer", e);
+                throw new StatehouseException.Unavailable("interrupted while waiting for a response", e);
             }
-            throw new StatehouseException.OutcomeUnknown(transactionId, "interrupted while waiting for an answer", e);
+            throw new StatehouseException.OutcomeUnknown(transactionId, "interrupted while waiting for a response", e);
         }
     }
 

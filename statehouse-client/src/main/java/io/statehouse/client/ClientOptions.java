@@ -201,7 +201,7 @@ public record ClientOptions(
             return endpoints(List.of(addresses));
         } catch (IllegalArgumentException e) {
             String other = variable.equals(LISTEN_VARIABLE)
-                    ? "; it is the address on which a node listens, too: name the nodes to call in STATEHOUSE_ADDRESS"
+                    ? "; this is also a node's listen address: list the nodes to connect to in STATEHOUSE_ADDRESS"
                     : "";
             throw new IllegalArgumentException(variable + ": " + e.getMessage() + other, e);
         }
@@ -361,7 +361,7 @@ public record ClientOptions(
             return Amounts.duration(text, "s")
                     .filter(time -> !time.isZero())
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "STATEHOUSE_TIMEOUT is '" + text + "'; it must be seconds such as 2.5, and more than 0"));
+                            "STATEHOUSE_TIMEOUT is '" + text + "'; it must be a positive number of seconds, such as 2.5"));
         } catch (AmbiguousAmountException e) {
             throw new IllegalArgumentException("STATEHOUSE_TIMEOUT: " + e.getMessage(), e);
         }

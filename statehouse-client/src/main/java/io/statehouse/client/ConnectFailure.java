@@ -24,7 +24,7 @@ record ConnectFailure(String told, boolean isMistake) {
             "--tls-cert and --tls-key or STATEHOUSE_TLS_CERT and STATEHOUSE_TLS_KEY");
 
     private static final String NO_GRPC =
-            "what listens there does not speak gRPC; is it the port of HTTP (http.addr) or another program's?";
+            "the server does not speak gRPC; is this the HTTP port (http.addr), or another program's?";
 
     /**
      * Null when the cause is another.
@@ -56,9 +56,7 @@ record ConnectFailure(String told, boolean isMistake) {
         }
         if (description.startsWith("Network closed for unknown reason")) {
             return new ConnectFailure(
-                    "the node closed the connection at once, as one with TLS does when the client uses none; name its"
-                            + " authority with "
-                            + NAMES.authority(),
+                    "the node closed the connection immediately, which usually means that it requires TLS;" + " specify its CA with " + NAMES.authority(),
                     true);
         }
         return description.startsWith("Failed ALPN negotiation") ? new ConnectFailure(NO_GRPC, true) : null;
@@ -74,7 +72,7 @@ record ConnectFailure(String told, boolean isMistake) {
         if (cause instanceof ConnectException) {
             String message = String.valueOf(cause.getMessage());
             return message.contains("refused")
-                    ? "connection refused: nothing listens there"
+                    ? "connection refused"
                     : "no connection: " + message;
         }
         if (cause instanceof SSLException) {

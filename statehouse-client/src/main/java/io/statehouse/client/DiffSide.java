@@ -24,7 +24,7 @@ public record DiffSide(
      */
     public DiffSide {
         if ((version != 0 ? 1 : 0) + (commitTs != null ? 1 : 0) + (time != null ? 1 : 0) > 1) {
-            throw new IllegalArgumentException("a side is of a version, as of a commit or as of a time, not several");
+            throw new IllegalArgumentException("a side can have only one of a version, a commit and a time");
         }
     }
 

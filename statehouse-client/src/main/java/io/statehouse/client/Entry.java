@@ -28,7 +28,7 @@ public record Entry(String key, @Nullable Json value, long version, long commitT
      */
     public Json require() {
         if (value == null) {
-            throw new IllegalStateException("the key holds no value");
+            throw new IllegalStateException("the key has no value");
         }
         return value;
     }

@@ -21,7 +21,7 @@ final class EventSubscription implements Flow.Subscription, EventFeed.Sink {
     public void request(long events) {
         if (events <= 0) {
             feed.cancel();
-            subscriber.onError(new IllegalArgumentException("asked for " + events + " events; it must be at least 1"));
+            subscriber.onError(new IllegalArgumentException("requested " + events + " events; it must be at least 1"));
             return;
         }
         feed.request(events);

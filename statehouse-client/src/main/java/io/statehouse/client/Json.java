@@ -95,7 +95,7 @@ public final class Json {
      */
     public static Json ofBytes(String contentType, byte[] content) {
         if (!contentType.matches("[\\w.+!#$&^-]+/[\\w.+!#$&^=; :/-]+")) {
-            throw new IllegalArgumentException("contentType is '" + contentType + "'; write one such as image/png");
+            throw new IllegalArgumentException("contentType is '" + contentType + "'; use a media type such as image/png");
         }
         return new Json(DATA + contentType + BASE64 + Base64.getEncoder().encodeToString(content) + '"');
     }
@@ -113,7 +113,7 @@ public final class Json {
     public byte[] toBytes() {
         byte[] bytes = bytes();
         if (bytes == null) {
-            throw new IllegalStateException("this JSON value does not stand for bytes");
+            throw new IllegalStateException("this JSON value does not represent bytes");
         }
         return bytes;
     }
@@ -168,7 +168,7 @@ public final class Json {
             JsonElement element = JsonWriting.ELEMENTS.read(reader);
             return JsonWriting.toJava(element);
         } catch (IOException | JsonParseException e) {
-            throw new IllegalStateException("this JSON value cannot be taken apart: " + placeIn(e), e);
+            throw new IllegalStateException("this JSON value cannot be parsed: " + placeIn(e), e);
         }
     }
 
@@ -207,7 +207,7 @@ public final class Json {
         if (toJava() instanceof Long number) {
             return number;
         }
-        throw new IllegalStateException("this JSON value is not a whole number of 64 bits");
+        throw new IllegalStateException("this JSON value is not a 64-bit integer");
     }
 
     /**
@@ -262,7 +262,7 @@ public final class Json {
                     boolean unusedTruth = reader.nextBoolean();
                 }
                 case NULL -> reader.nextNull();
-                case END_DOCUMENT -> throw new AssertionError("the loop ends there");
+                case END_DOCUMENT -> throw new AssertionError("unreachable");
             }
         }
     }
@@ -272,7 +272,7 @@ public final class Json {
         String message = String.valueOf(e.getMessage());
         int place = message.indexOf("line ");
         return place < 0
-                ? "the text ends early"
+                ? "unexpected end of input"
                 : message.substring(place).lines().findFirst().orElse("");
     }
 
@@ -283,8 +283,7 @@ public final class Json {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!isInString && c > '~') {
-                return "; the character '" + Printable.of(text.substring(i, text.offsetByCodePoints(i, 1)))
-                        + "' has no meaning outside of a string in plain quotes (\")";
+                return "; the character '" + Printable.of(text.substring(i, text.offsetByCodePoints(i, 1))) + "' is valid only inside a string in straight quotes (\")";
             }
             isInString = isInString != (c == '"' && !isEscaped);
             isEscaped = c == '\\' && !isEscaped;

@@ -54,7 +54,7 @@ final class JsonWriting {
             writeText(text.toString(), out);
         } else {
             throw new IllegalArgumentException(
-                    "JSON has no form for " + value.getClass().getName());
+                    "cannot convert " + value.getClass().getName() + " to JSON");
         }
     }
 
@@ -71,7 +71,7 @@ final class JsonWriting {
         char before = '{';
         for (var field : map.entrySet()) {
             if (!(field.getKey() instanceof String name)) {
-                throw new IllegalArgumentException("a JSON object's field names are strings");
+                throw new IllegalArgumentException("the field names of a JSON object must be strings");
             }
             writeText(name, out.append(before));
             write(field.getValue(), out.append(':'), depth + 1);
@@ -112,7 +112,7 @@ final class JsonWriting {
     private static String digits(Number number) {
         if (number instanceof Double || number instanceof Float) {
             if (!Double.isFinite(number.doubleValue())) {
-                throw new IllegalArgumentException("JSON has no form for " + number);
+                throw new IllegalArgumentException("cannot convert " + number + " to JSON");
             }
             return number.toString();
         }
@@ -125,7 +125,7 @@ final class JsonWriting {
             return number.toString();
         }
         throw new IllegalArgumentException(
-                "JSON has no form for " + number.getClass().getName());
+                "cannot convert " + number.getClass().getName() + " to JSON");
     }
 
     /** Returns the compact JSON text of a tree. */

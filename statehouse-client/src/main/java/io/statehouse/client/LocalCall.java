@@ -55,7 +55,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         if (!services.began(context)) {
             hasEnded.set(true);
             context.cancel(null);
-            tell(Status.UNAVAILABLE.withDescription("the node stops"), new Metadata(), null);
+            tell(Status.UNAVAILABLE.withDescription("the node is stopping"), new Metadata(), null);
             return;
         }
         StreamInfo info = StreamInfo.newBuilder().setCallOptions(options).build();
@@ -94,7 +94,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         calls.ended(this);
         Throwable cause = ended.cancellationCause();
         if (cause instanceof TimeoutException) {
-            abort(Status.DEADLINE_EXCEEDED.withDescription("no answer in time"));
+            abort(Status.DEADLINE_EXCEEDED.withDescription("timed out waiting for a response"));
         } else if (cause != null) {
             abort(Status.UNAVAILABLE.withDescription(cause.getMessage()));
         }

@@ -81,7 +81,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
             return signal.message();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StatehouseException.Unavailable("interrupted while waiting for an answer", e);
+            throw new StatehouseException.Unavailable("interrupted while waiting for a response", e);
         }
     }
 
@@ -92,7 +92,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
     private StatehouseException failure(Signal<R> signal) {
         if (signal.status().isOk()) {
             return new StatehouseException.Unavailable(
-                    name + ": " + endpoint + " ended before its answer was complete", null);
+                    name + ": " + endpoint + " closed the stream before the response was complete", null);
         }
         AttemptFailure verdict = AttemptFailure.of(signal.status(), signal.trailers(), true);
         return switch (verdict.kind()) {
@@ -104,7 +104,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
 
     @Override
     public void close() {
-        call.cancel("no more is wanted", null);
+        call.cancel("the caller closed the stream", null);
     }
 
     /** Hands on what comes to the thread that waits. */

@@ -158,7 +158,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
             onUnfit.accept(UNKNOWN_FOR);
             // The node has not processed any of the requests.
             breakWith(AttemptFailure.of(
-                    Status.UNAVAILABLE.withDescription(kind.name() + " are not streamed here"), null, false));
+                    Status.UNAVAILABLE.withDescription("this node does not support streaming " + kind.name()), null, false));
         } else if (refusal != null && !isAnswering) {
             breakWith(refusal);
         } else {
@@ -181,7 +181,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
     @Override
     public void onCompleted() {
         breakWith(AttemptFailure.of(
-                Status.UNAVAILABLE.withDescription("the node has ended its stream of " + kind.name()), null, true));
+                Status.UNAVAILABLE.withDescription("the node closed its stream of " + kind.name()), null, true));
     }
 
     private void breakWith(AttemptFailure verdict) {

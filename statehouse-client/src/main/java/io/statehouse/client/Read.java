@@ -39,7 +39,7 @@ public record Read(
      */
     public Read {
         if (asOfCommitTs != null && asOfTime != null) {
-            throw new IllegalArgumentException("a read is as of a commit or as of a time, not both");
+            throw new IllegalArgumentException("a read can be as of a commit or as of a time, not both");
         }
     }
 

@@ -74,7 +74,7 @@ public final class Replay implements Iterator<Event>, AutoCloseable {
      */
     public Iterator<ReplayStep> states() {
         if (hasBegun) {
-            throw new IllegalStateException("the replay has begun; ask for its states first");
+            throw new IllegalStateException("the replay has already started; request its states before iterating");
         }
         return new ReplayStates(this, ReplayStates.before(request, caller));
     }

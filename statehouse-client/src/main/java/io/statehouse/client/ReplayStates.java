@@ -23,7 +23,7 @@ final class ReplayStates implements Iterator<ReplayStep> {
                 || request.getReverse()
                 || !request.getFilter().equals(EventFilter.getDefaultInstance())) {
             throw new IllegalStateException(
-                    "only a replay of one agent, forwards and without filters, leads to its states");
+                    "states are available only for a forward, unfiltered replay of one agent");
         }
         SortedMap<String, Entry> state = new TreeMap<>();
         if (request.getStartTs() > 1) {

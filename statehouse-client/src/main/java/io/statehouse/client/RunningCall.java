@@ -94,13 +94,13 @@ final class RunningCall<Q, R> {
         if (failover.isClosed()) {
             giveUp("the client was closed");
         } else if (left.isNegative() || left.isZero()) {
-            giveUp("no answer within " + timeout.toMillis() + " ms");
+            giveUp("no response within " + timeout.toMillis() + " ms");
         } else if (tries >= failover.leader().size()
                 && !hasReachedANode
                 && since(startNanos).compareTo(failover.connectTimeout()) >= 0) {
             giveUp("no node accepted a connection");
         } else if (tries - triesBefore >= failover.retry().triesMax()) {
-            giveUp("no answer after " + tries + " tries");
+            giveUp("no response after " + tries + " attempts");
         } else {
             Duration most = mostOf(left);
             tryOnce(left.compareTo(most) < 0 ? left : most);
@@ -217,7 +217,7 @@ final class RunningCall<Q, R> {
             });
         } else if (inDoubt) {
             // This try was refused, and an earlier one may have been applied all the same.
-            end(outcomeUnknown("refused on a later try (" + verdict.message() + ")", verdict.refusal()));
+            end(outcomeUnknown("refused on a retry (" + verdict.message() + ")", verdict.refusal()));
         } else {
             end(verdict.refusal());
         }
@@ -269,7 +269,7 @@ final class RunningCall<Q, R> {
     private void doubt(AttemptFailure verdict) {
         if (verdict.kind() == AttemptFailure.Kind.IN_DOUBT) {
             if (call.repeating() == UnaryCall.Repeating.ONCE) {
-                giveUp("sent, and not repeated because it might be done twice");
+                giveUp("sent, and not retried because it might be applied twice");
                 return;
             }
             inDoubt = call.repeating() == UnaryCall.Repeating.KEYED;
@@ -304,8 +304,7 @@ final class RunningCall<Q, R> {
     }
 
     private String told(String why) {
-        return call.name() + ": " + why + " (" + tries + " tries"
-                + (last == null ? "" : ", the last at " + lastTried + ": " + last.message()) + ")";
+        return call.name() + ": " + why + " (" + tries + " attempts" + (last == null ? "" : ", last attempt at " + lastTried + ": " + last.message()) + ")";
     }
 
     private void end(StatehouseException failure) {
@@ -351,7 +350,7 @@ final class RunningCall<Q, R> {
             R value = answer;
             if (value == null) {
                 onError(Status.INTERNAL
-                        .withDescription("an answer without a message")
+                        .withDescription("the response has no message")
                         .asRuntimeException());
                 return;
             }

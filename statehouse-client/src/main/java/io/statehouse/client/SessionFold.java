@@ -26,8 +26,7 @@ final class SessionFold {
     <S> Folded<S> fold(Reducer<S> reducer, Folded<S> earlier) {
         long last = number(object(agents.query("events.get_session", Map.of("id", sessionId))), "event_count");
         if (earlier.sequence() > last) {
-            throw new IllegalArgumentException("session " + sessionId + " has " + last
-                    + " events; the earlier result is of " + earlier.sequence() + ", so it is not of this session");
+            throw new IllegalArgumentException("session " + sessionId + " has " + last + " events, but the earlier result covers " + earlier.sequence() + ", so it belongs to another session");
         }
         Folded<S> folded = earlier;
         while (folded.sequence() < last) {
@@ -56,7 +55,7 @@ final class SessionFold {
     }
 
     private IllegalStateException missing(long number) {
-        return new IllegalStateException("session " + sessionId + " has no event " + number + " any more");
+        return new IllegalStateException("event " + number + " of session " + sessionId + " no longer exists");
     }
 
     private static SessionEvent event(JsonObject event) {

@@ -116,7 +116,7 @@ final class StagingLock implements AutoCloseable {
 
     private static BackupFailedException inTheWay(Path directory) {
         return new BackupFailedException(
-                directory + " is in the way; delete it unless a backup is being written there");
+                directory + " already exists; delete it unless a backup is being written there");
     }
 
     @Override

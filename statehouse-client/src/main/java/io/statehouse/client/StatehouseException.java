@@ -80,7 +80,7 @@ public abstract sealed class StatehouseException extends RuntimeException {
             try {
                 return Long.valueOf(text);
             } catch (NumberFormatException e) {
-                throw new IllegalStateException("the server sent " + name + " that is no number", e);
+                throw new IllegalStateException("the server sent a non-numeric " + name, e);
             }
         }
     }

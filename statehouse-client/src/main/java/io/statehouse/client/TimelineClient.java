@@ -70,7 +70,7 @@ public final class TimelineClient {
         } catch (StatehouseException.Refused | StatehouseException.Unavailable e) {
             // By themselves they would say that nothing was made.
             throw new StatehouseException.OutcomeUnknown(
-                    id, "timeline " + made.name() + " was made, and not read: " + e.getMessage(), e);
+                    id, "timeline " + made.name() + " was created, but reading it back failed: " + e.getMessage(), e);
         }
     }
 

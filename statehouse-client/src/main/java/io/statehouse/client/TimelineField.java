@@ -56,7 +56,7 @@ final class TimelineField {
         Message.Builder placed = message.toBuilder();
         if (!put(placed, timeline) && !WITH_KEYS.contains(message.getDescriptorForType())) {
             throw new StatehouseException.Refused(
-                    RefusalCode.UNSUPPORTED, "this call works on main alone; nothing was sent", Map.of());
+                    RefusalCode.UNSUPPORTED, "this call supports only the main timeline; nothing was sent", Map.of());
         }
         return (Q) placed.build();
     }

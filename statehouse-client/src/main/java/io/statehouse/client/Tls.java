@@ -21,7 +21,7 @@ public record Tls(
      */
     public Tls {
         if ((certificate == null) != (key == null)) {
-            throw new IllegalArgumentException("a certificate and its key are given together or not at all");
+            throw new IllegalArgumentException("a certificate and its key must be given together");
         }
     }
 

@@ -25,7 +25,7 @@ public record TokenGrant(String role, String namespace) {
         String role = (colon < 0 ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
         if (colon < 0 || colon == text.length() - 1 || !ROLES.contains(role)) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no ROLE:NAMESPACE; roles are " + ROLES + ", and namespace * is all of them");
+                    "'" + text + "' is not ROLE:NAMESPACE; the roles are " + ROLES + ", and * means all namespaces");
         }
         return new TokenGrant(role, text.substring(colon + 1));
     }

@@ -110,7 +110,7 @@ public final class Tools {
         return switch (String.valueOf(call.get("status"))) {
             case "succeeded" -> {
                 if (call.get("output") == null && error.startsWith(RESULT_NOT_STORED)) {
-                    throw ambiguous(key, "the effect happened; " + error + "; supply the result with reconcile", null);
+                    throw ambiguous(key, "the tool ran; " + error + "; supply the result with reconcile", null);
                 }
                 yield results.whole(call.get("output"));
             }
@@ -118,11 +118,11 @@ public final class Tools {
             case "ambiguous" ->
                 throw ambiguous(
                         key,
-                        "the outcome of " + tool + " under key " + key + " is unknown; find out and reconcile",
+                        "the outcome of " + tool + " under key " + key + " is unknown; check whether it ran, then reconcile",
                         null);
             default ->
                 throw new ToolException(
-                        ToolException.Reason.UNDER_WAY, key, call.get("holder") + " is still doing " + tool, null);
+                        ToolException.Reason.UNDER_WAY, key, call.get("holder") + " is still running " + tool, null);
         };
     }
 
@@ -161,7 +161,7 @@ public final class Tools {
         } catch (StatehouseException.Refused | StatehouseException.Unavailable e) {
             // Unwrapped, these would tell the caller that nothing happened.
             throw ambiguous(
-                    claim.key, "the effect happened, but recording it failed; reconcile it: " + e.getMessage(), e);
+                    claim.key, "the tool ran, but recording its outcome failed; reconcile it: " + e.getMessage(), e);
         }
     }
 
@@ -172,7 +172,7 @@ public final class Tools {
             report(claim, "unknown", e);
             throw ambiguous(
                     claim.key,
-                    "the outcome under key " + claim.key + " is unknown; find out and reconcile: " + e.getMessage(),
+                    "the outcome under key " + claim.key + " is unknown; check whether the tool ran, then reconcile: " + e.getMessage(),
                     e);
         } catch (InterruptedException e) {
             report(claim, "failed", e);

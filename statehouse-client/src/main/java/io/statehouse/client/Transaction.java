@@ -222,7 +222,7 @@ public final class Transaction implements AutoCloseable {
     private void requireOpen() {
         if (state != State.OPEN) {
             throw new IllegalStateException(
-                    state == State.COMMITTED ? "the transaction is committed" : "the transaction is closed");
+                    state == State.COMMITTED ? "the transaction is already committed" : "the transaction is closed");
         }
     }
 

@@ -48,7 +48,7 @@ class CommandTranscriptTest {
     private static final String STDIN = "> ";
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|([^\\s'\"]+)");
     private static final Pattern FIGURE = Pattern.compile("[0-9a-f]{32,}|\\d+(\\.\\d+)?");
-    private static final Pattern TRIES = Pattern.compile("\\(\\d+ tries, .*\\); is");
+    private static final Pattern TRIES = Pattern.compile("\\(\\d+ attempts, .*\\); is");
 
     @ParameterizedTest
     @ValueSource(strings = {TRANSCRIPT, MANUAL, "docs/getting-started.md", "docs/concepts.md", "docs/agents.md"})
@@ -154,7 +154,7 @@ class CommandTranscriptTest {
             shown.add("[exit code " + run.code().number() + "]");
         }
         return shown.stream()
-                .map(text -> TRIES.matcher(text).replaceAll("(… tries, the last …); is"))
+                .map(text -> TRIES.matcher(text).replaceAll("(… attempts, last attempt …); is"))
                 .map(text -> isVarying ? FIGURE.matcher(text).replaceAll("…").replaceAll(" {2,}", "  ") : text)
                 .map(String::stripTrailing)
                 .toList();

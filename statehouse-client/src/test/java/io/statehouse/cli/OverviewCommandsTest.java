@@ -136,7 +136,7 @@ class OverviewCommandsTest {
 
             assertThat(shell.run("cluster", "remove", "n2").out()).contains("n2 is removed from the cluster");
             assertThat(shell.run("cluster", "remove", "m2").out())
-                    .contains("no member is called m2; there are n1, n2")
+                    .contains("no member is named m2; the members are n1, n2")
                     .doesNotContain("removed");
             assertThat(shell.run("cluster", "remove", "m2", "--json").out())
                     .as("as programs know it")
@@ -237,7 +237,7 @@ class OverviewCommandsTest {
 
             assertThat(run.err())
                     .isEqualTo(
-                            "not done yet: its host name does not resolve; waiting a minute at most for that to change\n");
+                            "not done yet: its host name does not resolve; retrying for up to a minute\n");
             assertThat(run.out()).contains("n4 is a voter");
         }
     }

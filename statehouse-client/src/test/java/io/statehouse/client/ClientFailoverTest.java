@@ -314,7 +314,7 @@ class ClientFailoverTest {
 
             assertThatThrownBy(() -> client.admin().transferLeadership(""))
                     .isInstanceOf(StatehouseException.Unavailable.class)
-                    .hasMessageContaining("might be done twice");
+                    .hasMessageContaining("might be applied twice");
 
             assertThat(cluster.node(1).calls).isEmpty();
             assertThat(client.admin().transferLeadership("n3")).isEqualTo("n3");

@@ -116,7 +116,7 @@ class MemberDiscoveryTest {
 
             assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(3)).get("ada", "plan"))
                     .isInstanceOf(StatehouseException.Unavailable.class)
-                    .hasMessageContaining("nothing listens there");
+                    .hasMessageContaining("connection refused");
             assertThat(cluster.node(1).calls).isEmpty();
         }
     }

@@ -90,7 +90,7 @@ class SmallPartsTest {
         assertThat(ClientOptions.of("grpcs://node1").access().tls()).isNotNull();
         try (var client = StatehouseClient.connect(ClientOptions.of("127.0.0.1:1"))) {
             assertThatThrownBy(() -> client.admin().examine("https://127.0.0.1:1"))
-                    .hasMessageContaining("asks for TLS");
+                    .hasMessageContaining("requires TLS");
         }
     }
 

@@ -35,7 +35,7 @@ class TimelineClientTest {
         try (var client = StatehouseClient.connect(options)) {
             assertThatExceptionOfType(StatehouseException.OutcomeUnknown.class)
                     .isThrownBy(() -> client.timelines().create("try"))
-                    .withMessageStartingWith("timeline try was made, and not read");
+                    .withMessageStartingWith("timeline try was created, but reading it back failed");
         } finally {
             server.shutdownNow();
         }

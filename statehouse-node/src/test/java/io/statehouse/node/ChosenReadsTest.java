@@ -127,7 +127,7 @@ class ChosenReadsTest extends NativeSession {
                         ErrorCode.LIMIT_EXCEEDED,
                         () -> client.stub().getStates(tooLarge)))
                 .as("no more is read than there is room for")
-                .hasMessageContaining("ask for fewer keys at once");
+                .hasMessageContaining("request fewer keys at once");
     }
 
     @Test

@@ -75,7 +75,7 @@ class FullDiskTest extends NativeSession {
     void everyProbeSaysSoByOneName() {
         var ready = HttpProbe.send(node.httpPort(), "GET", "/readyz");
         assertThat(ready.statusCode()).isEqualTo(503);
-        assertThat(ready.body()).contains("takes only deletes", "(DISK_FULL)");
+        assertThat(ready.body()).contains("accepts only deletes", "(DISK_FULL)");
         assertThat(HttpProbe.metric(node.httpPort(), "statehouse_not_ready{reason=\"DISK_FULL\"}"))
                 .isEqualTo(1);
         assertThat(HttpProbe.metric(node.httpPort(), "statehouse_not_ready{reason=\"LOG_TIME\"}"))

@@ -164,7 +164,7 @@ class NodeRetentionTest extends NativeSession {
             long floor = keepVersions(1, 0);
 
             assertThat(model.behind(last).body())
-                    .contains("\"id\":7,\"error\":", "keeps its past since commit_ts " + floor);
+                    .contains("\"id\":7,\"error\":", "retains history since commit_ts " + floor);
         }
     }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who waits for a lease changes state more than once: after the first time nobody may say that nothing was applied. */
 class QueueDoubtTest {
-    private static final String NAMED = "ask for the transaction id to learn the outcome: [0-9a-f]{32}$";
+    private static final String NAMED = "look up the transaction id to learn the outcome: [0-9a-f]{32}$";
 
     private MeddlingLog log;
     private TestNode node;

@@ -126,7 +126,7 @@ class RevertTest extends NativeSession {
                 refused(Status.Code.INVALID_ARGUMENT, ErrorCode.LIMIT_EXCEEDED, () -> revert(agent));
         revert(request("a").setTo(at(then)));
 
-        assertThat(V1Client.errorOf(tooLarge).getMessage()).contains("transactionBytesMax", "one by one");
+        assertThat(V1Client.errorOf(tooLarge).getMessage()).contains("transactionBytesMax", "individually");
         assertThat(revert(agent).getChangedKeysList()).containsExactly("b", "c", "d");
     }
 

@@ -29,7 +29,7 @@ class UnfinishedChangeTest {
 
             var error = V1Client.errorOf(end);
             assertThat(error.getCode()).isEqualTo(ErrorCode.NOT_READY);
-            assertThat(error.getMessage()).contains("may go on").doesNotContain("nothing was applied");
+            assertThat(error.getMessage()).contains("may still be in progress").doesNotContain("nothing was applied");
             assertThat(error.getDetailsMap()).containsKey("retry_after_ms");
         }
     }

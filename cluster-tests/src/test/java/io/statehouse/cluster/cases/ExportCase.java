@@ -91,9 +91,9 @@ class ExportCase {
         // there.
         Path cut = directory.resolve("cut.jsonl");
         Files.write(cut, Files.readAllLines(file).subList(0, COMMITS / 2));
-        assertThat(run(target, "import", cut.toString()).output()).contains("the export is cut off");
+        assertThat(run(target, "import", cut.toString()).output()).contains("the export is truncated");
         assertThat(events(target)).isEmpty();
-        assertThat(pipe(cut).output()).contains("the export is cut off");
+        assertThat(pipe(cut).output()).contains("the export is truncated");
         assertThat(events(target)).hasSize(COMMITS / 2 - 1);
 
         assertThat(run(target, "import", file.toString(), "--json").output())

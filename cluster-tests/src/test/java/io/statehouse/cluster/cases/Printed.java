@@ -33,7 +33,7 @@ final class Printed {
             Map.entry(Pattern.compile(" +$"), ""));
 
     /** Said once a second while a change goes on, and so as often as the machine is slow. */
-    private static final Pattern PASSING = Pattern.compile("n\\d catches up: .*|not done yet: .*");
+    private static final Pattern PASSING = Pattern.compile("n\\d is catching up: .*|not done yet: .*");
 
     private Printed() {}
 

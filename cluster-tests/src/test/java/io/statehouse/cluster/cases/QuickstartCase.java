@@ -107,7 +107,7 @@ class QuickstartCase {
         assertThat(run("statehousectl", "--address", "127.0.0.1:1," + address(1), "get", "ada", "plan")
                         .output())
                 .as("nothing is shown to nodes that are not all of the cluster")
-                .contains("as one with TLS does");
+                .contains("means that it requires TLS");
 
         var stranger = Distribution.assemble().command("cluster", "status");
         stranger.environment().put("STATEHOUSE_TOKEN", "sh1.nobody.knows");

@@ -63,7 +63,7 @@ class SurvivorCase {
                 Runbook.in(directory).with("DATA", survivor.dataDirectory()).with("BACKUP", backup);
         var proven = runbook.run("repair-log");
         assertThat(proven.status()).as(proven.output()).isZero();
-        assertThat(proven.output()).contains("is whole and ends at term");
+        assertThat(proven.output()).contains("is intact and ends at term");
         var saved = runbook.run("salvage");
         assertThat(saved.status()).as(saved.output()).isZero();
         assertThat(saved.output()).contains("up to commit_ts " + PUTS, "its log ends at term");

@@ -106,12 +106,12 @@ class MemberTlsMistakesTest {
 
     @Test
     void certificatesOfDifferentAuthorities() throws IOException {
-        says(tls(ours, "n1"), tls(theirs, "n2"), "authority that is not trusted here", "raft.tls.ca");
+        says(tls(ours, "n1"), tls(theirs, "n2"), "signed by an untrusted CA", "raft.tls.ca");
     }
 
     @Test
     void aCertificateThatHasExpired() throws IOException {
         says(tls(ours, "n1"), tls(ours, "old"), "expired");
-        says(tls(ours, "old"), tls(ours, "n2"), "does not accept the certificate", "raft.tls.cert and raft.tls.key");
+        says(tls(ours, "old"), tls(ours, "n2"), "rejected the certificate", "raft.tls.cert and raft.tls.key");
     }
 }

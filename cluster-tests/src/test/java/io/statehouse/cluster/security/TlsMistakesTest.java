@@ -94,16 +94,16 @@ class TlsMistakesTest {
     @Test
     void aCallerWithoutTlsOrWithAnotherAuthority() {
         try (var node = node("n1", false)) {
-            heard(node.address(), Access.OPEN, "as one with TLS does", "--tls-ca or STATEHOUSE_TLS_CA");
+            heard(node.address(), Access.OPEN, "means that it requires TLS", "--tls-ca or STATEHOUSE_TLS_CA");
             heard(
                     node.address(),
                     Access.of(Tls.of(theirs.authority())),
-                    "authority that is not trusted here",
+                    "signed by an untrusted CA",
                     "--tls-ca");
             heard(
                     node.address(),
                     Access.of(new Tls(null, null, null)),
-                    "authority that is not trusted here",
+                    "signed by an untrusted CA",
                     "--tls-ca");
         }
     }
@@ -125,18 +125,18 @@ class TlsMistakesTest {
             heard(
                     node.address(),
                     Access.of(Tls.of(ours.authority())),
-                    "asks for a certificate",
+                    "requires a client certificate",
                     "--tls-cert and --tls-key or STATEHOUSE_TLS_CERT");
             heard(
                     node.address(),
                     shown(theirs, "ada"),
-                    "does not accept the certificate",
-                    "expired, or is of an authority");
+                    "rejected the certificate",
+                    "expired, or is signed by a CA");
             heard(
                     node.address(),
                     shown(ours, "old"),
-                    "does not accept the certificate",
-                    "expired, or is of an authority");
+                    "rejected the certificate",
+                    "expired, or is signed by a CA");
         }
     }
 
@@ -150,10 +150,10 @@ class TlsMistakesTest {
         Path certificate = ours.certificate("ada");
 
         refused(certificate, theirs.key("ada"), "is not the key of the certificate");
-        refused(certificate, locked, "is locked with a password", "openssl pkey -in");
+        refused(certificate, locked, "is encrypted with a password", "openssl pkey -in");
         refused(certificate, older, "is not the key of the certificate");
-        refused(certificate, certificate, "but a certificate", "the wrong way round");
-        refused(ours.key("ada"), certificate, "but a key", "the wrong way round");
+        refused(certificate, certificate, "but a certificate", "swapped");
+        refused(ours.key("ada"), certificate, "but a key", "swapped");
         refused(certificate, directory.resolve("nowhere.pem"), "there is no file");
     }
 
@@ -180,7 +180,7 @@ class TlsMistakesTest {
         Path closed = Files.copy(ours.key("ada"), directory.resolve("closed.pem"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
         String certificate = ours.certificate("ada").toString();
-        String told = closed + " may not be read by the user " + System.getProperty("user.name");
+        String told = closed + " is not readable by the user " + System.getProperty("user.name");
 
         assertThat(Unprivileged.said(
                         Statehousectl.class, "get", "a", "k", "--tls-cert", certificate, "--tls-key", "" + closed))

@@ -28,7 +28,7 @@ record Nodes(String addresses, Runnable stop, @Nullable EmbeddedCluster three) {
 
     EmbeddedCluster cluster() {
         if (three == null) {
-            throw new IllegalStateException("there is one node; ask for 3");
+            throw new IllegalStateException("only one node is running; set nodes = 3");
         }
         return three;
     }

@@ -117,7 +117,7 @@ public final class StatehouseExtension
 
     private static <T> T running(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("no nodes run: this is called outside of the tests that they are for");
+            throw new IllegalStateException("no nodes are running; call this only during the tests that use them");
         }
         return part;
     }

@@ -65,9 +65,7 @@ record StateCodec(StateSerializer<?> serializer) {
             return serializer.dataToBytes(Map.of(VALUE, value));
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the serializer of the graph cannot write a "
-                            + value.getClass().getName()
-                            + "; register a serializer for it, or keep it out of the state",
+                    "the graph's serializer cannot write a " + value.getClass().getName() + "; register a serializer for it, or keep it out of the state",
                     e);
         }
     }
@@ -105,8 +103,7 @@ record StateCodec(StateSerializer<?> serializer) {
             return Objects.requireNonNull(serializer.dataFromBytes(bytes).get(VALUE));
         } catch (IOException | ClassNotFoundException e) {
             throw new IllegalStateException(
-                    "the serializer of the graph cannot read a value of a checkpoint; give the saver the one it was"
-                            + " written with",
+                    "the graph's serializer cannot read a checkpoint value; give the saver the serializer that" + " wrote it",
                     e);
         }
     }

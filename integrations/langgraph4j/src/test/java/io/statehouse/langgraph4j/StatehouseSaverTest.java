@@ -276,7 +276,7 @@ class StatehouseSaverTest {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> elsewhere(() -> saver.put(THREAD, checkpoint("a", Map.of()))))
                     .hasRootCauseInstanceOf(ThreadTakenOverException.class)
-                    .hasMessageContaining("it is unclear which of them this is");
+                    .hasMessageContaining("cannot be told apart");
         }
         saver.get(THREAD);
         elsewhere(() -> saver.put(THREAD, checkpoint("a", Map.of())));
@@ -335,8 +335,8 @@ class StatehouseSaverTest {
         assertThatExceptionOfType(ThreadTakenOverException.class)
                 .isThrownBy(() -> other.put(THREAD, checkpoint("a", Map.of("by", "the second"))))
                 .withMessage(
-                        "another run has taken over thread 't1' since this one read it; invoke the graph again to go"
-                                + " on from there")
+                        "another run has taken over thread 't1' since this one read it; invoke the graph again to"
+                                + " continue from its latest checkpoint")
                 .satisfies(refused -> assertThat(refused.threadId()).isEqualTo("t1"));
         assertThat(saver.list(THREAD)).hasSize(2);
     }
@@ -349,7 +349,7 @@ class StatehouseSaverTest {
 
         assertThatExceptionOfType(ThreadTakenOverException.class)
                 .isThrownBy(() -> saver.put(THREAD, checkpoint("a", Map.of())))
-                .withMessageContaining("was released while this run was under way");
+                .withMessageContaining("was released while this run was in progress");
         assertThat(client.keys("t1")).isEmpty();
         saver.get(THREAD);
         statehouse(client).release(THREAD);

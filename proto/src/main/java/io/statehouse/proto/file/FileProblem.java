@@ -21,13 +21,13 @@ public final class FileProblem {
                     + "; chown or chmod it, or a directory above it";
         }
         if (failure instanceof NoSuchFileException missing) {
-            return "there is no " + missing.getFile();
+            return missing.getFile() + " does not exist";
         }
         if (failure instanceof NotDirectoryException file) {
-            return file.getFile() + " is no directory";
+            return file.getFile() + " is not a directory";
         }
         if (failure instanceof FileAlreadyExistsException other) {
-            return other.getFile() + " is there already and is something else";
+            return other.getFile() + " already exists with a different file type";
         }
         String message = failure.getMessage();
         return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;

@@ -29,7 +29,7 @@ public final class TypedPath {
         String home = String.valueOf(System.getProperty("user.home"));
         if (home.equals(NO_HOME)) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is in the home directory, and this user has none; write the whole path");
+                    "'" + text + "' refers to the home directory, but this user has none; use an absolute path");
         }
         return home;
     }

@@ -86,7 +86,7 @@ public final class TextInput {
     public static String read(InputStream in, String name, int bytesMax) throws IOException {
         byte[] bytes = in.readNBytes(bytesMax);
         if (bytes.length == bytesMax && in.read() != END) {
-            throw new UnreadableTextException(name + " is larger than " + bytesMax + " bytes, the most that is read");
+            throw new UnreadableTextException(name + " exceeds the limit of " + bytesMax + " bytes");
         }
         var input = of(new ByteArrayInputStream(bytes), name);
         var text = new StringBuilder(bytes.length);
@@ -129,7 +129,7 @@ public final class TextInput {
         for (; code != END && code != '\n' && code != '\r'; code = take()) {
             if (line.size() >= bytesMax) {
                 throw new UnreadableTextException(
-                        name + " line " + number + " is longer than " + bytesMax + " bytes, the most that is read");
+                        name + " line " + number + " exceeds the limit of " + bytesMax + " bytes");
             }
             line.write(unit, 0, unit.length);
         }
@@ -150,7 +150,7 @@ public final class TextInput {
         }
         if (length < unit.length) {
             throw new UnreadableTextException(
-                    name + " is cut off in the middle of a " + encoding.charset() + " character");
+                    name + " is truncated in the middle of a " + encoding.charset() + " character");
         }
         int code = 0;
         for (int i = 0; i < unit.length; i++) {
@@ -166,9 +166,8 @@ public final class TextInput {
         CoderResult result = encoding.charset().newDecoder().decode(bytes, text, true);
         if (result.isError()) {
             throw new UnreadableTextException(
-                    "%s line %d is not %s text: byte %d is 0x%02X, as in a file of a code page; save it as"
-                                    .formatted(name, number, encoding.charset(), bytes.position() + 1, bytes.get())
-                            + " UTF-8, or convert it: iconv -f CODEPAGE -t UTF-8, where CODEPAGE is such as WINDOWS-1252");
+                    "%s line %d is not %s text: byte %d is 0x%02X, which suggests a legacy encoding; save it as"
+                                    .formatted(name, number, encoding.charset(), bytes.position() + 1, bytes.get()) + " UTF-8, or convert it: iconv -f CODEPAGE -t UTF-8, with a CODEPAGE such as WINDOWS-1252");
         }
         return text.flip().toString();
     }

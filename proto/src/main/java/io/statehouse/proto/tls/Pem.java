@@ -74,14 +74,12 @@ public final class Pem {
             }
         } catch (CertificateException e) {
             throw new PemException(
-                    file + " holds no certificate that can be read; look at it with: openssl x509 -in " + file
-                            + " -noout -text",
+                    file + " contains no readable certificate; inspect it with: openssl x509 -in " + file + " -noout -text",
                     e);
         }
         if (found.isEmpty()) {
             boolean isKey = text.contains("PRIVATE KEY-----");
-            throw new PemException(file + " holds no certificate"
-                    + (isKey ? " but a key; are the two files named the wrong way round?" : ""));
+            throw new PemException(file + " contains no certificate" + (isKey ? " but a key; are the two files swapped?" : ""));
         }
         return List.copyOf(found);
     }
@@ -106,7 +104,7 @@ public final class Pem {
             }
         }
         throw new PemException(
-                key + " is not the key of the certificate " + certificate + "; name two files that were made together");
+                key + " is not the key of the certificate " + certificate + "; use a matching pair");
     }
 
     /** From a certificate to the one that vouches for it, and so on. */
@@ -130,17 +128,15 @@ public final class Pem {
         String text = new String(read(file), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(text);
         if (LOCKED.matcher(text).find()) {
-            throw new PemException(file + " is locked with a password, which is not supported; write one without: "
-                    + "openssl pkey -in " + file + " -out NEW");
+            throw new PemException(file + " is encrypted with a password, which is not supported; decrypt it with: openssl pkey -in " + file + " -out NEW");
         }
         if (!key.find()) {
             boolean isOther = OTHER_KEY.matcher(text).find();
             throw new PemException(
                     isOther
-                            ? file + " holds a key that is truncated, or is not PKCS #8, PKCS #1 (RSA) or SEC 1 (EC)"
-                            : file + " holds no key (-----BEGIN PRIVATE KEY-----)"
-                                    + (text.contains("BEGIN CERTIFICATE")
-                                            ? " but a certificate; are the two files named the wrong way round?"
+                            ? file + " contains a key that is truncated, or is not PKCS #8, PKCS #1 (RSA) or SEC 1 (EC)"
+                            : file + " contains no key (-----BEGIN PRIVATE KEY-----)" + (text.contains("BEGIN CERTIFICATE")
+                                            ? " but a certificate; are the two files swapped?"
                                             : ""));
         }
         try {
@@ -148,7 +144,7 @@ public final class Pem {
             boolean isPkcs8 = key.group(1).isEmpty();
             return publicKey -> isPkcs8 ? der : Pkcs8.wrap(der, publicKey);
         } catch (IllegalArgumentException e) {
-            throw new PemException(file + " holds a key that cannot be read; was it copied whole?", e);
+            throw new PemException(file + " contains an unreadable key; was it copied completely?", e);
         }
     }
 
@@ -187,8 +183,7 @@ public final class Pem {
             throw new PemException("there is no file " + file, e);
         } catch (AccessDeniedException e) {
             throw new PemException(
-                    file + " may not be read by the user " + FileProblem.user()
-                            + "; give it the file: chown or chmod, on it and the directories above",
+                    file + " is not readable by the user " + FileProblem.user() + "; chown or chmod it and its parent directories",
                     e);
         } catch (IOException e) {
             throw new PemException(file + " cannot be read: " + FileProblem.of(e), e);
@@ -205,7 +200,7 @@ public final class Pem {
             try {
                 text.append(block("CERTIFICATE", each.getEncoded()));
             } catch (CertificateException e) {
-                throw new IllegalStateException("what was read can be written", e);
+                throw new IllegalStateException("cannot encode a certificate or key that was just parsed", e);
             }
         }
         return text.toString();

@@ -89,11 +89,11 @@ class TextInputTest {
     void whatIsTooLongIsRefusedWithItsBound() {
         assertThatExceptionOfType(UnreadableTextException.class)
                 .isThrownBy(() -> TextInput.read(new ByteArrayInputStream(new byte[11]), "f", 10))
-                .withMessage("f is larger than 10 bytes, the most that is read");
+                .withMessage("f exceeds the limit of 10 bytes");
         assertThatExceptionOfType(UnreadableTextException.class)
                 .isThrownBy(() -> TextInput.of(new ByteArrayInputStream("a\nbcdef".getBytes(UTF_8)), "f")
                         .nextLine(0))
-                .withMessageStartingWith("f line 1 is longer than 0 bytes");
+                .withMessageStartingWith("f line 1 exceeds the limit of 0 bytes");
     }
 
     private static List<String> lines(byte[] bytes) throws IOException {

@@ -222,7 +222,7 @@ public final class ApprovalCommand {
         @Override
         public void run() {
             if (isApproved == isRefused) {
-                throw new UsageError("say --approve or --refuse");
+                throw new UsageError("specify --approve or --refuse");
             }
             Map<String, @Nullable Object> params = new HashMap<>();
             params.put("id", id);

@@ -105,7 +105,7 @@ public final class BudgetCommand {
             answer(
                     set,
                     "Budget " + named(budget, period) + " is "
-                            + (bounds.equals("nothing") ? "counted and not bounded" : bounds));
+                            + (bounds.equals("nothing") ? "tracked without a limit" : bounds));
         }
     }
 
@@ -126,7 +126,7 @@ public final class BudgetCommand {
         @Override
         public void run() {
             var unused = write.execute(session, "budget.remove", Map.of("budget", budget, "period", period));
-            session.output().success("Budget " + named(budget, period) + " is removed");
+            session.output().success("Removed budget " + named(budget, period));
         }
     }
 
@@ -259,7 +259,7 @@ public final class BudgetCommand {
             answer(
                     settled,
                     "Charged " + amounts(settled, "spent")
-                            + (isOver ? "; more than was reserved by " + amounts(settled, "over") : "")
+                            + (isOver ? "; exceeds the reservation by " + amounts(settled, "over") : "")
                             + (isLate ? "; the reservation had expired" : ""));
         }
     }

@@ -112,7 +112,7 @@ public final class SessionCommand {
             if (Moment.parse(text) instanceof Moment.Time moment) {
                 return moment.time().toString();
             }
-            throw new UsageError(option + " is '" + text + "'; write a time such as 2026-11-21T10:15:30Z");
+            throw new UsageError(option + " is '" + text + "'; use a time such as 2026-11-21T10:15:30Z");
         }
     }
 
@@ -179,7 +179,7 @@ public final class SessionCommand {
         @Override
         public void run() throws IOException {
             if (isAll != ids.isEmpty()) {
-                throw new UsageError(isAll ? "name sessions or say --all, not both" : "name a session, or say --all");
+                throw new UsageError(isAll ? "specify sessions or --all, not both" : "specify a session or --all");
             }
             var sessions = new EventSessions(session);
             SessionFiles files = SessionFiles.make(InputText.path(directory));
@@ -224,7 +224,7 @@ public final class SessionCommand {
                 if (e.code() != RefusalCode.KEY_NOT_FOUND) {
                     throw e;
                 }
-                session.output().remark("Session " + id + " was deleted meanwhile");
+                session.output().remark("Session " + id + " was deleted during the export");
             }
         }
     }
@@ -245,7 +245,7 @@ public final class SessionCommand {
             var taking = new SessionImport(new EventSessions(session), files);
             for (Path file : files.sessions()) {
                 var taken = taking.take(file);
-                String found = taken.found() == 0 ? "" : " (already there: " + taken.found() + ")";
+                String found = taken.found() == 0 ? "" : " (already present: " + taken.found() + ")";
                 answer(
                         new JsonLine()
                                 .text("id", taken.id())

@@ -47,8 +47,7 @@ final class SessionImport {
         long events = check(id);
         Object said = session.toMap().get("event_count");
         if (said instanceof Long count && count != events) {
-            throw new UsageError(file + " says that there are " + count + " events, and there are " + events + " in "
-                    + files.events(id));
+            throw new UsageError(file + " declares " + count + " events, but there are " + events + " in " + files.events(id));
         }
         long found = compareWithWhatIsThere(id, events);
         if (found < events || sessions.find(id) == null) {
@@ -73,14 +72,13 @@ final class SessionImport {
         String there = sessions.find(id);
         long found = there == null ? 0 : JsonText.number(there, "event_count");
         if (found > events) {
-            throw new UsageError("session " + id + " is there and has " + found + " events; the file has " + events);
+            throw new UsageError("session " + id + " already exists with " + found + " events; the file has " + events);
         }
         try (var lines = new Lines(files.events(id), id)) {
             sessions.events(id, Map.of(), new EventSessions.Span(1, found), event -> {
                 Json line = lines.require();
                 if (!comparable(Json.parse(event)).equals(comparable(line))) {
-                    throw new UsageError("session " + id + " is there, and its event " + lines.number()
-                            + " differs from that of " + files.events(id));
+                    throw new UsageError("session " + id + " already exists, and its event " + lines.number() + " differs from the one in " + files.events(id));
                 }
             });
         }
@@ -137,7 +135,7 @@ final class SessionImport {
             if (json.toJava() instanceof Map<?, ?>) {
                 return json;
             }
-            throw new UsageError(where + " is no JSON object");
+            throw new UsageError(where + " is not a JSON object");
         } catch (IllegalArgumentException e) {
             throw new UsageError(where + " is " + e.getMessage(), e);
         }
@@ -147,7 +145,7 @@ final class SessionImport {
         if (object.toMap().get(field) instanceof String text && !text.isEmpty()) {
             return text;
         }
-        throw new UsageError(where + " has no text '" + field + "'");
+        throw new UsageError(where + " has no string field '" + field + "'");
     }
 
     /** The lines of a session's events, each checked to be the next event of it. */
@@ -180,10 +178,10 @@ final class SessionImport {
             String where = file + " line " + lines.lineNumber();
             Json event = json(line, where);
             if (!id.equals(event.toMap().get("session_id"))) {
-                throw new UsageError(where + " is no event of session " + id);
+                throw new UsageError(where + " is not an event of session " + id);
             }
             if (!Objects.equals(event.toMap().get("sequence_number"), events)) {
-                throw new UsageError(where + " has not the sequence_number " + events);
+                throw new UsageError(where + " does not have the expected sequence_number " + events);
             }
             return event;
         }
@@ -191,7 +189,7 @@ final class SessionImport {
         Json require() throws IOException {
             Json line = next();
             if (line == null) {
-                throw new UsageError(file + " was cut off while it was read");
+                throw new UsageError(file + " was truncated while it was being read");
             }
             return line;
         }

@@ -62,7 +62,7 @@ public final class SessionsCommand extends CliCommand {
         requireWithin("--limit", limit, LIMIT_MAX);
         requireWithin("--offset", offset, status.isEmpty() ? Integer.MAX_VALUE : OFFSET_MAX);
         if (!status.isEmpty() && !labels.isEmpty()) {
-            throw new UsageError("--label is about sessions of typed events, and --status about those of users");
+            throw new UsageError("--label selects event sessions, and --status user sessions");
         }
         if (!status.isEmpty() && !(fromTime.isEmpty() && toTime.isEmpty())) {
             throw new UsageError("--from-time and --to-time select event sessions, and --status user sessions");

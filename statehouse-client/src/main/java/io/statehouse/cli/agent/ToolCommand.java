@@ -159,10 +159,10 @@ public final class ToolCommand {
         @Override
         public void run() throws IOException {
             if (hasSucceeded == hasFailed) {
-                throw new UsageError("say --succeeded or --failed");
+                throw new UsageError("specify --succeeded or --failed");
             }
             if (hasSucceeded ? error != null : output != null) {
-                throw new UsageError("--output goes with --succeeded, and --error with --failed");
+                throw new UsageError("--output requires --succeeded, and --error requires --failed");
             }
             String call = hasSucceeded ? succeeded() : failed();
             answer(call, "Tool call " + key + " has " + JsonText.text(call, "status"));

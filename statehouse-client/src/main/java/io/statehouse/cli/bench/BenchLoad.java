@@ -87,7 +87,7 @@ final class BenchLoad {
         try {
             load.get(patience, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("operations are still under way long after their time", e);
+            throw new IllegalStateException("operations are still in flight long after their timeout", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException("the load generator itself failed", e.getCause());
         }

@@ -39,13 +39,10 @@ record BenchPlan(
     /** Who decides when the next operation starts. */
     enum Mode {
         /** The answer to the one before. */
-        CLOSED("closed loop: each of the callers starts its next operation when its last one has ended, and latency is "
-                + "what that caller waited. While the cluster stalls nothing new is started, so a stall counts once per "
-                + "caller: read the write gap beside the percentiles, or use --mode open."),
+        CLOSED("closed loop: each caller starts its next operation when the previous one ends. No" + " operations start while the cluster stalls, so a stall counts only once per caller: check" + " the write gap as well as the percentiles, or use --mode open."),
         /** A clock. */
         OPEN(
-                "open loop: operations start by the clock at the given rate, and latency counts from the moment an operation "
-                        + "was due, waiting for a free caller included. A stall counts for every operation that it delayed.");
+                "open loop: operations are scheduled at the given rate, and latency is measured from the" + " scheduled start, including the wait for a free caller. A stall counts for every" + " operation that it delays.");
 
         private final String discipline;
 
@@ -67,7 +64,7 @@ record BenchPlan(
                 "--value-size must be " + VALUE_BYTES_MIN + " to " + VALUE_BYTES_MAX + " bytes");
         require(agents >= 1 && agents <= NAMES_MAX, "--agents must be 1 to " + NAMES_MAX);
         require(keys >= 1 && keys <= NAMES_MAX, "--keys must be 1 to " + NAMES_MAX);
-        require(mode == Mode.OPEN || rate == 0, "--rate belongs to --mode open");
+        require(mode == Mode.OPEN || rate == 0, "--rate requires --mode open");
         require(mode == Mode.CLOSED || (rate >= 1 && rate <= RATE_MAX), "--mode open needs --rate 1 to " + RATE_MAX);
     }
 

@@ -63,7 +63,7 @@ public final class BackupCommand extends CliCommand {
                 if (i == endpoints.size() - 1) {
                     throw e;
                 }
-                session.output().remark(e.getMessage() + "; asking " + endpoints.get(i + 1));
+                session.output().remark(e.getMessage() + "; trying " + endpoints.get(i + 1));
             }
         }
     }

@@ -62,8 +62,7 @@ public final class ClusterCommand {
             output.line("Applied commit TS: " + status.appliedCommitTs() + " (durable without the log: "
                     + status.durableCommitTs() + ", entries to apply: " + status.applyLagEntries() + ")");
             if (status.featureLevel() > 0) {
-                output.line("Feature level: " + status.featureLevel() + " (" + status.nodeId() + " knows "
-                        + status.featureLevelMax() + ")");
+                output.line("Feature level: " + status.featureLevel() + " (" + status.nodeId() + " supports " + status.featureLevelMax() + ")");
             }
             output.lines(MemberLines.table(status.members()));
         }
@@ -134,8 +133,7 @@ public final class ClusterCommand {
             String obstacle = MemberEndpoints.obstacle(at);
             if (!obstacle.isEmpty()) {
                 session.output()
-                        .failure(node + " cannot be asked from here: " + obstacle
-                                + "; name an address in --address that leads to it");
+                        .failure(node + " cannot be reached from here: " + obstacle + "; pass an address that reaches it in --address");
                 exit = CommandExit.ERROR;
                 return;
             }

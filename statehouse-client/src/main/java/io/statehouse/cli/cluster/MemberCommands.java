@@ -55,7 +55,7 @@ final class MemberCommands {
                         throw e;
                     }
                     String remark = "not done yet: " + e.getMessage()
-                            + (isSuspect(e) ? "; waiting a minute at most for that to change" : "");
+                            + (isSuspect(e) ? "; retrying for up to a minute" : "");
                     if (!remark.equals(said)) {
                         session.output().remark(remark);
                         said = remark;
@@ -208,7 +208,7 @@ final class MemberCommands {
             // A node that waits to be let in knows of no members.
             return members.isEmpty() || members.contains(node)
                     ? what()
-                    : "Nothing to do: no member is called " + node + "; there are " + String.join(", ", members);
+                    : "Nothing to do: no member is named " + node + "; the members are " + String.join(", ", members);
         }
     }
 

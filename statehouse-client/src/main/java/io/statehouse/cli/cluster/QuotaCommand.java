@@ -35,7 +35,7 @@ public final class QuotaCommand {
             session.output().line("Namespace: " + quota.namespace());
             session.output().line("Bytes: " + quota.bytes() + " of " + bound(quota.bytesMax()) + taken);
             session.output().line("Agents: " + quota.agents() + " of " + bound(quota.agentsMax()) + taken);
-            session.output().line("Operations a second: " + bound(quota.operationsPerSecondMax()));
+            session.output().line("Operations per second: " + bound(quota.operationsPerSecondMax()));
         }
     }
 
@@ -81,7 +81,7 @@ public final class QuotaCommand {
         public void run() {
             boolean hasBound = !bytes.isEmpty() || agents != null || operations != null;
             if (hasBound == isNone) {
-                throw new UsageError("say --none, or at least one of --bytes, --agents, --operations-per-second");
+                throw new UsageError("specify --none, or at least one of --bytes, --agents, --operations-per-second");
             }
             session.client()
                     .quotas()
@@ -103,7 +103,7 @@ public final class QuotaCommand {
     }
 
     private static String bound(long max) {
-        return max == 0 ? "any number" : Long.toString(max);
+        return max == 0 ? "unlimited" : Long.toString(max);
     }
 
     private static JsonLine json(NamespaceQuota quota) {

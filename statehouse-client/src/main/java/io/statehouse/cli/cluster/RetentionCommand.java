@@ -93,7 +93,7 @@ public final class RetentionCommand {
         public void run() {
             boolean hasRule = !maxAge.isEmpty() || maxCommits != null || keepVersions != null;
             if (hasRule == isNone) {
-                throw new UsageError("say --none, or at least one of --max-age, --max-commits, --keep-versions");
+                throw new UsageError("specify --none, or at least one of --max-age, --max-commits, --keep-versions");
             }
             RetentionPolicy policy = new RetentionPolicy(
                     maxAge.isEmpty() ? Duration.ZERO : OptionValues.age(maxAge, "--max-age"),

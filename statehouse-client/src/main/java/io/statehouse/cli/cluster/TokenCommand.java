@@ -77,11 +77,11 @@ public final class TokenCommand {
             Duration time = life == null ? Duration.ZERO : OptionValues.age(life, "--expires-in");
             if ("".equals(file)) {
                 // An unset shell variable expands to this, and the secret would end up in the log of a script.
-                throw new UsageError("--output is ''; name a file, or leave it out to print the token");
+                throw new UsageError("--output is ''; specify a file, or omit the option to print the token");
             }
             if (file != null && !CompleteFile.isStdout(file)) {
                 writeFile(file, parsed, time);
-                session.output().success("Token " + name + " is in " + file);
+                session.output().success("Wrote token " + name + " to " + file);
                 return;
             }
             String token = create(parsed, time);
@@ -125,7 +125,7 @@ public final class TokenCommand {
         /** Otherwise its name would be taken by a token whose secret is lost. */
         private void revokeUnread() {
             session.client().access().revokeToken(name);
-            session.output().remark("Token " + name + " could not be written, and is revoked.");
+            session.output().remark("Token " + name + " could not be written and was revoked.");
         }
 
         private static TokenGrant parse(String text) {
@@ -211,7 +211,7 @@ public final class TokenCommand {
         @Override
         public void run() {
             session.client().access().revokeToken(name);
-            session.output().success("Token " + name + " is revoked");
+            session.output().success("Revoked token " + name);
         }
     }
 }

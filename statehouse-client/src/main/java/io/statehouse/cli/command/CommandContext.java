@@ -89,7 +89,7 @@ public final class CommandContext implements AutoCloseable {
     /** A remark on the address, if it may have been exported for a node and not for this program. */
     String whereTheAddressIsFrom() {
         return isFromListenAddress()
-                ? "; the address is that of $STATEHOUSE_ADDR, on which a node listens, and $STATEHOUSE_ADDRESS comes before it"
+                ? "; the address comes from $STATEHOUSE_ADDR, a node's listen address; set" + " $STATEHOUSE_ADDRESS to override it"
                 : "";
     }
 
@@ -162,7 +162,7 @@ public final class CommandContext implements AutoCloseable {
     /** Said by a command that opens clients of its own. */
     public void requireMain() {
         if (!timeline().equals(Timeline.MAIN)) {
-            throw new UsageError("--timeline is '" + timeline() + "'; this command works on main alone");
+            throw new UsageError("--timeline is '" + timeline() + "'; this command supports only the main timeline");
         }
     }
 

@@ -49,8 +49,7 @@ public final class ErrorText {
         if (failure instanceof IOException io) {
             return "cannot read or write: " + FileProblem.of(io);
         }
-        return "unexpected " + failure.getClass().getSimpleName() + ": " + failure.getMessage()
-                + "; with STATEHOUSE_DEBUG=1 the stack trace is shown, please report it";
+        return "unexpected " + failure.getClass().getSimpleName() + ": " + failure.getMessage() + "; set STATEHOUSE_DEBUG=1 to see the stack trace, and please report it";
     }
 
     private static String of(OutcomeUnknown unknown, Repetition repetition) {
@@ -61,7 +60,7 @@ public final class ErrorText {
                 + switch (repetition) {
                     case WITH_OPTION -> resolve + ", or repeat the command with --txn-id " + word;
                     case WITH_FIELD -> resolve + ", or commit the same again with \"txn_id\": \"" + id + "\"";
-                    case ONCE_RESOLVED -> resolve + ", and repeat the command unless that says COMMITTED";
+                    case ONCE_RESOLVED -> resolve + ", and repeat the command unless the status is COMMITTED";
                     case AT_ONCE -> "";
                 };
     }
@@ -82,11 +81,11 @@ public final class ErrorText {
 
     private static String nextAfter(Refused refused, CommandContext session) {
         return switch (refused.code()) {
-            case CONFLICT -> since(refused, "current_version", "its version is ") + "read it again and decide anew";
-            case TRANSACTION_ID_REUSED -> "leave --txn-id out, or repeat exactly what was sent under it";
-            case TRANSACTION_EXPIRED, TRANSACTION_LOST, TRANSACTION_ABORTED -> "begin anew";
-            case COMPACTED -> since(refused, "oldest_commit_ts", "the oldest kept is ") + "ask for a later point";
-            case FUTURE_POINT -> since(refused, "latest_commit_ts", "the latest is ") + "ask for an earlier point";
+            case CONFLICT -> since(refused, "current_version", "its version is ") + "read it again and retry";
+            case TRANSACTION_ID_REUSED -> "omit --txn-id, or repeat exactly the same request";
+            case TRANSACTION_EXPIRED, TRANSACTION_LOST, TRANSACTION_ABORTED -> "start a new transaction";
+            case COMPACTED -> since(refused, "oldest_commit_ts", "the oldest retained commit is ") + "choose a later point";
+            case FUTURE_POINT -> since(refused, "latest_commit_ts", "the latest is ") + "choose an earlier point";
             case QUOTA_EXCEEDED ->
                 refused.details().containsKey("budget")
                         ? "see statehousectl budget show " + named(refused, "budget", "BUDGET")
@@ -117,11 +116,10 @@ public final class ErrorText {
     /** Every node tells its version, so what does not is no node's API. */
     private static String afterUnsupported(CommandContext session) {
         try {
-            return "the server is of version " + session.client().version().version()
-                    + " and older than this statehousectl";
+            return "the server has version " + session.client().version().version() + ", which is older than this statehousectl";
         } catch (StatehouseException e) {
             return e instanceof Refused refused && refused.code() == RefusalCode.UNSUPPORTED
-                    ? "what answers there is not the API of a node; is it the port between members (raft.addr)?"
+                    ? "the address does not serve the Statehouse API; is it the Raft port (raft.addr)?"
                     : "the server is older than this statehousectl";
         }
     }

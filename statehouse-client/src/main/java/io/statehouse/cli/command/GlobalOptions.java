@@ -232,7 +232,7 @@ public final class GlobalOptions {
     public String timeline(Map<String, String> environment) {
         if ("".equals(timeline)) {
             // A shell makes this of an unset variable, and what was meant for a timeline would change main.
-            throw new UsageError("--timeline is ''; name a timeline, or leave it out to work on main");
+            throw new UsageError("--timeline is ''; specify a timeline, or omit the option to use main");
         }
         String named = timeline == null ? variable(environment, "STATEHOUSE_TIMELINE") : timeline;
         return named.isEmpty() ? Timeline.MAIN : named;

@@ -41,11 +41,11 @@ public final class DeleteCommand extends CliCommand {
     @Override
     public void run() {
         if (Stream.of(!key.isEmpty(), !prefix.isEmpty(), isAll).filter(is -> is).count() != 1) {
-            throw new UsageError("say what to delete: a KEY, --prefix TEXT or --all");
+            throw new UsageError("specify what to delete: a KEY, --prefix TEXT or --all");
         }
         StateKey where = StateKey.of(agent, key.isEmpty() ? prefix : key);
         if (key.isEmpty() && options.isAboutOneKey()) {
-            throw new UsageError("--expect-version and --if-absent are about one KEY");
+            throw new UsageError("--expect-version and --if-absent require a single KEY");
         }
         var transaction = Commit.builder();
         Commit commit =

@@ -109,11 +109,11 @@ public final class GetCommand extends CliCommand {
 
     private List<Entry> read() {
         if (keys.size() > 1 && (version != null || !file.isEmpty())) {
-            throw new UsageError("--version and --output are about one KEY");
+            throw new UsageError("--version and --output require a single KEY");
         }
         if (version != null) {
             if (!at.isEmpty()) {
-                throw new UsageError("--version and --at both choose what to show; give one of them");
+                throw new UsageError("--version and --at cannot be combined");
             }
             return List.of(session.client().getVersion(agent, keys.get(0), version));
         }

@@ -41,7 +41,7 @@ final class ListingOptions {
 
     Range choose(Range all) {
         if (isNewestFirst && isLastFirst) {
-            throw new UsageError("--newest and --last both say what comes first; give one of them");
+            throw new UsageError("--newest and --last cannot be combined");
         }
         if (limit < 0) {
             throw new UsageError("--limit is " + limit + "; it must be 1 or more");
@@ -59,7 +59,7 @@ final class ListingOptions {
     private static FieldCondition condition(String text) {
         Matcher parts = CONDITION.matcher(text);
         if (!parts.matches()) {
-            throw new UsageError("--where is '" + text + "'; write FIELD=JSON, as in status=done or 'step>=2'");
+            throw new UsageError("--where is '" + text + "'; use FIELD=JSON, as in status=done or 'step>=2'");
         }
         Json value;
         try {

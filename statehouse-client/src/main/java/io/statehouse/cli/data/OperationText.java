@@ -49,15 +49,15 @@ final class OperationText {
             }
         }
         if (fields.containsKey("value") && fields.containsKey("text")) {
-            throw new UsageError("an operation has a value and a text");
+            throw new UsageError("an operation cannot have both a value and a text");
         }
         String name = fields.size() == 1 ? fields.keySet().iterator().next() : "";
         Action action = ACTIONS.get(name);
         if (action == null || (BARE.contains(name) && !"true".equals(fields.get(name)))) {
-            throw new UsageError("an operation has either a value or \"delete\": true, or one other action");
+            throw new UsageError("an operation must have a value, \"delete\": true, or one other action");
         }
         if (ttl != null && !MAY_END.contains(name)) {
-            throw new UsageError("ttl is how long a value lasts; " + name + " has none");
+            throw new UsageError("ttl requires a value; " + name + " has none");
         }
         Duration life = ttl == null ? lifetime : OptionValues.age(TransactionText.string(ttl, "ttl"), "ttl");
         action.add(transaction, key, String.valueOf(fields.get(name)), life);

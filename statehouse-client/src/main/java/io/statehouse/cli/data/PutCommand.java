@@ -62,7 +62,7 @@ public final class PutCommand extends CliCommand {
         Commit commit = options.complete(
                 put(where, contentType.isEmpty() ? InputText.argument(value, session.in()) : bytes()), where);
         WriteOptions.report(
-                session.client().commit(commit), commit.id() != null, session, "skipped: the key holds a value");
+                session.client().commit(commit), commit.id() != null, session, "skipped: the key already has a value");
     }
 
     private Commit.Builder put(StateKey where, Json json) {
@@ -79,7 +79,7 @@ public final class PutCommand extends CliCommand {
 
     private Json bytes() throws IOException {
         if (!value.equals("-") && !value.startsWith("@")) {
-            throw new UsageError("--content-type takes the bytes of @FILE or of stdin (-)");
+            throw new UsageError("--content-type requires input from @FILE or stdin (-)");
         }
         byte[] content = value.equals("-")
                 ? session.in().readNBytes(InputText.BYTES_MAX)

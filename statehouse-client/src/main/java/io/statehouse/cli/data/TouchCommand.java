@@ -41,7 +41,7 @@ public final class TouchCommand extends CliCommand {
     @Override
     public void run() {
         if (timeToLive.isEmpty() != isForGood) {
-            throw new UsageError("say how long the value lives: --ttl TIME or --no-ttl");
+            throw new UsageError("specify --ttl TIME or --no-ttl");
         }
         @Nullable Duration life = isForGood ? null : OptionValues.age(timeToLive, "--ttl");
         CommitResult result = session.client()

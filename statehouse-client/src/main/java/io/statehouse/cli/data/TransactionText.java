@@ -54,7 +54,7 @@ public final class TransactionText {
         var fields = fields(json, "a condition");
         StateKey key = takeKey(fields, "a condition");
         if (fields.size() != 1) {
-            throw new UsageError("a condition has one of version_equals, exists, unchanged_since");
+            throw new UsageError("a condition must have one of version_equals, exists, unchanged_since");
         }
         var only = fields.entrySet().iterator().next();
         return switch (only.getKey()) {
@@ -87,7 +87,7 @@ public final class TransactionText {
     }
 
     static UsageError unknown(String where, String name) {
-        return new UsageError(where + " has no field '" + name + "'");
+        return new UsageError(where + " has an unknown field '" + name + "'");
     }
 
     public static Map<String, String> fields(String json, String where) {

@@ -59,10 +59,10 @@ public final class DiffCommand extends CliCommand {
     @Override
     public void run() {
         if (from.isEmpty() && fromVersion == null && other.isEmpty()) {
-            throw new UsageError("say what to compare with: --from, --from-version or --with");
+            throw new UsageError("specify what to compare with: --from, --from-version or --with");
         }
         if (key.isEmpty() && (fromVersion != null || toVersion != null)) {
-            throw new UsageError("--from-version and --to-version are of a KEY; name one");
+            throw new UsageError("--from-version and --to-version require a KEY");
         }
         DiffSide before = side(agent, fromVersion, from, "--from");
         DiffSide after = side(other.isEmpty() ? agent : other, toVersion, to, "--to");
@@ -80,11 +80,11 @@ public final class DiffCommand extends CliCommand {
     private DiffSide side(String whose, @Nullable Long version, String when, String option) {
         DiffSide side = DiffSide.of(StateKey.of(whose, key));
         if (version != null && !when.isEmpty()) {
-            throw new UsageError(option + " and " + option + "-version both choose a side; give one of them");
+            throw new UsageError(option + " and " + option + "-version cannot be combined");
         }
         if (version != null) {
             if (version < 1) {
-                throw new UsageError(option + "-version is " + version + "; versions are counted from 1");
+                throw new UsageError(option + "-version is " + version + "; versions start at 1");
             }
             return side.version(version);
         }

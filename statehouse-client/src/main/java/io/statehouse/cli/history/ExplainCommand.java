@@ -50,7 +50,7 @@ public final class ExplainCommand extends CliCommand {
     @Override
     public void run() {
         if (key.isEmpty() != (version == null)) {
-            throw new UsageError("name one transaction, or an AGENT and a KEY with --version");
+            throw new UsageError("specify one transaction, or an AGENT and a KEY with --version");
         }
         var history = session.client().history();
         Explanation explanation = version == null
@@ -76,7 +76,7 @@ public final class ExplainCommand extends CliCommand {
         event.operations()
                 .forEach(operation -> output.line("  " + where(operation.key(), operation.version()) + "  "
                         + (operation.erased() ? ERASED : shown(operation.value(), "(deleted)"))));
-        output.line(explanation.reads().isEmpty() ? "Had read: nothing that was recorded" : "Had read:");
+        output.line(explanation.reads().isEmpty() ? "Reads: none recorded" : "Reads:");
         explanation
                 .reads()
                 .forEach(read -> output.line("  " + where(read.key(), read.version())

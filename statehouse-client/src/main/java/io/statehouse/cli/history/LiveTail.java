@@ -36,7 +36,7 @@ final class LiveTail {
                 }
             } catch (Unavailable e) {
                 if (isConnected) {
-                    session.output().remark("the cluster does not answer (" + e.getMessage() + "); still trying");
+                    session.output().remark("the cluster is not responding (" + e.getMessage() + "); still trying");
                 }
                 isConnected = false;
             }

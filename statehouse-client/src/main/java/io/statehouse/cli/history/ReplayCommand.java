@@ -59,7 +59,7 @@ public final class ReplayCommand extends CliCommand {
 
     private ReplayQuery query() {
         if (isOfAllAgents != agent.isEmpty()) {
-            throw new UsageError("name one AGENT, or say --all-agents");
+            throw new UsageError("specify one AGENT or --all-agents");
         }
         if (limit < 0) {
             throw new UsageError("--limit is " + limit + "; it must be 0 (all) or more");

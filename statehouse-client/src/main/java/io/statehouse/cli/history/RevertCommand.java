@@ -72,16 +72,16 @@ public final class RevertCommand extends CliCommand {
     private Revert target() {
         if ("".equals(named)) {
             // An unset shell variable expands to this, which would revert all keys.
-            throw new UsageError("KEY is blank; leave it out to revert all keys of the agent");
+            throw new UsageError("KEY is blank; omit it to revert all keys of the agent");
         }
         String key = named == null ? "" : named;
         Revert revert = Revert.key(StateKey.of(agent, key));
         if ((toVersion == null) == to.isEmpty()) {
-            throw new UsageError("say one moment: --to, or --to-version with a KEY");
+            throw new UsageError("specify either --to, or --to-version with a KEY");
         }
         if (toVersion != null) {
             if (key.isEmpty() || toVersion < 1) {
-                throw new UsageError("--to-version is a version of a KEY, counted from 1");
+                throw new UsageError("--to-version requires a KEY and must be 1 or more");
             }
             return revert.toVersion(toVersion);
         }

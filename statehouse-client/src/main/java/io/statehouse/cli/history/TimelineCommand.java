@@ -93,7 +93,7 @@ public final class TimelineCommand {
             Timeline timeline = session.client().timelines().create(made);
             answer(
                     json(timeline),
-                    "Timeline " + timeline.name() + " has " + timeline.parent() + " up to commit " + timeline.forkTs());
+                    "Created timeline " + timeline.name() + " from " + timeline.parent() + " at commit " + timeline.forkTs());
         }
     }
 
@@ -161,7 +161,7 @@ public final class TimelineCommand {
             list(
                     changes,
                     Compare::json,
-                    "Timeline '" + name + "' has nothing" + whose + " that its parent does not have",
+                    "Timeline '" + name + "' has no changes" + whose + " compared with its parent",
                     List.of("AGENT", "KEY", "CHANGE", "PARENT"),
                     Compare::row);
         }
@@ -301,7 +301,7 @@ public final class TimelineCommand {
             int keys = session.client().timelines().merge(merge);
             answer(
                     new JsonLine().text("merged", name).number("keys", keys),
-                    (agent == null ? "Timeline " : "Agent " + agent + " of timeline ") + name + " is merged: "
+                    "Merged " + (agent == null ? "" : "agent " + agent + " of ") + "timeline " + name + ": "
                             + Plural.of(keys, "key"));
         }
 
@@ -310,7 +310,7 @@ public final class TimelineCommand {
                 case "refuse" -> MergeChoice.REFUSE;
                 case "ours" -> MergeChoice.OURS;
                 case "theirs" -> MergeChoice.THEIRS;
-                default -> throw new UsageError("--conflicts is '" + conflicts + "'; write refuse, ours or theirs");
+                default -> throw new UsageError("--conflicts is '" + conflicts + "'; use refuse, ours or theirs");
             };
         }
     }
@@ -326,14 +326,14 @@ public final class TimelineCommand {
         @Override
         public void run() {
             session.client().timelines().delete(name);
-            answer(new JsonLine().text("deleted", name), "Timeline " + name + " is deleted");
+            answer(new JsonLine().text("deleted", name), "Deleted timeline " + name);
         }
     }
 
     private static void requireNamed(@Nullable String agent) {
         if ("".equals(agent)) {
             // A shell makes this of an unset variable, and the changes of all would be taken for those of one.
-            throw new UsageError("--agent is ''; name an agent, or leave it out for what all have changed");
+            throw new UsageError("--agent is ''; specify an agent, or omit the option to include all agents");
         }
     }
 

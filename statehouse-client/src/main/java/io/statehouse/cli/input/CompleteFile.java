@@ -47,7 +47,7 @@ public final class CompleteFile {
         Path target = followed(InputText.path(file).toAbsolutePath());
         Path directory = target.getParent();
         if (directory == null || !Files.isDirectory(directory)) {
-            throw new UsageError("there is no directory " + directory + " to write " + file + " in");
+            throw new UsageError("cannot write " + file + ": the directory " + directory + " does not exist");
         }
         if (Files.isDirectory(target)) {
             throw new UsageError(file + " is a directory, not a file");

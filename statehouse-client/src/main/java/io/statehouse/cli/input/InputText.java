@@ -43,7 +43,7 @@ public final class InputText {
         try {
             return Json.parse(value);
         } catch (IllegalArgumentException e) {
-            throw new UsageError(e.getMessage() + "; a text is written with its quotes, as in '\"some text\"'", e);
+            throw new UsageError(e.getMessage() + "; a JSON string needs quotes, as in '\"some text\"'", e);
         }
     }
 
@@ -66,8 +66,7 @@ public final class InputText {
             return TypedPath.of(file);
         } catch (InvalidPathException e) {
             throw new UsageError(
-                    "'" + file + "' is no file name where the locale's encoding is "
-                            + System.getProperty("sun.jnu.encoding") + "; set one of UTF-8: LC_ALL=C.UTF-8",
+                    "'" + file + "' is not a valid file name in the locale's encoding, " + System.getProperty("sun.jnu.encoding") + "; use a UTF-8 locale: LC_ALL=C.UTF-8",
                     e);
         }
     }

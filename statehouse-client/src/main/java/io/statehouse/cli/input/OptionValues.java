@@ -22,7 +22,7 @@ public final class OptionValues {
     public static Duration duration(String text, String option) {
         Duration duration = parse(text, "s", option)
                 .orElseThrow(
-                        () -> new UsageError(option + " is '" + text + "'; write seconds (10, 2.5), 500ms, 10s or 2m"));
+                        () -> new UsageError(option + " is '" + text + "'; use seconds (10, 2.5), 500ms, 10s or 2m"));
         if (duration.isZero() || duration.compareTo(DURATION_MAX) > 0) {
             throw new UsageError(option + " is '" + text + "'; it must be more than 0 and at most 7 days");
         }
@@ -47,7 +47,7 @@ public final class OptionValues {
         return parse(text, "", option)
                 .filter(age -> age.toMillis() > 0)
                 .orElseThrow(
-                        () -> new UsageError(option + " is '" + text + "'; write a time such as 90s, 15m, 12h or 30d"));
+                        () -> new UsageError(option + " is '" + text + "'; use a duration such as 90s, 15m, 12h or 30d"));
     }
 
     private static Optional<Duration> parse(String text, String defaultUnit, String option) {
@@ -63,7 +63,7 @@ public final class OptionValues {
         try {
             return Amounts.bytes(text)
                     .orElseThrow(
-                            () -> new UsageError(option + " is " + text + "; it must be like 1000000, 512MiB or 2GiB"));
+                            () -> new UsageError(option + " is " + text + "; use a size such as 1000000, 512MiB or 2GiB"));
         } catch (AmbiguousAmountException e) {
             throw new UsageError(option + ": " + e.getMessage(), e);
         }
@@ -120,7 +120,7 @@ public final class OptionValues {
                 throw new UsageError("--read is '" + text + "'; at-least takes a commit_ts, as in at-least:1041", e);
             }
         }
-        throw new UsageError("--read is '" + text + "'; write linearizable, local or at-least:COMMIT_TS");
+        throw new UsageError("--read is '" + text + "'; use linearizable, local or at-least:COMMIT_TS");
     }
 
     /** Reads {@code name=value}, each name once. */
@@ -129,7 +129,7 @@ public final class OptionValues {
         for (String text : texts) {
             int equals = text.indexOf('=');
             if (equals < 1) {
-                throw new UsageError("--label is '" + text + "'; write NAME=VALUE");
+                throw new UsageError("--label is '" + text + "'; use NAME=VALUE");
             }
             String name = text.substring(0, equals);
             if (labels.put(name, text.substring(equals + 1)) != null) {

@@ -61,7 +61,7 @@ public final class DumpCommand extends CliCommand {
     @Override
     public void run() throws IOException {
         if (isOfAllAgents != agent.isEmpty()) {
-            throw new UsageError("name one AGENT, or say --all-agents");
+            throw new UsageError("specify one AGENT or --all-agents");
         }
         Read how = session.read(at);
         if (file.isEmpty() || CompleteFile.isStdout(file)) {

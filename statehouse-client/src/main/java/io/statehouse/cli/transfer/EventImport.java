@@ -78,7 +78,7 @@ final class EventImport {
         try (InputStream in = Files.newInputStream(path)) {
             ExportReader reader = ExportReader.open(in, fileOrDash);
             while (reader.next() != null) {
-                remarks.say(() -> "line " + reader.line() + " is sound");
+                remarks.say(() -> "line " + reader.line() + " is valid");
             }
         }
         try (InputStream in = Files.newInputStream(path)) {
@@ -101,8 +101,7 @@ final class EventImport {
                 apply(line, origin + line.commitTs(), reader.header().untilTime(), expired);
             } catch (StatehouseException e) {
                 throw new UsageError(
-                        "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; "
-                                + (applied + found) + " commits are imported; the same command resumes after them",
+                        "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; " + (applied + found) + " commits were imported; run the same command again to resume",
                         e);
             }
         }
@@ -190,22 +189,19 @@ final class EventImport {
 
     /** What people are told instead. */
     String told() {
-        return "Imported " + Plural.of(applied, "commit") + (found == 0 ? "" : " (already there: " + found + ")")
+        return "Imported " + Plural.of(applied, "commit") + (found == 0 ? "" : " (already present: " + found + ")")
                 + ", the last at commit_ts " + lastCommitTs;
     }
 
     void sayWhatDiffers() {
         if (split > 0) {
             session.output()
-                    .remark(Plural.of(split, "commit")
-                            + " had more keys or bytes than a transaction takes, and came in several");
+                    .remark(Plural.of(split, "commit") + " exceeded the limits of one transaction and had to be split");
         }
         if (leftOut > 0) {
             session.output()
                     .remark(
-                            "Left out " + Plural.of(leftOut, "change")
-                                    + ": leases, approvals, budgets and effects of tools, which all timelines"
-                                    + " share; checkpoints, which name commits by their old numbers; and the session index, which is rebuilt");
+                            "Skipped " + Plural.of(leftOut, "change") + ": leases, approvals, budgets and tool calls, which all timelines share; checkpoints," + " which refer to the old commit numbers; and the session index, which is rebuilt");
         }
     }
 }

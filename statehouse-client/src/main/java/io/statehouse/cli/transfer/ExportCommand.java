@@ -50,7 +50,7 @@ public final class ExportCommand extends CliCommand {
     @Override
     public void run() throws IOException {
         if (isOfAll && !namespace.isEmpty()) {
-            throw new UsageError("name one NAMESPACE, or say --all");
+            throw new UsageError("specify one NAMESPACE or --all");
         }
         var lines = new ExportLines();
         if (file.isEmpty() || CompleteFile.isStdout(file)) {
@@ -88,8 +88,7 @@ public final class ExportCommand extends CliCommand {
         if (floor > 1) {
             session.output()
                     .remark(
-                            "Retention keeps the commits of " + scope + " since commit_ts " + floor
-                                    + ": what keys hold that were last written before is not in this export. export --all has it");
+                            "Retention keeps the commits of " + scope + " since commit_ts " + floor + "; keys last written before that are not in this export. Use export --all to include them");
         }
     }
 

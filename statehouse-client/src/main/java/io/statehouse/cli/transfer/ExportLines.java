@@ -117,7 +117,7 @@ public final class ExportLines {
         try {
             return HexFormat.of().formatHex(((MessageDigest) sha256.clone()).digest());
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the JDK's SHA-256 can be copied", e);
+            throw new IllegalStateException("the JDK's SHA-256 is not cloneable", e);
         }
     }
 }

@@ -36,7 +36,7 @@ final class ExportReader {
         if (parse(lines, first) instanceof ExportedLine.Header header) {
             return new ExportReader(lines, lineBytesMax, header, first);
         }
-        throw complaint(lines, "is no header of an export; to import a dump, name the agent before it");
+        throw complaint(lines, "is not an export header; to import a dump, specify the agent first");
     }
 
     ExportedLine.Header header() {
@@ -53,7 +53,7 @@ final class ExportReader {
         String line = lines.nextLine(lineBytesMax);
         if (line == null) {
             throw new UsageError(
-                    "the export is cut off: it ends at line " + lines.lineNumber() + ", without its last one");
+                    "the export is truncated: it ends at line " + lines.lineNumber() + " without an end marker");
         }
         ExportedLine parsed = parse(lines, line);
         if (parsed instanceof ExportedLine.Header) {
@@ -68,7 +68,7 @@ final class ExportReader {
 
     private ExportedLine.Committed commit(ExportedLine.Committed committed, String line) {
         if (committed.commitTs() <= lastCommitTs) {
-            throw complaint(lines, "has commit_ts " + committed.commitTs() + " behind " + lastCommitTs);
+            throw complaint(lines, "has commit_ts " + committed.commitTs() + " after " + lastCommitTs);
         }
         lastCommitTs = committed.commitTs();
         commits++;
@@ -78,10 +78,10 @@ final class ExportReader {
 
     private void requireWhole(ExportedLine.End end) throws IOException {
         if (end.commits() != commits) {
-            throw complaint(lines, "says that there are " + end.commits() + " commits, and there are " + commits);
+            throw complaint(lines, "declares " + end.commits() + " commits, but there are " + commits);
         }
         if (!end.sha256().equals(count.sum())) {
-            throw complaint(lines, "has another SHA-256 than the lines before it: one of them was changed");
+            throw complaint(lines, "has a SHA-256 that does not match the preceding lines: one of them was changed");
         }
         if (lines.nextLine(lineBytesMax) != null) {
             throw complaint(lines, "comes after the end of the export");

@@ -68,7 +68,7 @@ sealed interface ExportedLine {
             throw new UsageError("is " + e.getMessage(), e);
         }
         if (!line.startsWith("{")) {
-            throw new UsageError("is no JSON object");
+            throw new UsageError("is not a JSON object");
         }
         if (line.contains(UNREAD_VALUE)) {
             throw new UsageError("has an error message in place of a large value that could not be read: export"
@@ -84,7 +84,7 @@ sealed interface ExportedLine {
     private static ExportedLine header(Fields fields) {
         long format = fields.number(ExportLines.HEADER);
         if (format != ExportLines.FORMAT) {
-            throw new UsageError("is of format " + format + "; this statehousectl knows " + ExportLines.FORMAT);
+            throw new UsageError("has format " + format + "; this statehousectl supports " + ExportLines.FORMAT);
         }
         var header = new Header(
                 fields.text("cluster_id"),
@@ -122,7 +122,7 @@ sealed interface ExportedLine {
         try {
             committed.builder(Instant.EPOCH, Instant.EPOCH);
         } catch (UsageError e) {
-            throw new UsageError("is no commit: " + e.getMessage(), e);
+            throw new UsageError("is not a commit: " + e.getMessage(), e);
         }
     }
 
@@ -153,7 +153,7 @@ sealed interface ExportedLine {
         String take(String name) {
             String json = fields.remove(name);
             if (json == null) {
-                throw new UsageError("lacks the field '" + name + "'");
+                throw new UsageError("is missing the field '" + name + "'");
             }
             return json;
         }
@@ -167,14 +167,14 @@ sealed interface ExportedLine {
             try {
                 return Long.parseLong(take(name));
             } catch (NumberFormatException e) {
-                throw new UsageError("has no whole number in '" + name + "'", e);
+                throw new UsageError("has no integer in '" + name + "'", e);
             }
         }
 
         String text(String name) {
             String json = take(name);
             if (!json.startsWith("\"")) {
-                throw new UsageError("has no text in '" + name + "'");
+                throw new UsageError("has no string in '" + name + "'");
             }
             return JsonText.string(json);
         }
@@ -192,7 +192,7 @@ sealed interface ExportedLine {
 
         void requireEmpty() {
             for (String name : fields.keySet()) {
-                throw new UsageError("has a field '" + name + "' that is not known");
+                throw new UsageError("has an unknown field '" + name + "'");
             }
         }
     }

@@ -60,7 +60,7 @@ public final class ImportCommand extends CliCommand {
 
     private void importDump(String agent, String file) throws IOException {
         if (ForeignKeys.SHARED_AGENTS.contains(agent) && session.timelineMadeBy() != 0) {
-            throw new UsageError("all timelines share what " + agent + " holds; import it without --timeline");
+            throw new UsageError("all timelines share the keys of " + agent + "; import it without --timeline");
         }
         // All of it is read and checked before anything is sent.
         List<Commit> commits =

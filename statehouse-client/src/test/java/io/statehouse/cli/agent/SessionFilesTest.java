@@ -113,7 +113,7 @@ class SessionFilesTest {
             var run = CommandShell.on(server.address())
                     .run("session", "export", directory.resolve("all").toString(), "--all");
 
-            assertThat(run.err()).contains("Session deleted was deleted meanwhile");
+            assertThat(run.err()).contains("Session deleted was deleted during the export");
         }
     }
 
@@ -124,7 +124,7 @@ class SessionFilesTest {
         Files.writeString(session(), Files.readString(session()).replace("\"event_count\":6", "\"event_count\":7"));
 
         assertThat(run(full, "session", "import", directory.toString()).out())
-                .isEqualTo("✓ Imported session research-7: 1 events (already there: 6)\n");
+                .isEqualTo("✓ Imported session research-7: 1 events (already present: 6)\n");
         assertThat(run(full, "session", "events", "research-7", "--from-seq", "7", "--json")
                         .out())
                 .isEqualTo(seventh + "\n");
@@ -137,10 +137,10 @@ class SessionFilesTest {
         assertThat(refused(whole.replace("search first", "another thing"), full))
                 .contains("its event 3 differs");
         assertThat(refused(whole.replace("\"sequence_number\":3", "\"sequence_number\":4"), empty))
-                .contains("line 3 has not the sequence_number 3");
+                .contains("line 3 does not have the expected sequence_number 3");
         assertThat(refused(whole.substring(0, whole.lastIndexOf("{\"session_id\"")), empty))
-                .contains("says that there are 6 events, and there are 5");
-        assertThat(refused(whole.replace("research-7", "other"), empty)).contains("is no event of session research-7");
+                .contains("declares 6 events, but there are 5");
+        assertThat(refused(whole.replace("research-7", "other"), empty)).contains("is not an event of session research-7");
         assertThat(refused("{\n", empty)).contains("not one JSON value");
         assertThat(run(empty, "agents", "--json").out()).contains("\"total\":0");
     }

@@ -113,7 +113,7 @@ class MemberEndpointsTest {
         assertThat(whole.code()).isEqualTo(CommandExit.OK);
         assertThat(part.out()).contains("n1 took").hasLineCount(1);
         assertThat(part.err())
-                .contains("n2 cannot be asked from here", "n3 cannot")
+                .contains("n2 cannot be reached from here", "n3 cannot")
                 .hasLineCount(2);
         assertThat(part.code()).isEqualTo(CommandExit.ERROR);
     }

@@ -34,7 +34,7 @@ class OvertakenTailTest {
 
             assertThat(run.code()).isEqualTo(CommandExit.ERROR);
             assertThat(run.out().lines()).singleElement().asString().contains("\"commit_ts\":" + FOLLOWED_FROM);
-            assertThat(run.err()).contains("COMPACTED", "since commit_ts " + FLOOR, "ask for a later point");
+            assertThat(run.err()).contains("COMPACTED", "since commit_ts " + FLOOR, "choose a later point");
         }
     }
 
@@ -48,7 +48,7 @@ class OvertakenTailTest {
             throw ScriptedServer.error(
                     Status.Code.OUT_OF_RANGE,
                     ErrorCode.COMPACTED,
-                    "namespace default keeps its past since commit_ts " + FLOOR,
+                    "namespace default retains history since commit_ts " + FLOOR,
                     Map.of("oldest_commit_ts", Long.toString(FLOOR)));
         }
         var event = ReplayEvent.newBuilder().setTxnId("t").setAgentId("ada").setCommitTs(FOLLOWED_FROM);

@@ -136,7 +136,7 @@ class TimelinesTest {
                         bob    goal  put     unchanged
                         """);
         assertThat(shell.run("timeline", "compare", TRY, "--agent", "eve").out())
-                .isEqualTo("Timeline 'try' has nothing of agent eve that its parent does not have\n");
+                .isEqualTo("Timeline 'try' has no changes of agent eve compared with its parent\n");
     }
 
     @Test
@@ -172,7 +172,7 @@ class TimelinesTest {
         CommandShell shell = CommandShell.on(node.address());
 
         assertThat(shell.run("timeline", "merge", TRY, "--agent", "ada").out())
-                .contains("Agent ada of timeline try is merged: 2 keys");
+                .contains("Merged agent ada of timeline try: 2 keys");
         assertThat(goal(main)).isEqualTo(Json.of("rest"));
         assertThat(main.get("bob", "goal").exists()).isFalse();
         assertThat(main.timelines().compare(TRY))
@@ -199,7 +199,7 @@ class TimelinesTest {
         }
         assertThatThrownBy(() -> main.timelines()
                         .merge(TimelineMerge.of(TRY).onlyAgent("ada").theirs("bob", "goal")))
-                .hasMessageContaining("only agent ada is merged");
+                .hasMessageContaining("only agent ada is being merged");
         assertThat(main.get("bob", "goal").exists()).isFalse();
 
         String longest = "a".repeat(1 << 10);
@@ -385,8 +385,8 @@ class TimelinesTest {
 
         assertThatThrownBy(() -> main.timelines().merge(TRY, MergeChoice.REFUSE))
                 .hasMessageContaining("transactionBytesMax is 4194304")
-                .hasMessageContaining("commit some of the keys to the parent yourself")
-                .hasMessageContaining("A list that you copied must then be decided as ours");
+                .hasMessageContaining("commit some of its keys to the parent yourself")
+                .hasMessageContaining("Resolve a list that you copied this way as ours");
         main.put("bulk", "k0", Json.of(large));
 
         assertThat(main.timelines().merge(TRY, MergeChoice.REFUSE)).isEqualTo(4);

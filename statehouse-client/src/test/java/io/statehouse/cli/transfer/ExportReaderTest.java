@@ -57,32 +57,32 @@ class ExportReaderTest {
         Map<String, Harm> harms = new LinkedHashMap<>();
         harms.put("nothing to import", List::clear);
         harms.put("line 1 is no header", lines -> lines.remove(0));
-        harms.put("line 1 is of format 2", lines -> replace(lines, 0, "export\":1", "export\":2"));
-        harms.put("line 1 lacks the field 'cluster_id'", lines -> replace(lines, 0, "\"cluster_id\":\"c-1\",", ""));
+        harms.put("line 1 has format 2", lines -> replace(lines, 0, "export\":1", "export\":2"));
+        harms.put("line 1 is missing the field 'cluster_id'", lines -> replace(lines, 0, "\"cluster_id\":\"c-1\",", ""));
         harms.put("line 2 is a second header", lines -> lines.add(1, lines.get(0)));
         harms.put(
                 "line 2 is not one JSON value",
                 lines -> lines.set(1, lines.get(1).substring(1)));
-        harms.put("line 2 is no JSON object", lines -> lines.set(1, "[]"));
-        harms.put("line 2 is longer than 5000 bytes", lines -> lines.set(1, "x".repeat(LINE_BYTES_MAX + 1)));
+        harms.put("line 2 is not a JSON object", lines -> lines.set(1, "[]"));
+        harms.put("line 2 exceeds the limit of 5000 bytes", lines -> lines.set(1, "x".repeat(LINE_BYTES_MAX + 1)));
         harms.put("nested deeper", lines -> lines.set(1, "[".repeat(1_000)));
-        harms.put("line 2 has a field 'more'", lines -> replace(lines, 1, "{", "{\"more\":1,"));
+        harms.put("line 2 has an unknown field 'more'", lines -> replace(lines, 1, "{", "{\"more\":1,"));
         harms.put("line 2 has the field 'commit_ts' twice", lines -> replace(lines, 1, "{", "{\"commit_ts\":1,"));
         harms.put(
-                "line 2 is no commit: the transaction has no field 'more'",
+                "line 2 is not a commit: the transaction has an unknown field 'more'",
                 lines -> replace(lines, 1, "\"txn_id\"", "\"more\""));
         harms.put(
-                "line 2 is no commit: an operation needs agent_id",
+                "line 2 is not a commit: an operation needs agent_id",
                 lines -> replace(lines, 1, "\"agent_id\":\"ada\",", ""));
-        harms.put("line 2 is no commit: the text of an operation", lines -> replace(lines, 1, "{ \\\"a\\\"", "{ a"));
+        harms.put("line 2 is not a commit: the text of an operation", lines -> replace(lines, 1, "{ \\\"a\\\"", "{ a"));
         harms.put(
-                "line 2 has no whole number in 'commit_ts'",
+                "line 2 has no integer in 'commit_ts'",
                 lines -> replace(lines, 1, "commit_ts\":4", "commit_ts\":4.5"));
         harms.put("line 2 has an invalid time", lines -> replace(lines, 1, "2026-11-21T10:15:30.250Z", "yesterday"));
-        harms.put("line 3 has commit_ts 4 behind 4", lines -> lines.add(2, lines.get(1)));
-        harms.put("says that there are 2 commits, and there are 1", lines -> lines.remove(2));
-        harms.put("another SHA-256", lines -> replace(lines, 1, "1.50", "1.51"));
-        harms.put("is cut off: it ends at line 3", lines -> lines.remove(3));
+        harms.put("line 3 has commit_ts 4 after 4", lines -> lines.add(2, lines.get(1)));
+        harms.put("declares 2 commits, but there are 1", lines -> lines.remove(2));
+        harms.put("SHA-256 that does not match", lines -> replace(lines, 1, "1.50", "1.51"));
+        harms.put("is truncated: it ends at line 3", lines -> lines.remove(3));
         harms.put("after the end", lines -> lines.add(lines.get(1)));
         return harms.entrySet().stream()
                 .map(harm -> DynamicTest.dynamicTest(harm.getKey(), () -> refused(harm.getKey(), harm.getValue())));

@@ -60,7 +60,7 @@ class ImportTest {
             var run = shell.runWith(export, "import", "-", "--timeline", "try");
 
             assertThat(run.out()).as(run.err()).contains("Imported 1 commit,");
-            assertThat(run.err()).contains("Left out 2 changes: leases");
+            assertThat(run.err()).contains("Skipped 2 changes: leases");
             assertThat(main.onTimeline("try").get("ada", "plan").value()).isEqualTo(Json.of("old"));
             assertThat(main.agentLayer()
                             .query("lease.get", Map.of("resource", "printer"))
@@ -166,7 +166,7 @@ class ImportTest {
             var whole = shell.run("export", "--all");
 
             assertThat(part.out()).doesNotContain("\"old\"");
-            assertThat(part.err()).contains("not in this export", "export --all has it");
+            assertThat(part.err()).contains("not in this export", "export --all to include them");
             assertThat(whole.err()).isEmpty();
             assertThat(CommandShell.on(target.address())
                             .runWith(whole.out(), "import", "-")
@@ -220,7 +220,7 @@ class ImportTest {
             assertThat(shell.runWith(export, "import", "-").out()).contains("Imported 6 commits,");
             var again = shell.runWith(export, "import", "-");
 
-            assertThat(again.out()).as(again.err()).contains("Imported 0 commits (already there: 6)");
+            assertThat(again.out()).as(again.err()).contains("Imported 0 commits (already present: 6)");
         }
     }
 
@@ -234,7 +234,7 @@ class ImportTest {
             var shell = CommandShell.on(server.address());
 
             assertThat(shell.runWith(exported(), "import", "-").err())
-                    .contains("no room", "0 commits are imported; the same command resumes after them");
+                    .contains("no room", "0 commits were imported; run the same command again to resume");
             assertThat(taken.values()).containsExactly(1_000);
             hasRoomForMore = true;
             var run = shell.runWith(exported(), "import", "-");
@@ -255,7 +255,7 @@ class ImportTest {
             var run = CommandShell.on(server.address()).runWith(exported(), "import", "-", "--timeout", "2");
 
             assertThat(run.err())
-                    .contains("OUTCOME_UNKNOWN", "the same command resumes after them")
+                    .contains("OUTCOME_UNKNOWN", "run the same command again to resume")
                     .doesNotContain("txn resolve");
         }
     }

@@ -46,7 +46,7 @@ class LostWritesTest {
         String second = fence(open("two"));
 
         assertThat(rpc.error("events.append", append("user_message", first)))
-                .startsWith("-32603 the lease on event-session/s is not the caller's any more");
+                .startsWith("-32603 lease on event-session/s lost");
         rpc.call("events.append", append("user_message", second));
 
         assertThat(count()).isEqualTo(2);

@@ -161,7 +161,7 @@ class AuditFileTest {
     void bytesThatAPowerCutLeftBehindTheEndAreTakenOffHoweverManyTheyAre() throws Exception {
         Path file = written();
         Files.write(file, new byte[2 * AuditFiles.LINE_BYTES_MAX], StandardOpenOption.APPEND);
-        assertBroken(file, " line " + (LINES + 2) + " lacks its end");
+        assertBroken(file, " line " + (LINES + 2) + " is incomplete");
 
         try (AuditFile audit = open(place(1 << 20, 2))) {
             audit.append("admitted who=eve");
@@ -250,7 +250,7 @@ class AuditFileTest {
         assertThat(found.first()).isGreaterThan(1);
 
         Files.delete(files().get(1));
-        assertBroken(directory.resolve("audit"), files().get(1) + " line 1 goes on after line number");
+        assertBroken(directory.resolve("audit"), files().get(1) + " line 1 continues after line number");
     }
 
     @Test

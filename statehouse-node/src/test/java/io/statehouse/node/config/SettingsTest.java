@@ -177,7 +177,7 @@ class SettingsTest {
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> Settings.resolve(Map.of(), Map.of(), file("data.dir=./data # mine\n")))
                 .withMessageContaining("data.dir")
-                .withMessageContaining("a line of its own");
+                .withMessageContaining("its own line");
     }
 
     @ParameterizedTest
@@ -204,7 +204,7 @@ class SettingsTest {
         assertThat(settings.warnings())
                 .hasSize(3)
                 .anyMatch(line -> line.startsWith(
-                        "environment variable STATEHOUSE_AUTH is blank and ignored; auth is as" + " the file "));
+                        "environment variable STATEHOUSE_AUTH is blank and ignored; auth is taken from the file "));
     }
 
     @ParameterizedTest
@@ -231,7 +231,7 @@ class SettingsTest {
         assertThat(settings.isOn(Setting.AUTH)).isFalse();
         assertThat(settings.warnings())
                 .satisfiesExactly(
-                        twice -> assertThat(twice).startsWith("node.id stands more than once in "),
+                        twice -> assertThat(twice).startsWith("node.id appears more than once in "),
                         blank -> assertThat(blank).contains("auth (file ", "is blank, which means false"));
     }
 
@@ -249,7 +249,7 @@ class SettingsTest {
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> Settings.resolve(Map.of(), Map.of("STATEHOUSE_DATA_DIR", "/data\t# mine"), null))
                 .withMessageContaining("STATEHOUSE_DATA_DIR")
-                .withMessageContaining("a line of its own");
+                .withMessageContaining("its own line");
     }
 
     @Test

@@ -151,7 +151,7 @@ class ConnectIdleTest {
         String answer = begun(() -> client.json("StatehouseService/Commit", "{}", "Connect-Timeout-Ms", "1000")
                 .body());
 
-        assertThat(answer).contains("deadline_exceeded", "ask for the transaction id", "\"code\":\"OUTCOME_UNKNOWN\"");
+        assertThat(answer).contains("deadline_exceeded", "look up the transaction id", "\"code\":\"OUTCOME_UNKNOWN\"");
     }
 
     @Test

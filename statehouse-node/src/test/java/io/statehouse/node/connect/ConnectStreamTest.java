@@ -111,7 +111,7 @@ class ConnectStreamTest {
 
         var answer = client.binary(REPLAY, two, "Content-Type", "application/connect+json");
 
-        assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("unimplemented", "more came");
+        assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("unimplemented", "several were sent");
     }
 
     @Test

@@ -249,16 +249,16 @@ class ConnectTest {
                 .contains("send application/connect+json");
         var streamed = client.json("ReadStreamService/ReadStream", "{}");
         assertThat(streamed.statusCode()).isEqualTo(505);
-        assertThat(streamed.body()).contains("call it by gRPC");
+        assertThat(streamed.body()).contains("use gRPC");
     }
 
     @Test
     void wrongHeadersAreRefusedByTheirNames() {
         assertThat(client.json(GET, "{}", "Connect-Timeout-Ms", "soon").body()).contains("Connect-Timeout-Ms is soon");
         assertThat(client.json(GET, "{}", "Connect-Protocol-Version", "2").body())
-                .contains("version 2 of the Connect protocol is not spoken");
+                .contains("unsupported Connect protocol version 2");
         assertThat(client.json(GET, "{}", "Content-Encoding", "br").body())
-                .contains("unimplemented", "gzip and identity are");
+                .contains("unimplemented", "use gzip or identity");
         assertThat(client.json(GET, "{}", "Content-Encoding", "gzip").body()).contains("not gzip");
     }
 

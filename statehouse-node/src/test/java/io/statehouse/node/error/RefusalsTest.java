@@ -13,7 +13,7 @@ class RefusalsTest {
     @Test
     void anIdThatIsTooOldNamesTheClock() {
         assertThat(Refusals.of(new TxnId("t"), new Reply.IdExpired(0, 1)).text())
-                .contains("clock of the client");
+                .contains("client's clock");
     }
 
     @Test

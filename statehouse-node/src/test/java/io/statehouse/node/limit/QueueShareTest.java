@@ -79,8 +79,8 @@ class QueueShareTest {
         assertThat(refusal)
                 .hasMessageContaining("commits of connection ")
                 .hasMessageContaining(
-                        "would take 700 of the 1000 bytes of its queue (queueBytesMax), more than one caller may")
-                .hasMessageContaining("nothing was applied, wait for answers to earlier commits before sending more");
+                        "would take 700 of the 1000 bytes of the leader's queue (queueBytesMax), which exceeds the fair share")
+                .hasMessageContaining("nothing was applied, wait for earlier commits to finish before sending more");
         assertThat(said.list)
                 .singleElement()
                 .extracting(ILoggingEvent::getFormattedMessage)

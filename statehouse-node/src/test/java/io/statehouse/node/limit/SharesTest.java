@@ -67,7 +67,7 @@ class SharesTest {
                 .satisfies(refusal -> {
                     assertThat(refusal.text())
                             .startsWith("token ci holds 7500 of callsMax 10000")
-                            .contains("end some");
+                            .contains("release some");
                     assertThat(refusal.details())
                             .containsEntry("limit", "callsMax")
                             .containsEntry("max", "10000")

@@ -67,7 +67,7 @@ class McpOlderClientsTest {
         var response = client.raw("[" + request(1, "ping", "") + "]", VERSION, "2025-06-18");
 
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(response.body()).contains("revision 2025-06-18 has no batches");
+        assertThat(response.body()).contains("revision 2025-06-18 does not support batches");
         assertThat(client.raw("[" + request(1, "tools/list", McpClient.META) + "]")
                         .body())
                 .contains("\"error\"")

@@ -106,7 +106,7 @@ class McpToolsTest {
         assertThat(heard).startsWith("k0").hasSize(1_001).containsAll(keys);
         DocumentBuilder newest = client.tool("changes", "{\"agent\":\"many\"}");
         assertThat(names(newest, "changes")).endsWith("k998", "k999", "plan").doesNotContain("k0");
-        assertThat(newest.text("more")).contains("are left out; call changes with since ");
+        assertThat(newest.text("more")).contains("are omitted; call changes with since ");
     }
 
     @Test
@@ -181,7 +181,7 @@ class McpToolsTest {
         call("remember", "{\"key\":\"gone\",\"value\":1}");
         call("remember", "{\"key\":\"gone\",\"value\":null}");
         assertThat(call("remember", "{\"key\":\"gone\",\"value\":2,\"if_version\":0}"))
-                .contains("it was forgotten, and is saved anew with if_version 2");
+                .contains("it was forgotten; to save it again, pass if_version 2");
         assertThat(call("remember", "{\"key\":\"gone\",\"value\":2,\"if_version\":2}"))
                 .contains("\"version\":3");
 
@@ -296,7 +296,7 @@ class McpToolsTest {
                 .orElseThrow();
         assertThat(entry.text("start")).startsWith("\"éé").endsWith("é").hasSizeLessThan(1_024);
         assertThat(entry.number("bytes")).isEqualTo(40_002);
-        assertThat(entry.text("more")).contains("the resource has the present value");
+        assertThat(entry.text("more")).contains("the resource has the current value");
         String uri = entry.text("resource");
         assertThat(client.ask("resources/read", uri, "\"uri\":\"" + uri + "\"").body())
                 .contains(text);

@@ -174,7 +174,7 @@ class McpTransportTest {
 
         assertThat(client.behind(old.toString()).body())
                 .startsWith("data: {")
-                .contains("\"id\":7", "\"code\":-32602", "began in cluster before", "subscribe again");
+                .contains("\"id\":7", "\"code\":-32602", "started in cluster before", "subscribe again");
     }
 
     @Test

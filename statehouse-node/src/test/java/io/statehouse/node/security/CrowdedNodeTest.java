@@ -266,7 +266,7 @@ class CrowdedNodeTest {
             awaitRefusals(crowd, CALLS_MAX - SHARE);
 
             assertThat(crowd.ends().getFirst().getDescription())
-                    .contains("token greedy holds 30 of callsMax 30", "end some")
+                    .contains("token greedy holds 30 of callsMax 30", "release some")
                     .doesNotContain(greedy);
             String list = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"list_sessions\",\"params\":{}}";
             HttpResponse<String> refused = http("POST", "/", greedy, list);

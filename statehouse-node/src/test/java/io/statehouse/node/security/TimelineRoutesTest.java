@@ -42,7 +42,7 @@ class TimelineRoutesTest {
     private static final int NOT_THERE = 1_000_000;
     private static final int SECONDS_MAX = 30;
     /** That of the timeline, and what is refused before anybody looks for it: a write in no transaction, a commit at a follower. */
-    private static final List<String> REFUSALS = List.of("timeline", "transaction not found", "does not lead");
+    private static final List<String> REFUSALS = List.of("timeline", "transaction not found", "is not the leader");
 
     private final String namespace = "routes-" + UUID.randomUUID();
 

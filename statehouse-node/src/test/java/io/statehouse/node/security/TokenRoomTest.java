@@ -73,7 +73,7 @@ class TokenRoomTest {
             fill(solo, 2, Limits.TOKENS_MAX, 0);
             assertThatExceptionOfType(StatusRuntimeException.class)
                     .isThrownBy(() -> create(node, team, "new"))
-                    .withMessageContaining("there are 1000 of 1000 tokens in the cluster (tokensMax), 999 of them");
+                    .withMessageContaining("the cluster has 1000 of at most 1000 tokens (tokensMax), 999 of them");
 
             for (int i = 2; i < Limits.TOKENS_MAX / 2; i++) {
                 late.add(new RevokeToken(new TxnId("revoke" + i), "t" + i, ""));

@@ -78,7 +78,7 @@ class LeaseTest {
             last = token;
             rpc.call("lease.release", fence("x", token) + "}");
         }
-        assertThat(rpc.error("lease.release", fence("x", last) + "}")).contains("is not the caller's any more");
+        assertThat(rpc.error("lease.release", fence("x", last) + "}")).contains("lost: it expired or was taken over");
     }
 
     @Test
@@ -89,7 +89,7 @@ class LeaseTest {
         await().until(() -> isGranted(acquire("b", "[\"x\"]", "")));
 
         assertThat(rpc.error("lease.renew", fence("x", first) + ",\"holder\":\"a\"}"))
-                .contains("is not the caller's any more");
+                .contains("lost: it expired or was taken over");
     }
 
     @Test

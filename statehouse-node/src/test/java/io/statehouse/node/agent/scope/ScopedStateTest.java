@@ -155,7 +155,7 @@ class ScopedStateTest {
         rpc.call("lease.acquire", "{\"resources\":[\"doc\"],\"holder\":\"b\",\"take_over\":true}");
 
         assertThat(rpc.error("state.update", guild(",\"state_update\":{\"a\":2}" + fences)))
-                .contains("is not the caller's any more");
+                .contains("lost: it expired or was taken over");
         assertThat(state("")).isEqualTo("{\"a\":1}");
     }
 

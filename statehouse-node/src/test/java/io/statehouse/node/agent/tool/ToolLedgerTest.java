@@ -91,7 +91,7 @@ class ToolLedgerTest {
         await().until(() -> isClaimed(claim("second", ",\"ttl_ms\":200,\"is_repeatable\":true")));
 
         assertThat(rpc.error("tools.finish", "{\"key\":\"k\",\"token\":1,\"outcome\":\"succeeded\"}"))
-                .contains("is not the caller's any more");
+                .contains("lost: it expired or was taken over");
         await().until(() ->
                 Rpc.text(claim("third", ",\"is_repeatable\":true"), "status").equals("ambiguous"));
     }
@@ -129,7 +129,7 @@ class ToolLedgerTest {
         claim("a", "");
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":3600000}");
         assertThat(Rpc.text(claim("b", ""), "status")).isEqualTo("running");
-        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":2}")).contains("is not the caller's any more");
+        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":2}")).contains("lost: it expired or was taken over");
 
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":1}");
         await().until(() -> Rpc.text(claim("b", ""), "status").equals("ambiguous"));
@@ -169,9 +169,9 @@ class ToolLedgerTest {
 
         assertThat(Long.parseLong(Rpc.text(again.get(), "token"))).isGreaterThan(1);
         assertThat(Rpc.text(again.get(), "attempt")).isEqualTo("1");
-        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":1}")).contains("is not the caller's any more");
+        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":1}")).contains("lost: it expired or was taken over");
         assertThat(rpc.error("tools.finish", "{\"key\":\"k\",\"token\":1,\"outcome\":\"failed\"}"))
-                .contains("is not the caller's any more");
+                .contains("lost: it expired or was taken over");
     }
 
     @Test
@@ -184,7 +184,7 @@ class ToolLedgerTest {
             return Rpc.member(answer.get(), "error") != null;
         });
 
-        assertThat(JsonWriter.text(answer.get())).contains("is not the caller's any more");
+        assertThat(JsonWriter.text(answer.get())).contains("lost: it expired or was taken over");
     }
 
     @Test
