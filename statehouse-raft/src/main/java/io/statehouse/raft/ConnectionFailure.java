@@ -75,7 +75,8 @@ public final class ConnectionFailure {
             return String.valueOf(status.getCode());
         }
         return description.startsWith(CLOSED)
-                ? "it closed the connection: it has just stopped, or it uses TLS between members" + " (raft.tls.cert) and this member does not"
+                ? "it closed the connection: it has just stopped, or it uses TLS between members"
+                        + " (raft.tls.cert) and this member does not"
                 : description;
     }
 }

@@ -49,7 +49,9 @@ public final class HostNames {
         InetAddress found = own.resolve().getAddress();
         return own.isLoopback() || found == null || !found.isLoopbackAddress()
                 ? null
-                : "this node's host name " + own.host() + " resolves to " + found.getHostAddress() + ", which other machines cannot reach; correct /etc/hosts, or use the machine's IP address" + " in STATEHOUSE_MEMBERS";
+                : "this node's host name " + own.host() + " resolves to " + found.getHostAddress()
+                        + ", which other machines cannot reach; correct /etc/hosts, or use the machine's IP address"
+                        + " in STATEHOUSE_MEMBERS";
     }
 
     /** The same until the name leads to where it should, and not to where another container was. */

@@ -52,7 +52,8 @@ public abstract sealed class LogException extends RuntimeException {
             super(
                     bytes > bytesMax
                             ? "the leader's queue is full: it would hold " + bytes + " of " + bytesMax + " bytes"
-                            : "the caller's share of the leader's queue is full: it would use " + callerBytes + " of " + bytesMax + " bytes",
+                            : "the caller's share of the leader's queue is full: it would use " + callerBytes + " of "
+                                    + bytesMax + " bytes",
                     null);
             this.bytesMax = bytesMax;
             this.bytes = bytes;

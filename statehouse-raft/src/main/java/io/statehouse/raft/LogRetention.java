@@ -16,7 +16,8 @@ public record LogRetention(int segmentBytes, long purgeBytes, long purgeEntries,
 
     public LogRetention {
         if (segmentBytes < 1 || purgeBytes < 1 || purgeEntries < 1 || entriesKept < 1) {
-            throw new IllegalArgumentException("log retention values must be at least 1: " + segmentBytes + ", " + purgeBytes + ", " + purgeEntries + ", " + entriesKept);
+            throw new IllegalArgumentException("log retention values must be at least 1: " + segmentBytes + ", "
+                    + purgeBytes + ", " + purgeEntries + ", " + entriesKept);
         }
     }
 

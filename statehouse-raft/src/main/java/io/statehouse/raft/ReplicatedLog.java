@@ -148,8 +148,8 @@ public interface ReplicatedLog extends AutoCloseable {
      * Completes when it is done; fails with {@link LogException.NoFiles} when this log keeps its state in memory.
      */
     default CompletableFuture<SnapshotTaken> takeSnapshot() {
-        return CompletableFuture.failedFuture(new LogException.NoFiles(
-                "this node keeps its state in memory, so there is nothing to flush"));
+        return CompletableFuture.failedFuture(
+                new LogException.NoFiles("this node keeps its state in memory, so there is nothing to flush"));
     }
 
     /**

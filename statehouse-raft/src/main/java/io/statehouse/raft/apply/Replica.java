@@ -351,7 +351,8 @@ public final class Replica {
         }
         for (Command command : batch.commands()) {
             if (command.neededLevel() > most) {
-                throw new StoreFailedException("the log contains a command of feature level " + command.neededLevel() + ", but this member supports at most " + most);
+                throw new StoreFailedException("the log contains a command of feature level " + command.neededLevel()
+                        + ", but this member supports at most " + most);
             }
         }
     }

@@ -143,7 +143,8 @@ public final class OfflineRebuild {
         if (bytes > room) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,
-                    "the state needs " + bytes + " bytes, but only " + Math.max(0, room) + " are available for a second copy");
+                    "the state needs " + bytes + " bytes, but only " + Math.max(0, room)
+                            + " are available for a second copy");
         }
     }
 }

@@ -79,7 +79,9 @@ public final class Restore {
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,
-                    "the user " + FileProblem.user() + " has no permission for " + e.getFile() + "; only their owner can access a backup or a data directory: give both to this user with" + " chown -R",
+                    "the user " + FileProblem.user() + " has no permission for " + e.getFile()
+                            + "; only their owner can access a backup or a data directory: give both to this user with"
+                            + " chown -R",
                     e);
         } catch (IOException | StoreFailedException e) {
             throw new StartRefusedException(
@@ -152,7 +154,8 @@ public final class Restore {
         try (var whole = StateMachine.open(RocksStore.open(staging), Limits.DEFAULT)) {
             CommitTs last = whole.progress().commitTs();
             if (!last.equals(backup.at())) {
-                throw BackupDirectory.refused("the backup claims to end at commit_ts " + backup.at() + ", but its state ends at commit_ts " + last);
+                throw BackupDirectory.refused("the backup claims to end at commit_ts " + backup.at()
+                        + ", but its state ends at commit_ts " + last);
             }
             CommitTs at = switch (point) {
                 case RestorePoint.End end -> last;
@@ -170,7 +173,8 @@ public final class Restore {
     private static StartRefusedException noSuchPoint(Journal journal, CommitTs last) {
         String held = last.equals(CommitTs.ZERO)
                 ? "no commits"
-                : "commits 1 to " + last + ", starting at " + Instant.ofEpochMilli(journal.wallMillis(CommitTs.ZERO.next()));
+                : "commits 1 to " + last + ", starting at "
+                        + Instant.ofEpochMilli(journal.wallMillis(CommitTs.ZERO.next()));
         return new StartRefusedException(
                 ExitCode.BAD_CONFIGURATION,
                 "there is no such point in the backup; it contains " + held + "; nothing was written");

@@ -65,7 +65,9 @@ public final class Salvage {
             }
         } catch (IOException | StoreFailedException e) {
             throw new StartRefusedException(
-                    ExitCode.STORAGE_FAILED, "cannot save the contents of " + dataDirectory + ": " + FileProblem.of(e), e);
+                    ExitCode.STORAGE_FAILED,
+                    "cannot save the contents of " + dataDirectory + ": " + FileProblem.of(e),
+                    e);
         }
     }
 

@@ -136,7 +136,8 @@ public final class ClusterClock implements InstantSource {
         }
         if (seen == null || !seen.isSame(byMillis)) {
             LOG.warn(
-                    "the clocks of a majority jumped ahead; the jump is ignored unless it persists jump_ms={}" + " lasts_s={}",
+                    "the clocks of a majority jumped ahead; the jump is ignored unless it persists jump_ms={}"
+                            + " lasts_s={}",
                     byMillis,
                     JUMP_LASTS.toSeconds());
             jump = new Jump(byMillis, now);
@@ -170,7 +171,9 @@ public final class ClusterClock implements InstantSource {
         boolean wasApart = isApart;
         isApart = Math.abs(aheadMillis) > APART_MAX.toMillis();
         if (isApart && !wasApart) {
-            LOG.warn("this node's clock differs from the other members' clocks; using their time ahead_ms={}", aheadMillis);
+            LOG.warn(
+                    "this node's clock differs from the other members' clocks; using their time ahead_ms={}",
+                    aheadMillis);
         } else if (wasApart && !isApart) {
             LOG.info("this node's clock agrees with the other members' clocks again");
         }

@@ -57,7 +57,8 @@ final class BadRecord {
         Length length = LogRecord.lengthAt(file, start);
         Length actual = lengthThatFits();
         if (actual != null) {
-            return "its length field is " + (length == null ? "nothing" : length.value()) + ", but its checksum matches a length of " + actual.value();
+            return "its length field is " + (length == null ? "nothing" : length.value())
+                    + ", but its checksum matches a length of " + actual.value();
         }
         return isCutShort(length) ? null : "no part of it is missing, and its checksum does not match";
     }

@@ -49,7 +49,9 @@ final class ClusterDiscovery {
                 return NodeIdentity.joining(self.id(), IdentityCheck.newIncarnation(), member);
             }
             if (System.nanoTime() - deadline > 0) {
-                throw IdentityCheck.refused("no member of a running cluster responded within " + PATIENCE.toMinutes() + " minutes; start them, then restart this node. To bootstrap a new cluster, start all" + " members without --join (STATEHOUSE_JOIN)");
+                throw IdentityCheck.refused("no member of a running cluster responded within " + PATIENCE.toMinutes()
+                        + " minutes; start them, then restart this node. To bootstrap a new cluster, start all"
+                        + " members without --join (STATEHOUSE_JOIN)");
             }
             if (!ConditionWait.isOver(ROUND)) {
                 throw IdentityCheck.refused("stopped while " + self.id() + " was looking for its cluster");
@@ -83,7 +85,8 @@ final class ClusterDiscovery {
         if (waiting.size() == others.size()) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "there is no cluster to join: " + waiting + " are bootstrapping one and waiting for " + self.id() + "; start it with --init and without --join (STATEHOUSE_JOIN)");
+                    "there is no cluster to join: " + waiting + " are bootstrapping one and waiting for " + self.id()
+                            + "; start it with --init and without --join (STATEHOUSE_JOIN)");
         }
         return found;
     }

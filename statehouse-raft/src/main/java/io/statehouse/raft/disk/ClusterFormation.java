@@ -118,6 +118,8 @@ final class ClusterFormation {
     }
 
     private static StartRefusedException lostPatience(FormationRound.Waiting waiting) {
-        return IdentityCheck.refused("the founding members " + waiting.missing() + " did not respond within " + PATIENCE.toMinutes() + " minutes; start them with --init and the same STATEHOUSE_MEMBERS, then restart this node");
+        return IdentityCheck.refused(
+                "the founding members " + waiting.missing() + " did not respond within " + PATIENCE.toMinutes()
+                        + " minutes; start them with --init and the same STATEHOUSE_MEMBERS, then restart this node");
     }
 }

@@ -74,14 +74,16 @@ final class FormationRound {
         if (!asked.equals(peer.nodeId())) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "the node at the Raft address of member " + asked + " is " + peer.nodeId() + "; check STATEHOUSE_MEMBERS and STATEHOUSE_NODE_ID on both");
+                    "the node at the Raft address of member " + asked + " is " + peer.nodeId()
+                            + "; check STATEHOUSE_MEMBERS and STATEHOUSE_NODE_ID on both");
         }
     }
 
     /** Members that begin with different states would stay different for ever. */
     private static void requireSameSeed(NodeIdentity self, NodeIdentity peer) {
         if (peer.isFounder() && !Objects.equals(self.seed(), peer.seed())) {
-            throw IdentityCheck.refused(self.nodeId() + " starts from " + named(self.seed()) + ", but " + peer.nodeId() + " from " + named(peer.seed()) + "; restore the same backup on all founding members, or on none");
+            throw IdentityCheck.refused(self.nodeId() + " starts from " + named(self.seed()) + ", but " + peer.nodeId()
+                    + " from " + named(peer.seed()) + "; restore the same backup on all founding members, or on none");
         }
     }
 
@@ -93,7 +95,9 @@ final class FormationRound {
         if (!answer.expected().equals(expected)) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    self.nodeId() + " is set to bootstrap a cluster of " + expected + ", but " + answer.identity().nodeId() + " one of " + answer.expected() + "; give all founding members the same STATEHOUSE_MEMBERS");
+                    self.nodeId() + " is set to bootstrap a cluster of " + expected + ", but "
+                            + answer.identity().nodeId() + " one of " + answer.expected()
+                            + "; give all founding members the same STATEHOUSE_MEMBERS");
         }
     }
 
@@ -101,10 +105,16 @@ final class FormationRound {
     private static NodeIdentity adopt(NodeIdentity self, NodeIdentity peer) {
         UUID known = peer.founders().get(self.nodeId());
         if (known == null) {
-            throw IdentityCheck.refused("cluster " + peer.clusterId() + " is already running and " + self.nodeId() + " is not one of its founding members " + peer.founders().keySet() + "; " + door(self) + ", and add it: statehousectl cluster add " + self.nodeId());
+            throw IdentityCheck.refused("cluster " + peer.clusterId() + " is already running and " + self.nodeId()
+                    + " is not one of its founding members " + peer.founders().keySet() + "; " + door(self)
+                    + ", and add it: statehousectl cluster add " + self.nodeId());
         }
         if (!known.equals(self.incarnation())) {
-            throw IdentityCheck.refused(peer.nodeId() + " knows " + self.nodeId() + " as incarnation " + known + ", but this data directory is new (incarnation " + self.incarnation() + "): its votes and its part of the log are lost, so it must not vote under the old name." + " Restore the old directory, or " + door(self) + " and admit the node: statehousectl cluster replace " + self.nodeId());
+            throw IdentityCheck.refused(peer.nodeId() + " knows " + self.nodeId() + " as incarnation " + known
+                    + ", but this data directory is new (incarnation " + self.incarnation()
+                    + "): its votes and its part of the log are lost, so it must not vote under the old name."
+                    + " Restore the old directory, or " + door(self)
+                    + " and admit the node: statehousectl cluster replace " + self.nodeId());
         }
         return self.formedWith(peer.founders());
     }

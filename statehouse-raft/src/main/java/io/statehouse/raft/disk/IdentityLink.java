@@ -169,11 +169,13 @@ final class IdentityLink implements IdentityProbe {
             if (status.getCode() == Status.Code.UNIMPLEMENTED) {
                 throw new LogException.ChangeRefused(
                         LogException.Reason.OTHER_NODE,
-                        newcomer.raftAddress() + " is not the Raft port (raft.addr) of node '" + newcomer.id() + "'; is it the API port?");
+                        newcomer.raftAddress() + " is not the Raft port (raft.addr) of node '" + newcomer.id()
+                                + "'; is it the API port?");
             }
             throw new LogException.ChangeRefused(
                     LogException.Reason.UNREACHABLE,
-                    "no node responds at " + newcomer.raftAddress() + "; start node '" + newcomer.id() + "' there with an empty data directory and --join");
+                    "no node responds at " + newcomer.raftAddress() + "; start node '" + newcomer.id()
+                            + "' there with an empty data directory and --join");
         }
     }
 
@@ -189,7 +191,8 @@ final class IdentityLink implements IdentityProbe {
         } catch (UnreadableException e) {
             throw new StartRefusedException(
                     ExitCode.IDENTITY_REFUSED,
-                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: " + e.getMessage() + "; do all members run the same release?",
+                    "the identity response of " + peer.id() + " at " + peer.raftAddress() + " cannot be read: "
+                            + e.getMessage() + "; do all members run the same release?",
                     e);
         } finally {
             channel.shutdownNow();

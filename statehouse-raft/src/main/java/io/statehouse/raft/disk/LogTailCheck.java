@@ -93,7 +93,8 @@ final class LogTailCheck {
 
     private void requireSameTerm(LogPosition entry, LogPosition known, String by) {
         if (entry.index() == known.index() && entry.term() != known.term()) {
-            throw refused("entry " + entry.index() + " has term " + entry.term() + " in the log and " + known.term() + " in " + by + "; they are from different nodes");
+            throw refused("entry " + entry.index() + " has term " + entry.term() + " in the log and " + known.term()
+                    + " in " + by + "; they are from different nodes");
         }
     }
 
@@ -128,7 +129,8 @@ final class LogTailCheck {
     /** What is known to have been in the log is in it, or in the state and brought there by a snapshot. */
     private void requireReach() {
         if (Math.max(last.index(), durable.index()) < marks.committed().index()) {
-            throw refused("the log ends at entry " + last.index() + ", but entry " + marks.committed().index() + " was committed");
+            throw refused("the log ends at entry " + last.index() + ", but entry "
+                    + marks.committed().index() + " was committed");
         }
         if (last.index() < durable.index()
                 && durable.index() > marks.installed().index()) {
@@ -144,10 +146,12 @@ final class LogTailCheck {
         }
         LogPosition end = stop.end();
         if (last.index() != end.index() || (end.term() > 0 && last.term() != end.term())) {
-            throw refused("the log ends at entry " + last.index() + " of term " + last.term() + ", but ended at entry " + end.index() + " of term " + end.term() + " at the last clean shutdown");
+            throw refused("the log ends at entry " + last.index() + " of term " + last.term() + ", but ended at entry "
+                    + end.index() + " of term " + end.term() + " at the last clean shutdown");
         }
         if (scan != null && (scan.fileBytes() != stop.bytes() || !scan.crc().equals(stop.crc()))) {
-            throw refused(scan.segment().name() + " has " + scan.fileBytes() + " bytes with checksum " + scan.crc() + ", but had " + stop.bytes() + " with " + stop.crc() + " at the last clean shutdown");
+            throw refused(scan.segment().name() + " has " + scan.fileBytes() + " bytes with checksum " + scan.crc()
+                    + ", but had " + stop.bytes() + " with " + stop.crc() + " at the last clean shutdown");
         }
     }
 
@@ -155,7 +159,8 @@ final class LogTailCheck {
         Problem problem = scan.problem();
         if (problem != null) {
             LOG.warn(
-                    "truncated a record that a crash left incomplete; it was never acknowledged file={}" + " offset={} bytes={} index={} last_index={} committed={} applied={}",
+                    "truncated a record that a crash left incomplete; it was never acknowledged file={}"
+                            + " offset={} bytes={} index={} last_index={} committed={} applied={}",
                     scan.segment().name(),
                     problem.offset(),
                     scan.fileBytes() - scan.intactBytes(),

@@ -88,7 +88,8 @@ record SegmentScan(
         }
         LogPosition found = record.position();
         if (found.index() != expected) {
-            return new Problem(offset, expected, "found entry " + found.index() + " where " + expected + " was expected");
+            return new Problem(
+                    offset, expected, "found entry " + found.index() + " where " + expected + " was expected");
         }
         if (found.term() < last.term()) {
             return new Problem(

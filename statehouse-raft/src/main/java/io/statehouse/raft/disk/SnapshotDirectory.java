@@ -79,7 +79,8 @@ public final class SnapshotDirectory {
         if (!list().isEmpty()) {
             throw new StartRefusedException(
                     ExitCode.METADATA_DAMAGED,
-                    "the state directory " + root + " contains files but no " + POINTER + " file that says which are in use; remove this member and add it again as a new one");
+                    "the state directory " + root + " contains files but no " + POINTER
+                            + " file that says which are in use; remove this member and add it again as a new one");
         }
         Files.createDirectory(first, OwnerOnly.directory(first));
         point(DATABASE + 1);

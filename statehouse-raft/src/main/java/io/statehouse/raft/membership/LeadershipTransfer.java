@@ -84,7 +84,8 @@ public final class LeadershipTransfer {
                 String unused = run(null);
             }
         } catch (LogException e) {
-            LOG.warn("stopping without a successor member={} reason={}", Members.name(division.getId()), e.getMessage());
+            LOG.warn(
+                    "stopping without a successor member={} reason={}", Members.name(division.getId()), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -193,7 +194,8 @@ public final class LeadershipTransfer {
             }
         } catch (IOException | StatusRuntimeException e) {
             // The second is what a successor that has gone looks like; it must not end a close halfway.
-            throw new LogException.Unavailable("the leadership transfer request to member '" + successor + "' failed", e);
+            throw new LogException.Unavailable(
+                    "the leadership transfer request to member '" + successor + "' failed", e);
         }
     }
 

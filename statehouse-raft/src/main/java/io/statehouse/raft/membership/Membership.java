@@ -221,7 +221,8 @@ public final class Membership {
                         == null) {
             throw new LogException.ChangeRefused(
                     Reason.USED_DIRECTORY,
-                    "the data directory of node '" + identity.nodeId() + "' belongs to a removed member; start it with an empty data directory and --join");
+                    "the data directory of node '" + identity.nodeId()
+                            + "' belongs to a removed member; start it with an empty data directory and --join");
         }
     }
 
@@ -248,12 +249,15 @@ public final class Membership {
             if (Members.name(other.getId()).equals(newcomer.id())) {
                 throw new LogException.ChangeRefused(
                         Reason.NAME_TAKEN,
-                        "a voter named '" + newcomer.id() + "' already exists; if its disk was lost: statehousectl cluster replace " + newcomer.id());
+                        "a voter named '" + newcomer.id()
+                                + "' already exists; if its disk was lost: statehousectl cluster replace "
+                                + newcomer.id());
             }
             if (other.getAddress().equals(newcomer.raftAddress())) {
                 throw new LogException.ChangeRefused(
                         Reason.ADDRESS_TAKEN,
-                        "voter '" + Members.name(other.getId()) + "' already has the Raft address " + newcomer.raftAddress());
+                        "voter '" + Members.name(other.getId()) + "' already has the Raft address "
+                                + newcomer.raftAddress());
             }
         }
     }
@@ -266,7 +270,9 @@ public final class Membership {
         if (2 * silent >= wanted.size()) {
             throw new LogException.ChangeRefused(
                     Reason.NO_MAJORITY,
-                    silent + " of the " + wanted.size() + " voters after the change are not responding, which would leave no majority; bring them" + " back first");
+                    silent + " of the " + wanted.size()
+                            + " voters after the change are not responding, which would leave no majority; bring them"
+                            + " back first");
         }
     }
 

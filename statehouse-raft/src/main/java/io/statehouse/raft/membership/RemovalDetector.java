@@ -115,7 +115,8 @@ public final class RemovalDetector extends PeriodicTask {
         guard.recordRemoved();
         halt.now(
                 ExitCode.REMOVED,
-                "the cluster has removed this member; to add it again, start it with an empty data" + " directory and --join",
+                "the cluster has removed this member; to add it again, start it with an empty data"
+                        + " directory and --join",
                 null);
     }
 

@@ -57,7 +57,8 @@ public final class StaleConnections {
                 since.put(peer, now);
             } else if (now - since.computeIfAbsent(peer, unknown -> now) > SILENT_MAX.toNanos()) {
                 LOG.warn(
-                        "reconnecting to a member whose Raft connection is stalled although it responds to other" + " RPCs peer={}",
+                        "reconnecting to a member whose Raft connection is stalled although it responds to other"
+                                + " RPCs peer={}",
                         peer);
                 since.put(peer, now);
                 renew.accept(peer);

@@ -146,7 +146,8 @@ public final class GroupCommit implements AutoCloseable {
                 batchId,
                 commands.stream().map(PendingCommand::command).toList()));
         if (entry.length > RaftSettings.ENTRY_BYTES_MAX) {
-            throw new IllegalStateException("an entry of " + commands.size() + " commands has " + entry.length + " bytes; the limit is " + RaftSettings.ENTRY_BYTES_MAX);
+            throw new IllegalStateException("an entry of " + commands.size() + " commands has " + entry.length
+                    + " bytes; the limit is " + RaftSettings.ENTRY_BYTES_MAX);
         }
         return entry;
     }
@@ -187,8 +188,7 @@ public final class GroupCommit implements AutoCloseable {
     @Nullable
     public NotReady obstacle() {
         if (!queue.isOpen()) {
-            return new NotReady(
-                    NotReady.Reason.HANDING_OVER, "a leadership change is in progress");
+            return new NotReady(NotReady.Reason.HANDING_OVER, "a leadership change is in progress");
         }
         return queue.isFull()
                 ? new NotReady(

@@ -128,7 +128,8 @@ public final class RatisLog implements ReplicatedLog {
         try {
             HostPort address = HostPort.parse(text);
             if (address.port() == 0) {
-                throw new IllegalArgumentException("'" + text + "' needs a fixed port that other members can connect to");
+                throw new IllegalArgumentException(
+                        "'" + text + "' needs a fixed port that other members can connect to");
             }
             return address;
         } catch (IllegalArgumentException e) {

@@ -211,7 +211,11 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         removal.start();
         features.start();
         long reached = replica.commits().reached();
-        LOG.info("member started member={} cluster={} commit_ts={}", options.self().id(), clusterId, reached);
+        LOG.info(
+                "member started member={} cluster={} commit_ts={}",
+                options.self().id(),
+                clusterId,
+                reached);
     }
 
     public RaftServer.Division division() {

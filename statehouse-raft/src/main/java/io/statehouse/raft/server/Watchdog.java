@@ -99,7 +99,8 @@ final class Watchdog extends PeriodicTask {
             apply.excuse();
         }
         if (apply.isFound(applied, committed)) {
-            String found = "apply has been stuck at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds() + " seconds while " + committed + " is committed";
+            String found = "apply has been stuck at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
+                    + " seconds while " + committed + " is committed";
             if (replica.query(StateMachine::storeFigures).isHoldingWrites()) {
                 // A restart would begin the merge of files anew that writes wait for, and never come to its end.
                 apply.excuse();
@@ -113,7 +114,8 @@ final class Watchdog extends PeriodicTask {
         } else if (flush.isFound(log.getFlushIndex(), log.getNextIndex() - 1)) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
-                    "this leader has completed no fsync for " + FLUSH_LOOKS_MAX * EVERY.toSeconds() + " seconds, and the other members can continue without it",
+                    "this leader has completed no fsync for " + FLUSH_LOOKS_MAX * EVERY.toSeconds()
+                            + " seconds, and the other members can continue without it",
                     null);
         }
     }

@@ -46,7 +46,8 @@ public final class SnapshotFetch {
         private static final long serialVersionUID = 1L;
 
         private NoRoomException(long free) {
-            super("not enough disk space for the snapshot: " + free + " bytes are free, and " + FREE_BYTES_MIN + " must remain; free space on the disk");
+            super("not enough disk space for the snapshot: " + free + " bytes are free, and " + FREE_BYTES_MIN
+                    + " must remain; free space on the disk");
         }
     }
 

@@ -43,9 +43,13 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
             own.checkValidity();
             return Optional.empty();
         } catch (CertificateExpiredException e) {
-            return Optional.of("the certificate " + certificate + " expired at " + own.getNotAfter().toInstant() + ", so peers reject it; replace the file (no restart is needed), or correct this machine's" + " clock");
+            return Optional.of("the certificate " + certificate + " expired at "
+                    + own.getNotAfter().toInstant()
+                    + ", so peers reject it; replace the file (no restart is needed), or correct this machine's"
+                    + " clock");
         } catch (CertificateNotYetValidException e) {
-            return Optional.of("the certificate " + certificate + " is not valid before " + own.getNotBefore().toInstant() + ", so peers reject it; correct this machine's clock");
+            return Optional.of("the certificate " + certificate + " is not valid before "
+                    + own.getNotBefore().toInstant() + ", so peers reject it; correct this machine's clock");
         }
     }
 }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class DivergedException extends RuntimeException {
     /** @param here null = this replica has not come to that commit although it has applied the same log */
     public DivergedException(CommitTs at, StateDigest leader, @Nullable StateDigest here) {
-        super("this replica has diverged: as of commit " + at + " the leader's digest is " + leader + " and " + (here == null ? "here there is no such commit" : "here it is " + here) + "; verify both before trusting either");
+        super("this replica has diverged: as of commit " + at + " the leader's digest is " + leader + " and "
+                + (here == null ? "here there is no such commit" : "here it is " + here)
+                + "; verify both before trusting either");
     }
 }

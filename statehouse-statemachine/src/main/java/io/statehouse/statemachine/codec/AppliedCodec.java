@@ -127,7 +127,8 @@ public final class AppliedCodec {
                     "the store has format " + row.getFormat() + "; this release supports " + FORMAT);
         }
         if (row.getFeatureLevel() > FeatureLevel.LATEST) {
-            throw new StoreFailedException("the store has feature level " + row.getFeatureLevel() + "; this release supports " + FeatureLevel.LATEST + "; start a newer release");
+            throw new StoreFailedException("the store has feature level " + row.getFeatureLevel()
+                    + "; this release supports " + FeatureLevel.LATEST + "; start a newer release");
         }
         return new Applied(
                 new LogPosition(row.getTerm(), row.getIndex()),

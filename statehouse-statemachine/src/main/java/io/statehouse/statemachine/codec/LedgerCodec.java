@@ -108,7 +108,8 @@ public final class LedgerCodec {
                         row.getNotApplicable().getReason());
             case INVALID ->
                 new Reply.Invalid(row.getInvalid().getField(), row.getInvalid().getReason());
-            case REPLY_NOT_SET -> throw new StoreFailedException("the ledger contains a reply that this release does not support");
+            case REPLY_NOT_SET ->
+                throw new StoreFailedException("the ledger contains a reply that this release does not support");
         };
     }
 

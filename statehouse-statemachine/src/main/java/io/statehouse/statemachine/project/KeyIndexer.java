@@ -82,7 +82,8 @@ public final class KeyIndexer {
     private static CommitTs firstCommit(byte[] key, Rows rows) {
         byte[] since = rows.get(Table.KEYS, key);
         if (since == null) {
-            throw new StoreFailedException("a key has a head row but is missing from table keys; this replica must stop");
+            throw new StoreFailedException(
+                    "a key has a head row but is missing from table keys; this replica must stop");
         }
         return new CommitTs(KeyCodec.number(since));
     }

@@ -42,7 +42,8 @@ final class PartProof {
                 if (content == null || !PartId.of(content).equals(place.part())) {
                     return new Mismatch(
                             KeyCodec.commitTsOfVersion(cursor.key()),
-                            "a part of a large value is " + (content == null ? "missing" : "inconsistent with its hash"));
+                            "a part of a large value is "
+                                    + (content == null ? "missing" : "inconsistent with its hash"));
                 }
                 bytes += content.length;
                 rest = rest.startingAt(place.behindUses());

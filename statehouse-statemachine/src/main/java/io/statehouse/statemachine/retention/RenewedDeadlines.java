@@ -146,6 +146,7 @@ public final class RenewedDeadlines {
                 return put;
             }
         }
-        throw new StoreFailedException("the head version " + head.version() + " of a key is not in commit " + commit.commitTs() + "; this replica must stop");
+        throw new StoreFailedException("the head version " + head.version() + " of a key is not in commit "
+                + commit.commitTs() + "; this replica must stop");
     }
 }

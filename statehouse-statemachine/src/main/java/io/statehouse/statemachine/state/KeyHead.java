@@ -17,7 +17,8 @@ public record KeyHead(long version, CommitTs commitTs, boolean hasValue, long ex
         return switch (event) {
             case KeyEvent.EntryPut put -> new KeyHead(put.version(), commitTs, true, put.expiresMillis());
             case KeyEvent.EntryDeleted deleted -> new KeyHead(deleted.version(), commitTs, false);
-            case KeyEvent.EntryErased erased -> throw new IllegalArgumentException("an erased version cannot be a head");
+            case KeyEvent.EntryErased erased ->
+                throw new IllegalArgumentException("an erased version cannot be a head");
         };
     }
 
