@@ -46,13 +46,15 @@ final class OfflineWork {
 
     private ExitCode salvage(OfflineCommand.Salvage wish) {
         Salvage.Saved saved = Salvage.run(wish.dataDirectory(), wish.backup());
-        say("Saved the state of " + saved.nodeId() + " up to commit_ts " + saved.at() + " into " + wish.backup() + "; its log ends at " + text(saved.last()));
+        say("Saved the state of " + saved.nodeId() + " up to commit_ts " + saved.at() + " into " + wish.backup()
+                + "; its log ends at " + text(saved.last()));
         say("Restore every founding member of a new cluster from it: statehoused restore");
         return ExitCode.OK;
     }
 
     private ExitCode repairLog(OfflineCommand.RepairLog wish) {
-        say("The log in " + wish.dataDirectory() + " is intact and ends at " + text(Salvage.repairLog(wish.dataDirectory())));
+        say("The log in " + wish.dataDirectory() + " is intact and ends at "
+                + text(Salvage.repairLog(wish.dataDirectory())));
         return ExitCode.OK;
     }
 

@@ -83,7 +83,8 @@ public final class DiskWatch implements AutoCloseable {
         if (space.totalBytes() > 0 && space.freeBytes() < RaftOptions.FREE_BYTES_MIN) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
-                    "only " + space.freeBytes() + " bytes of the disk are free; free space, or temporarily delete " + Ballast.NAME + " in the data directory, and restart",
+                    "only " + space.freeBytes() + " bytes of the disk are free; free space, or temporarily delete "
+                            + Ballast.NAME + " in the data directory, and restart",
                     null);
         } else if (gauge.isFull()) {
             handOverIfLeading();

@@ -109,7 +109,9 @@ public final class AuditFile implements AutoCloseable {
             AuditChain.Line begun = AuditChain.parse(head);
             AuditChain.Line ended = AuditChain.parse(last);
             if (begun == null || ended == null) {
-                throw new IOException("the first or the last line of " + file + " is not an audit line, so the hash chain cannot continue; inspect it with statehoused" + " verify-audit, then move the directory away and restart");
+                throw new IOException("the first or the last line of " + file
+                        + " is not an audit line, so the hash chain cannot continue; inspect it with statehoused"
+                        + " verify-audit, then move the directory away and restart");
             }
             return new End(file, begun.number() + 1, ended, reader.wholeBytes());
         }

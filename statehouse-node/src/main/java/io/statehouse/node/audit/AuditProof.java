@@ -62,7 +62,8 @@ public final class AuditProof {
             throw new BrokenException(path + " contains no audit log");
         }
         if (wanted != null && !proof.isWantedSeen) {
-            throw new BrokenException("no line in " + path + " has the chain hash " + wanted + ": lines were truncated, rotated out or rewritten");
+            throw new BrokenException("no line in " + path + " has the chain hash " + wanted
+                    + ": lines were truncated, rotated out or rewritten");
         }
         return found;
     }
@@ -97,7 +98,9 @@ public final class AuditProof {
             throw broken(
                     file,
                     1,
-                    "continues after line number " + head.number() + ", but the previous file ends with number " + before.number() + " or a different chain hash: lines between them are missing or were changed");
+                    "continues after line number " + head.number() + ", but the previous file ends with number "
+                            + before.number()
+                            + " or a different chain hash: lines between them are missing or were changed");
         }
         return head;
     }
@@ -129,7 +132,8 @@ public final class AuditProof {
             throw broken(
                     file,
                     place + 1,
-                    "is incomplete: it is still being written, was truncated by a crash (the next start" + " repairs this), or was changed");
+                    "is incomplete: it is still being written, was truncated by a crash (the next start"
+                            + " repairs this), or was changed");
         }
         return last;
     }

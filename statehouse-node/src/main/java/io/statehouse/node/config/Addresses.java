@@ -16,10 +16,12 @@ public final class Addresses {
 
     static HostPort parse(String name, String text) {
         if (text.indexOf(',') >= 0) {
-            throw new ConfigException(name + " must be one HOST:PORT, not a list: " + text + "; STATEHOUSE_ADDRESS lists the nodes that clients connect to");
+            throw new ConfigException(name + " must be one HOST:PORT, not a list: " + text
+                    + "; STATEHOUSE_ADDRESS lists the nodes that clients connect to");
         }
         if (PORT_ALONE.matcher(text).matches()) {
-            throw new ConfigException(name + " has no host: " + text + "; use 0.0.0.0" + text.substring(text.indexOf(':')) + " to listen on all addresses of this machine");
+            throw new ConfigException(name + " has no host: " + text + "; use 0.0.0.0"
+                    + text.substring(text.indexOf(':')) + " to listen on all addresses of this machine");
         }
         try {
             return HostPort.parse(text);
@@ -32,8 +34,9 @@ public final class Addresses {
     public static HostPort ofMember(String name, String text) {
         HostPort address = parse(name, text);
         if (!HOST_NAME.matcher(address.host()).matches()) {
-            throw new ConfigException(
-                    name + ": " + address.host() + " is not a host name: only letters, digits, - and . are allowed; rename the host or use" + " its IP address");
+            throw new ConfigException(name + ": " + address.host()
+                    + " is not a host name: only letters, digits, - and . are allowed; rename the host or use"
+                    + " its IP address");
         }
         return address;
     }

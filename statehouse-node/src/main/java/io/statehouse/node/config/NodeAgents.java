@@ -43,12 +43,14 @@ public record NodeAgents(
         List<String> warnings = new ArrayList<>();
         for (String part : BrowserNames.parts(settings.text(Setting.HTTP_HOSTS))) {
             if (BrowserNames.host(part).isEmpty()) {
-                warnings.add(settings.name(Setting.HTTP_HOSTS) + " contains " + part + ", which is not a host name; use n1.example.org, or *.example.org for all subdomains");
+                warnings.add(settings.name(Setting.HTTP_HOSTS) + " contains " + part
+                        + ", which is not a host name; use n1.example.org, or *.example.org for all subdomains");
             }
         }
         for (String part : BrowserNames.parts(settings.text(Setting.HTTP_ORIGINS))) {
             if (BrowserNames.origin(part).isEmpty()) {
-                warnings.add(settings.name(Setting.HTTP_ORIGINS) + " contains " + part + ", which is not an origin; use https://app.example.org, or * for all");
+                warnings.add(settings.name(Setting.HTTP_ORIGINS) + " contains " + part
+                        + ", which is not an origin; use https://app.example.org, or * for all");
             }
         }
         return warnings;

@@ -185,7 +185,8 @@ public final class Settings {
     private static List<String> blankEnvs(Map<String, String> environment, Setting setting, Given instead) {
         return setting.envs().stream()
                 .filter(environment::containsKey)
-                .map(env -> "environment variable " + env + " is blank and ignored; " + setting.key() + " is taken from the " + instead.origin())
+                .map(env -> "environment variable " + env + " is blank and ignored; " + setting.key()
+                        + " is taken from the " + instead.origin())
                 .toList();
     }
 
@@ -230,7 +231,8 @@ public final class Settings {
             return TypedPath.of(text(setting));
         } catch (InvalidPathException e) {
             throw new ConfigException(
-                    name(setting) + " has characters that the locale of this process cannot encode in a path: " + text(setting) + "; use a UTF-8 locale: LC_ALL=C.UTF-8");
+                    name(setting) + " has characters that the locale of this process cannot encode in a path: "
+                            + text(setting) + "; use a UTF-8 locale: LC_ALL=C.UTF-8");
         } catch (IllegalArgumentException e) {
             throw new ConfigException(name(setting) + ": " + e.getMessage());
         }

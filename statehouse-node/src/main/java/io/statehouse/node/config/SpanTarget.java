@@ -58,8 +58,8 @@ public record SpanTarget(URI endpoint, Sampling sampling, Map<String, String> re
         String text = WITHOUT_PATH.matcher(settings.text(Setting.OTEL_ENDPOINT)).replaceFirst("$1" + PATH);
         URI endpoint = httpUrl(text);
         if (endpoint == null && !text.isEmpty()) {
-            throw new ConfigException(
-                    settings.name(Setting.OTEL_ENDPOINT) + " is not a URL such as http://collector:4318/v1/traces: " + text);
+            throw new ConfigException(settings.name(Setting.OTEL_ENDPOINT)
+                    + " is not a URL such as http://collector:4318/v1/traces: " + text);
         }
         return endpoint;
     }

@@ -125,7 +125,8 @@ public final class ConnectCalls implements AutoCloseable {
             throw new HttpRefusal(
                     HttpStatus.NOT_FOUND_404,
                     Status.Code.UNIMPLEMENTED,
-                    "unknown method " + path + "; did you mean " + Spelling.nearest(path, methods.keySet().stream()) + "?");
+                    "unknown method " + path + "; did you mean " + Spelling.nearest(path, methods.keySet().stream())
+                            + "?");
         }
         return method;
     }
@@ -144,7 +145,8 @@ public final class ConnectCalls implements AutoCloseable {
             throw new HttpRefusal(
                     HttpStatus.HTTP_VERSION_NOT_SUPPORTED_505,
                     Status.Code.UNIMPLEMENTED,
-                    method.getBareMethodName() + " is a bidirectional stream, which HTTP/1.1 does not support; use gRPC");
+                    method.getBareMethodName()
+                            + " is a bidirectional stream, which HTTP/1.1 does not support; use gRPC");
         }
     }
 

@@ -60,7 +60,8 @@ public record McpCalls(ConnectCalls calls) {
             throw new HttpRefusal(
                     HttpStatus.METHOD_NOT_ALLOWED_405,
                     Status.Code.UNIMPLEMENTED,
-                    "send MCP messages with POST; GET only resumes an interrupted stream, and requires " + LAST_EVENT_ID);
+                    "send MCP messages with POST; GET only resumes an interrupted stream, and requires "
+                            + LAST_EVENT_ID);
         }
         RequestHead head = RequestHead.post(request, false);
         if (!head.isJson()) {

@@ -67,7 +67,9 @@ record RequestHead(
             return contentType.substring(UNARY.length());
         }
         String wanted = isEnveloped
-                ? "this method returns a stream: send application/connect+json or application/connect+proto" + " with the request in a Connect envelope, or send application/json without" + " Connect-Protocol-Version to receive JSON Lines"
+                ? "this method returns a stream: send application/connect+json or application/connect+proto"
+                        + " with the request in a Connect envelope, or send application/json without"
+                        + " Connect-Protocol-Version to receive JSON Lines"
                 : "send application/json, or application/proto for a binary message";
         throw new HttpRefusal(
                 HttpStatus.UNSUPPORTED_MEDIA_TYPE_415,

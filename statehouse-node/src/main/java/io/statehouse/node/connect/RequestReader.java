@@ -161,7 +161,8 @@ final class RequestReader implements Runnable {
         }
         if (length > rest.remaining()) {
             throw Refusals.invalid(
-                    "request", "the envelope declares " + length + " bytes, but " + rest.remaining() + " were received");
+                    "request",
+                    "the envelope declares " + length + " bytes, but " + rest.remaining() + " were received");
         }
         if (length < rest.remaining()) {
             throw Status.UNIMPLEMENTED
@@ -171,7 +172,8 @@ final class RequestReader implements Runnable {
         boolean isCompressed = (flags & Envelopes.COMPRESSED) != 0;
         if (isCompressed && !form.isCompressed()) {
             throw Status.INTERNAL
-                    .withDescription("the request is compressed, but Connect-Content-Encoding does not name the compression")
+                    .withDescription(
+                            "the request is compressed, but Connect-Content-Encoding does not name the compression")
                     .asRuntimeException();
         }
         byte[] message = new byte[rest.remaining()];

@@ -12,7 +12,8 @@ public final class CallerRefusals {
     public static ServiceException beyondShare(String limit, long max, String caller, long holds) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                caller + " holds " + holds + " of " + limit + " " + max + " on this node, which is the fair share of one caller; release some, or retry later",
+                caller + " holds " + holds + " of " + limit + " " + max
+                        + " on this node, which is the fair share of one caller; release some, or retry later",
                 Refusals.with(Refusals.reached(limit, max, holds), "caller", caller));
     }
 
@@ -20,14 +21,18 @@ public final class CallerRefusals {
         String caller = full.caller().isEmpty() ? "the caller" : full.caller();
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the queued commits of " + caller + " would take " + full.callerBytes() + " of the " + full.bytesMax() + " bytes of the leader's queue (" + limit + "), which exceeds the fair share of one caller; nothing was applied, wait for earlier" + " commits to finish before sending more",
+                "the queued commits of " + caller + " would take " + full.callerBytes() + " of the " + full.bytesMax()
+                        + " bytes of the leader's queue (" + limit
+                        + "), which exceeds the fair share of one caller; nothing was applied, wait for earlier"
+                        + " commits to finish before sending more",
                 Refusals.with(Refusals.reached(limit, full.bytesMax(), full.callerBytes()), "caller", caller));
     }
 
     public static ServiceException tokens(long own, long all, long max) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "the cluster has " + all + " of at most " + max + " tokens (tokensMax), " + own + " of them for the caller's namespaces; the rest is reserved for others: revoke unused tokens",
+                "the cluster has " + all + " of at most " + max + " tokens (tokensMax), " + own
+                        + " of them for the caller's namespaces; the rest is reserved for others: revoke unused tokens",
                 Refusals.limit("tokensMax", max, own));
     }
 
@@ -35,14 +40,17 @@ public final class CallerRefusals {
     public static ServiceException notBegun(Duration waited) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "the call was queued for " + waited.toMillis() + " ms (call.timeout.ms); nothing was applied, retry later",
+                "the call was queued for " + waited.toMillis()
+                        + " ms (call.timeout.ms); nothing was applied, retry later",
                 Map.of("limit", "callTimeout", "retry_after_ms", Refusals.RETRY_AFTER_MILLIS));
     }
 
     static ServiceException beyondShareOfParts(long max, long own) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "this caller or namespace would have " + own + " uncommitted parts of large values, which exceeds its share of the cluster's " + max + " (" + Limits.UPLOADED_PARTS + "); commit the uploaded values, or retry later",
+                "this caller or namespace would have " + own
+                        + " uncommitted parts of large values, which exceeds its share of the cluster's " + max + " ("
+                        + Limits.UPLOADED_PARTS + "); commit the uploaded values, or retry later",
                 Refusals.reached(Limits.UPLOADED_PARTS, max, own));
     }
 

@@ -41,7 +41,8 @@ public final class LogRefusals {
         }
         return new ServiceException(
                 ErrorKind.NOT_LEADER,
-                "this node is not the leader; the leader is " + leader.id() + " at " + leader.apiAddress() + "; nothing was applied",
+                "this node is not the leader; the leader is " + leader.id() + " at " + leader.apiAddress()
+                        + "; nothing was applied",
                 Map.of(
                         "leader_id", leader.id(),
                         "leader_address", leader.apiAddress(),

@@ -56,7 +56,8 @@ public final class Refusals {
     public static ServiceException storageFull(long freeBytes, long reserveBytes) {
         return new ServiceException(
                 ErrorKind.STORAGE_FULL,
-                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes + " reserved for deletes (disk.reserve.bytes); nothing was applied",
+                "the leader's disk has " + freeBytes + " bytes free, less than the " + reserveBytes
+                        + " reserved for deletes (disk.reserve.bytes); nothing was applied",
                 with(limit("diskReserveBytes", reserveBytes, freeBytes), "retry_after_ms", STORAGE_RETRY_AFTER_MILLIS));
     }
 
@@ -135,7 +136,8 @@ public final class Refusals {
     public static ServiceException unauthenticated() {
         return new ServiceException(
                 ErrorKind.UNAUTHENTICATED,
-                "the token is missing or invalid; this cluster requires the header authorization: Bearer" + " sh1.NAME.SECRET",
+                "the token is missing or invalid; this cluster requires the header authorization: Bearer"
+                        + " sh1.NAME.SECRET",
                 Map.of());
     }
 
@@ -152,7 +154,8 @@ public final class Refusals {
     public static ServiceException unaudited(UncheckedIOException failure) {
         return new ServiceException(
                 ErrorKind.STORAGE_ERROR,
-                "the audit log cannot be written on this node, so nothing was done; repair its disk, or" + " use another node",
+                "the audit log cannot be written on this node, so nothing was done; repair its disk, or"
+                        + " use another node",
                 Map.of(),
                 failure);
     }
@@ -167,7 +170,8 @@ public final class Refusals {
     private static ServiceException of(CompactedException failure) {
         return new ServiceException(
                 ErrorKind.COMPACTED,
-                "namespace " + failure.namespace() + " retains history since commit_ts " + failure.oldest() + "; the requested commit is older",
+                "namespace " + failure.namespace() + " retains history since commit_ts " + failure.oldest()
+                        + "; the requested commit is older",
                 Map.of(
                         "namespace",
                         failure.namespace(),
@@ -185,7 +189,10 @@ public final class Refusals {
     public static ServiceException mergeTooLarge(String limit, long max, long actual) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "the merge needs " + actual + ", but " + limit + " is " + max + "; nothing was applied. Merge one agent at a time. If a single agent is too large, first" + " commit some of its keys to the parent yourself; equal values are not merged. Resolve a" + " list that you copied this way as ours, or its items are appended twice",
+                "the merge needs " + actual + ", but " + limit + " is " + max
+                        + "; nothing was applied. Merge one agent at a time. If a single agent is too large, first"
+                        + " commit some of its keys to the parent yourself; equal values are not merged. Resolve a"
+                        + " list that you copied this way as ours, or its items are appended twice",
                 limit(limit, max, actual));
     }
 
@@ -229,7 +236,11 @@ public final class Refusals {
             case Reply.IdExpired expired ->
                 TransactionRefusals.of(
                         ErrorKind.TXN_ID_EXPIRED,
-                        "the transaction id is too old: by the client's clock it was created at " + Instant.ofEpochMilli(expired.madeAtMillis()) + ", and the oldest accepted time is " + Instant.ofEpochMilli(expired.oldestAcceptedMillis()) + "; nothing was applied. If the id is new, correct the client's clock, or check the nodes'" + " clocks (statehousectl doctor)",
+                        "the transaction id is too old: by the client's clock it was created at "
+                                + Instant.ofEpochMilli(expired.madeAtMillis()) + ", and the oldest accepted time is "
+                                + Instant.ofEpochMilli(expired.oldestAcceptedMillis())
+                                + "; nothing was applied. If the id is new, correct the client's clock, or check the nodes'"
+                                + " clocks (statehousectl doctor)",
                         id);
         };
     }
@@ -256,14 +267,16 @@ public final class Refusals {
         String what = exceeded.limit().equals(Limits.BYTES_QUOTA) ? " bytes" : " agents";
         return new ServiceException(
                 ErrorKind.QUOTA_EXCEEDED,
-                whose + " would have " + exceeded.actual() + what + "; its quota allows " + exceeded.max() + " (" + exceeded.limit() + "): delete data, or raise the quota",
+                whose + " would have " + exceeded.actual() + what + "; its quota allows " + exceeded.max() + " ("
+                        + exceeded.limit() + "): delete data, or raise the quota",
                 details);
     }
 
     public static ServiceException tooMany(String namespace, long max, long retryAfterMillis) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
-                "namespace " + namespace + " is limited to " + max + " operations per second (quotaOperationsPerSecond); nothing was applied",
+                "namespace " + namespace + " is limited to " + max
+                        + " operations per second (quotaOperationsPerSecond); nothing was applied",
                 Map.of(
                         "limit", "quotaOperationsPerSecond",
                         "max", Long.toString(max),
@@ -273,21 +286,25 @@ public final class Refusals {
     private static ServiceException notApplicable(Reply.NotApplicable edit) {
         return new ServiceException(
                 ErrorKind.NOT_APPLICABLE,
-                "operation " + edit.operation() + " cannot be applied to the value of key " + edit.key().name() + ": " + edit.reason() + "; nothing was applied",
+                "operation " + edit.operation() + " cannot be applied to the value of key "
+                        + edit.key().name() + ": " + edit.reason() + "; nothing was applied",
                 with(detailsOf(edit.key()), "operation", Integer.toString(edit.operation())));
     }
 
     private static ServiceException partsMissing(Key key) {
         return new ServiceException(
                 ErrorKind.PARTS_MISSING,
-                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name()) + " is missing a part: it was not uploaded, or expired before a commit referenced it;" + " nothing was applied, upload the parts and commit again",
+                (key.name().isEmpty() ? "the transaction" : "the value of key " + key.name())
+                        + " is missing a part: it was not uploaded, or expired before a commit referenced it;"
+                        + " nothing was applied, upload the parts and commit again",
                 detailsOf(key));
     }
 
     public static ServiceException inParts(long bytes) {
         return new ServiceException(
                 ErrorKind.LIMIT_EXCEEDED,
-                "this value has " + bytes + " bytes; the limit for one message is " + Limits.DEFAULT.valueBytesMax() + "; read it in parts (options.parts), or upgrade the client",
+                "this value has " + bytes + " bytes; the limit for one message is " + Limits.DEFAULT.valueBytesMax()
+                        + "; read it in parts (options.parts), or upgrade the client",
                 limit("valueBytesMax", Limits.DEFAULT.valueBytesMax(), bytes));
     }
 

@@ -292,7 +292,9 @@ public final class RevertService {
         if (actual > max) {
             throw new ServiceException(
                     ErrorKind.LIMIT_EXCEEDED,
-                    "the revert needs at least " + actual + ", but " + limit + " is " + max + "; nothing was applied. Revert some keys individually first, then the agent; keys that are" + " already reverted do not count",
+                    "the revert needs at least " + actual + ", but " + limit + " is " + max
+                            + "; nothing was applied. Revert some keys individually first, then the agent; keys that are"
+                            + " already reverted do not count",
                     Refusals.limit(limit, max, actual));
         }
     }

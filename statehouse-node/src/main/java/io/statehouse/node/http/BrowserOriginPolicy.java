@@ -37,14 +37,16 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
             refuse(
                     response,
                     callback,
-                    "the Host '" + Printable.of(String.valueOf(host)) + "' is not allowed; use an IP address, or add the name to http.hosts (STATEHOUSE_HTTP_HOSTS)\n");
+                    "the Host '" + Printable.of(String.valueOf(host))
+                            + "' is not allowed; use an IP address, or add the name to http.hosts (STATEHOUSE_HTTP_HOSTS)\n");
             return false;
         }
         if (!isWelcome(origin, host)) {
             refuse(
                     response,
                     callback,
-                    "the Origin '" + Printable.of(String.valueOf(origin)) + "' is not allowed; add it to http.origins (STATEHOUSE_HTTP_ORIGINS)\n");
+                    "the Origin '" + Printable.of(String.valueOf(origin))
+                            + "' is not allowed; add it to http.origins (STATEHOUSE_HTTP_ORIGINS)\n");
             return false;
         }
         if (origin != null) {

@@ -60,7 +60,8 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return new Reply(true, answer == null ? null : JsonWriter.text(answer));
         }
         if (batch.items().isEmpty() || batch.items().size() > BATCH_MAX) {
-            String why = "a batch must have 1 to " + BATCH_MAX + " requests, not " + batch.items().size();
+            String why = "a batch must have 1 to " + BATCH_MAX + " requests, not "
+                    + batch.items().size();
             return new Reply(true, JsonWriter.text(error(new JsonNull(), INVALID_REQUEST, "Invalid Request", why)));
         }
         // Each is text as soon as it is there: what a value takes in memory is many times its text.
@@ -81,7 +82,8 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
         }
         JsonNode id = object.members().getOrDefault("id", new JsonNull());
         if (!(id instanceof JsonString || id instanceof JsonNumber || id instanceof JsonNull)) {
-            return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "an id must be a string, a number or null");
+            return error(
+                    new JsonNull(), INVALID_REQUEST, "Invalid Request", "an id must be a string, a number or null");
         }
         if (!(object.members().get("jsonrpc") instanceof JsonString version)
                 || !version.value().equals("2.0")) {

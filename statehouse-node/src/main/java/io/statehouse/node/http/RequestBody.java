@@ -35,7 +35,8 @@ final class RequestBody implements AutoCloseable {
                     return false;
                 }
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new SocketTimeoutException("the body did not arrive within the call timeout (call.timeout.ms)");
+                    throw new SocketTimeoutException(
+                            "the body did not arrive within the call timeout (call.timeout.ms)");
                 }
             }
         }

@@ -124,7 +124,8 @@ final class AgentResources {
         long latest = read(asked, view -> view.at().value());
         if (!isRecent(next, latest)) {
             throw McpError.invalid(
-                    "the stream cannot resume at commit_ts " + next + ": the latest is " + latest + ", and at most " + MISSED_COMMITS_MAX + " commits are resent; subscribe again and read the resources",
+                    "the stream cannot resume at commit_ts " + next + ": the latest is " + latest + ", and at most "
+                            + MISSED_COMMITS_MAX + " commits are resent; subscribe again and read the resources",
                     DocumentBuilder.empty().with("latest_commit_ts", latest));
         }
     }

@@ -148,7 +148,8 @@ record ChangesTool(HistoryService history) {
             return answer.with("until", isFromEnd ? latest.toString() : rest.toString())
                     .with(
                             "more",
-                            left + " changes of commit " + last.commit() + " are omitted; call changes with since " + rest)
+                            left + " changes of commit " + last.commit() + " are omitted; call changes with since "
+                                    + rest)
                     .toNode();
         }
 
@@ -157,13 +158,15 @@ record ChangesTool(HistoryService history) {
                 return answer.with("until", latest.toString())
                         .with(
                                 "more",
-                                "the search timed out and covers only the commits after " + next + "; for earlier changes call changes with since and an earlier time");
+                                "the search timed out and covers only the commits after " + next
+                                        + "; for earlier changes call changes with since and an earlier time");
             }
             CommitTs searched = new CommitTs(next.value() - 1);
             return answer.with("until", searched.toString())
                     .with(
                             "more",
-                            "the search timed out and covers only the commits up to " + searched + "; call changes with since " + searched);
+                            "the search timed out and covers only the commits up to " + searched
+                                    + "; call changes with since " + searched);
         }
     }
 

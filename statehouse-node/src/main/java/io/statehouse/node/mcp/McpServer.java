@@ -168,7 +168,8 @@ public final class McpServer {
         Revision.requireBatches(message.headers());
         if (requests.isEmpty() || requests.size() > BATCH_MAX) {
             throw McpError.malformed(
-                    McpError.INVALID_REQUEST, "a batch must have 1 to " + BATCH_MAX + " messages, not " + requests.size());
+                    McpError.INVALID_REQUEST,
+                    "a batch must have 1 to " + BATCH_MAX + " messages, not " + requests.size());
         }
         var responses = new StringJoiner(",", "[", "]").setEmptyValue("");
         for (int index = 0; index < requests.size(); index++) {
@@ -245,7 +246,8 @@ public final class McpServer {
     private static void requireSame(String present, String begun) throws McpError {
         if (!begun.isEmpty() && !begun.equals(present)) {
             throw McpError.invalid(
-                    "the stream started in cluster " + begun + ", but this is cluster " + present + ", which has different commits; subscribe again and read the resources",
+                    "the stream started in cluster " + begun + ", but this is cluster " + present
+                            + ", which has different commits; subscribe again and read the resources",
                     DocumentBuilder.empty().with("cluster_id", present));
         }
     }

@@ -83,7 +83,8 @@ final class Revision {
 
     static McpError noBatches(String version) {
         return McpError.malformed(
-                McpError.INVALID_REQUEST, "revision " + version + " does not support batches; send one message per request");
+                McpError.INVALID_REQUEST,
+                "revision " + version + " does not support batches; send one message per request");
     }
 
     private static void requireSame(String name, String header, String message) throws McpError {

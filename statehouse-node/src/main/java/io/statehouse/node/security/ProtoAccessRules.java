@@ -120,8 +120,7 @@ public final class ProtoAccessRules {
     public static Rule of(String rpc) {
         Rule rule = METRICS.equals(rpc) ? METRICS_RULE : RULES.get(rpc);
         if (rule == null) {
-            throw new IllegalStateException(
-                    rpc + " has no access rule; add the option (access) in its .proto file");
+            throw new IllegalStateException(rpc + " has no access rule; add the option (access) in its .proto file");
         }
         return rule;
     }

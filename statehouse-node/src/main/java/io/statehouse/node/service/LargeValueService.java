@@ -84,7 +84,8 @@ public final class LargeValueService {
                 machine -> machine.retention(TimelineId.MAIN, namespace).floor());
         return new ServiceException(
                 ErrorKind.COMPACTED,
-                "part " + part.sha256() + " no longer exists in namespace " + namespace + ": the value was replaced or deleted, and retention has erased it; read the key again",
+                "part " + part.sha256() + " no longer exists in namespace " + namespace
+                        + ": the value was replaced or deleted, and retention has erased it; read the key again",
                 Map.of("namespace", namespace, "sha256", part.sha256(), "oldest_commit_ts", oldest.toString()));
     }
 

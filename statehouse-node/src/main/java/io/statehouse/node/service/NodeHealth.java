@@ -84,7 +84,8 @@ public final class NodeHealth {
         DiskGauge.Space space = disk.space();
         return new NotReady(
                 Reason.DISK_FULL,
-                "this leader accepts only deletes: its disk has " + space.freeBytes() + " bytes free, and " + space.reserveBytes() + " are reserved for deletes (disk.reserve.bytes)");
+                "this leader accepts only deletes: its disk has " + space.freeBytes() + " bytes free, and "
+                        + space.reserveBytes() + " are reserved for deletes (disk.reserve.bytes)");
     }
 
     public void requireReady() {

@@ -128,7 +128,9 @@ final class MergeOperations {
         if (lease != null) {
             throw new ServiceException(
                     ErrorKind.RULE_BROKEN,
-                    "event session " + session.id().substring(LayerKeys.SESSION.length()) + " has a writer on the parent: " + LayerValues.holder(lease) + "; merge after its lease is released, or resolve the session as ours; nothing was applied",
+                    "event session " + session.id().substring(LayerKeys.SESSION.length())
+                            + " has a writer on the parent: " + LayerValues.holder(lease)
+                            + "; merge after its lease is released, or resolve the session as ours; nothing was applied",
                     Map.of("resource", LeaseKeys.resourceOf(held)));
         }
         conditions.add(new CommitCondition.Absent(held));

@@ -80,7 +80,8 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
         if (response != null) {
             return answer.setCommitted(response).build();
         }
-        return answer.setError(StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
+        return answer.setError(
+                        StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
                 .build();
     }
 }

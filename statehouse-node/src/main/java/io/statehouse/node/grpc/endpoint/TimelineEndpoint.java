@@ -198,7 +198,9 @@ record TimelineEndpoint(
     private static String onlyAgent(@Nullable String before, MergeDecision decision) {
         if (before != null) {
             throw Refusals.invalid(
-                    "decisions", "decisions name two agents, " + before + " and " + decision.getAgentId() + "; merge one agent at a time");
+                    "decisions",
+                    "decisions name two agents, " + before + " and " + decision.getAgentId()
+                            + "; merge one agent at a time");
         }
         return decision.getAgentId();
     }

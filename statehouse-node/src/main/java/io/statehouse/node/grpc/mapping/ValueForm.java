@@ -111,7 +111,9 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
     static Listed tooLarge(Struct struct, long bytesMax) {
         int bytes = struct.getSerializedSize();
         return instead(refused(
-                "has " + bytes + " bytes, but a response is limited to " + bytesMax + " (response.bytes.max); read it as JSON (options.format), or individually with" + " GetStateAtVersion",
+                "has " + bytes + " bytes, but a response is limited to " + bytesMax
+                        + " (response.bytes.max); read it as JSON (options.format), or individually with"
+                        + " GetStateAtVersion",
                 "responseBytesMax",
                 bytesMax,
                 bytes));
@@ -129,7 +131,8 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
 
     private ServiceException tooDeep(int depth) {
         return refused(
-                "nests " + depth + " messages, but the caller's protobuf library allows " + messagesDeepMax + "; read it as JSON (options.format)",
+                "nests " + depth + " messages, but the caller's protobuf library allows " + messagesDeepMax
+                        + "; read it as JSON (options.format)",
                 "protobufDepthMax",
                 messagesDeepMax,
                 depth);

@@ -129,7 +129,8 @@ class ToolLedgerTest {
         claim("a", "");
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":3600000}");
         assertThat(Rpc.text(claim("b", ""), "status")).isEqualTo("running");
-        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":2}")).contains("lost: it expired or was taken over");
+        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":2}"))
+                .contains("lost: it expired or was taken over");
 
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":1}");
         await().until(() -> Rpc.text(claim("b", ""), "status").equals("ambiguous"));
@@ -169,7 +170,8 @@ class ToolLedgerTest {
 
         assertThat(Long.parseLong(Rpc.text(again.get(), "token"))).isGreaterThan(1);
         assertThat(Rpc.text(again.get(), "attempt")).isEqualTo("1");
-        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":1}")).contains("lost: it expired or was taken over");
+        assertThat(rpc.error("tools.renew", "{\"key\":\"k\",\"token\":1}"))
+                .contains("lost: it expired or was taken over");
         assertThat(rpc.error("tools.finish", "{\"key\":\"k\",\"token\":1,\"outcome\":\"failed\"}"))
                 .contains("lost: it expired or was taken over");
     }
