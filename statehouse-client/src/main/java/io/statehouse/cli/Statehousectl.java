@@ -134,14 +134,16 @@ public final class Statehousectl {
         // Editors make one long dash of two.
         String option = word.replaceFirst("^[\u2013\u2014]-?", "--");
         if (option.startsWith("-")) {
-            return "unknown option " + word + meant(option.replaceAll("=.*", ""), spec.optionsMap().keySet());
+            return "unknown option " + word
+                    + meant(option.replaceAll("=.*", ""), spec.optionsMap().keySet());
         }
         if (spec.subcommands().isEmpty()) {
             return String.valueOf(e.getMessage());
         }
         // Of the commands only those are loaded that the arguments may mean.
         boolean isRoot = spec.parent() == null;
-        return "unknown command " + word + meant(word, isRoot ? Commands.names() : spec.subcommands().keySet());
+        return "unknown command " + word
+                + meant(word, isRoot ? Commands.names() : spec.subcommands().keySet());
     }
 
     private static String meant(String word, Collection<String> known) {

@@ -50,7 +50,8 @@ public record Access(
                     .mapToObj(Character::toString)
                     .findFirst()
                     .ifPresent(character -> {
-                        throw new IllegalArgumentException("the token contains the invalid character '" + Printable.of(character) + "'; copy the token again");
+                        throw new IllegalArgumentException("the token contains the invalid character '"
+                                + Printable.of(character) + "'; copy the token again");
                     });
         }
     }

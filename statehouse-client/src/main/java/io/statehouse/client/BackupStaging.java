@@ -99,11 +99,12 @@ final class BackupStaging implements AutoCloseable {
             }
         }
         if (!isEmpty) {
-            throw new BackupFailedException(
-                    named + " exists and is not an empty directory; use a new directory");
+            throw new BackupFailedException(named + " exists and is not an empty directory; use a new directory");
         }
         if (isMountPoint(target)) {
-            throw new BackupFailedException(named + " is a mount point, so the finished backup cannot be renamed to it; use a new" + " subdirectory, such as " + named.resolve("backup"));
+            throw new BackupFailedException(
+                    named + " is a mount point, so the finished backup cannot be renamed to it; use a new"
+                            + " subdirectory, such as " + named.resolve("backup"));
         }
     }
 
@@ -117,7 +118,8 @@ final class BackupStaging implements AutoCloseable {
     void begin(long announced) throws IOException {
         long room = Files.getFileStore(staging).getUsableSpace() - FREE_BYTES_KEPT;
         if (announced < 0 || announced > room) {
-            throw new BackupFailedException("the backup needs " + announced + " bytes, but only " + Math.max(0, room) + " are available in " + target.getParent());
+            throw new BackupFailedException("the backup needs " + announced + " bytes, but only " + Math.max(0, room)
+                    + " are available in " + target.getParent());
         }
         bytesMax = announced;
     }
@@ -142,8 +144,7 @@ final class BackupStaging implements AutoCloseable {
                     "the node sent a file named '" + name + "', which is not an allowed file name");
         }
         if (sums.containsKey(name) || sums.size() >= FILES_MAX) {
-            throw new BackupFailedException(
-                    "the node sent '" + name + "' twice, or more than " + FILES_MAX + " files");
+            throw new BackupFailedException("the node sent '" + name + "' twice, or more than " + FILES_MAX + " files");
         }
         return new Arrival(name, begin(staging.resolve(name)));
     }
@@ -205,7 +206,8 @@ final class BackupStaging implements AutoCloseable {
         }
         for (Map.Entry<String, String> file : sent.entrySet()) {
             if (!file.getValue().equals(sums.get(file.getKey()))) {
-                throw new BackupFailedException("'" + file.getKey() + "' does not match its size or checksum in the manifest");
+                throw new BackupFailedException(
+                        "'" + file.getKey() + "' does not match its size or checksum in the manifest");
             }
         }
         if (sent.size() != sums.size() || sums.isEmpty()) {

@@ -360,8 +360,8 @@ public record ClientOptions(
         try {
             return Amounts.duration(text, "s")
                     .filter(time -> !time.isZero())
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "STATEHOUSE_TIMEOUT is '" + text + "'; it must be a positive number of seconds, such as 2.5"));
+                    .orElseThrow(() -> new IllegalArgumentException("STATEHOUSE_TIMEOUT is '" + text
+                            + "'; it must be a positive number of seconds, such as 2.5"));
         } catch (AmbiguousAmountException e) {
             throw new IllegalArgumentException("STATEHOUSE_TIMEOUT: " + e.getMessage(), e);
         }

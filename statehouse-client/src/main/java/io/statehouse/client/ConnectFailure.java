@@ -56,7 +56,8 @@ record ConnectFailure(String told, boolean isMistake) {
         }
         if (description.startsWith("Network closed for unknown reason")) {
             return new ConnectFailure(
-                    "the node closed the connection immediately, which usually means that it requires TLS;" + " specify its CA with " + NAMES.authority(),
+                    "the node closed the connection immediately, which usually means that it requires TLS;"
+                            + " specify its CA with " + NAMES.authority(),
                     true);
         }
         return description.startsWith("Failed ALPN negotiation") ? new ConnectFailure(NO_GRPC, true) : null;
@@ -71,9 +72,7 @@ record ConnectFailure(String told, boolean isMistake) {
         }
         if (cause instanceof ConnectException) {
             String message = String.valueOf(cause.getMessage());
-            return message.contains("refused")
-                    ? "connection refused"
-                    : "no connection: " + message;
+            return message.contains("refused") ? "connection refused" : "no connection: " + message;
         }
         if (cause instanceof SSLException) {
             return "no TLS connection: " + cause.getMessage();

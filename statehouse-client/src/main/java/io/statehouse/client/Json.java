@@ -95,7 +95,8 @@ public final class Json {
      */
     public static Json ofBytes(String contentType, byte[] content) {
         if (!contentType.matches("[\\w.+!#$&^-]+/[\\w.+!#$&^=; :/-]+")) {
-            throw new IllegalArgumentException("contentType is '" + contentType + "'; use a media type such as image/png");
+            throw new IllegalArgumentException(
+                    "contentType is '" + contentType + "'; use a media type such as image/png");
         }
         return new Json(DATA + contentType + BASE64 + Base64.getEncoder().encodeToString(content) + '"');
     }
@@ -283,7 +284,8 @@ public final class Json {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!isInString && c > '~') {
-                return "; the character '" + Printable.of(text.substring(i, text.offsetByCodePoints(i, 1))) + "' is valid only inside a string in straight quotes (\")";
+                return "; the character '" + Printable.of(text.substring(i, text.offsetByCodePoints(i, 1)))
+                        + "' is valid only inside a string in straight quotes (\")";
             }
             isInString = isInString != (c == '"' && !isEscaped);
             isEscaped = c == '\\' && !isEscaped;

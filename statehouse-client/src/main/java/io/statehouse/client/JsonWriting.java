@@ -124,8 +124,7 @@ final class JsonWriting {
                 || number instanceof BigDecimal) {
             return number.toString();
         }
-        throw new IllegalArgumentException(
-                "cannot convert " + number.getClass().getName() + " to JSON");
+        throw new IllegalArgumentException("cannot convert " + number.getClass().getName() + " to JSON");
     }
 
     /** Returns the compact JSON text of a tree. */

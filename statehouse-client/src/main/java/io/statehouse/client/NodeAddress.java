@@ -36,7 +36,9 @@ record NodeAddress(String host, int port) {
             throw new IllegalArgumentException("endpoint '" + text + "' has port 0; it must be 1 to 65535");
         }
         if (!isCallable(parsed)) {
-            throw new IllegalArgumentException("endpoint '" + text + "' has a host that gRPC does not accept; use an IP address, or a host name of letters," + " digits and - whose last label starts with a letter");
+            throw new IllegalArgumentException("endpoint '" + text
+                    + "' has a host that gRPC does not accept; use an IP address, or a host name of letters,"
+                    + " digits and - whose last label starts with a letter");
         }
         return new NodeAddress(parsed.host(), parsed.port());
     }

@@ -158,7 +158,9 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
             onUnfit.accept(UNKNOWN_FOR);
             // The node has not processed any of the requests.
             breakWith(AttemptFailure.of(
-                    Status.UNAVAILABLE.withDescription("this node does not support streaming " + kind.name()), null, false));
+                    Status.UNAVAILABLE.withDescription("this node does not support streaming " + kind.name()),
+                    null,
+                    false));
         } else if (refusal != null && !isAnswering) {
             breakWith(refusal);
         } else {

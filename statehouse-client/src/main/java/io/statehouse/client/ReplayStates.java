@@ -22,8 +22,7 @@ final class ReplayStates implements Iterator<ReplayStep> {
         if (request.getAgentId().isEmpty()
                 || request.getReverse()
                 || !request.getFilter().equals(EventFilter.getDefaultInstance())) {
-            throw new IllegalStateException(
-                    "states are available only for a forward, unfiltered replay of one agent");
+            throw new IllegalStateException("states are available only for a forward, unfiltered replay of one agent");
         }
         SortedMap<String, Entry> state = new TreeMap<>();
         if (request.getStartTs() > 1) {

@@ -304,7 +304,8 @@ final class RunningCall<Q, R> {
     }
 
     private String told(String why) {
-        return call.name() + ": " + why + " (" + tries + " attempts" + (last == null ? "" : ", last attempt at " + lastTried + ": " + last.message()) + ")";
+        return call.name() + ": " + why + " (" + tries + " attempts"
+                + (last == null ? "" : ", last attempt at " + lastTried + ": " + last.message()) + ")";
     }
 
     private void end(StatehouseException failure) {

@@ -26,7 +26,9 @@ final class SessionFold {
     <S> Folded<S> fold(Reducer<S> reducer, Folded<S> earlier) {
         long last = number(object(agents.query("events.get_session", Map.of("id", sessionId))), "event_count");
         if (earlier.sequence() > last) {
-            throw new IllegalArgumentException("session " + sessionId + " has " + last + " events, but the earlier result covers " + earlier.sequence() + ", so it belongs to another session");
+            throw new IllegalArgumentException(
+                    "session " + sessionId + " has " + last + " events, but the earlier result covers "
+                            + earlier.sequence() + ", so it belongs to another session");
         }
         Folded<S> folded = earlier;
         while (folded.sequence() < last) {

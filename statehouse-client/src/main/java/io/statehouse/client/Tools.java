@@ -118,7 +118,8 @@ public final class Tools {
             case "ambiguous" ->
                 throw ambiguous(
                         key,
-                        "the outcome of " + tool + " under key " + key + " is unknown; check whether it ran, then reconcile",
+                        "the outcome of " + tool + " under key " + key
+                                + " is unknown; check whether it ran, then reconcile",
                         null);
             default ->
                 throw new ToolException(
@@ -172,7 +173,8 @@ public final class Tools {
             report(claim, "unknown", e);
             throw ambiguous(
                     claim.key,
-                    "the outcome under key " + claim.key + " is unknown; check whether the tool ran, then reconcile: " + e.getMessage(),
+                    "the outcome under key " + claim.key + " is unknown; check whether the tool ran, then reconcile: "
+                            + e.getMessage(),
                     e);
         } catch (InterruptedException e) {
             report(claim, "failed", e);

@@ -236,8 +236,7 @@ class OverviewCommandsTest {
             var run = CommandShell.on(server.address()).run("cluster", "add", "n4=db4:1/db4:2");
 
             assertThat(run.err())
-                    .isEqualTo(
-                            "not done yet: its host name does not resolve; retrying for up to a minute\n");
+                    .isEqualTo("not done yet: its host name does not resolve; retrying for up to a minute\n");
             assertThat(run.out()).contains("n4 is a voter");
         }
     }

@@ -41,8 +41,7 @@ class MissingRightsTest {
         assertThat(refused("--init", "--data-dir=" + directory, "--raft-addr=" + PRIVILEGED))
                 .contains("the Raft address " + PRIVILEGED + " cannot be used: permission denied");
         for (String setting : new String[] {"--addr=", "--http-addr="}) {
-            assertThat(refused("--use-memory", setting + PRIVILEGED))
-                    .contains(PRIVILEGED + ", permission denied");
+            assertThat(refused("--use-memory", setting + PRIVILEGED)).contains(PRIVILEGED + ", permission denied");
         }
     }
 

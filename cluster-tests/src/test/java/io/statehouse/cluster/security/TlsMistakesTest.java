@@ -95,16 +95,8 @@ class TlsMistakesTest {
     void aCallerWithoutTlsOrWithAnotherAuthority() {
         try (var node = node("n1", false)) {
             heard(node.address(), Access.OPEN, "means that it requires TLS", "--tls-ca or STATEHOUSE_TLS_CA");
-            heard(
-                    node.address(),
-                    Access.of(Tls.of(theirs.authority())),
-                    "signed by an untrusted CA",
-                    "--tls-ca");
-            heard(
-                    node.address(),
-                    Access.of(new Tls(null, null, null)),
-                    "signed by an untrusted CA",
-                    "--tls-ca");
+            heard(node.address(), Access.of(Tls.of(theirs.authority())), "signed by an untrusted CA", "--tls-ca");
+            heard(node.address(), Access.of(new Tls(null, null, null)), "signed by an untrusted CA", "--tls-ca");
         }
     }
 
@@ -127,16 +119,8 @@ class TlsMistakesTest {
                     Access.of(Tls.of(ours.authority())),
                     "requires a client certificate",
                     "--tls-cert and --tls-key or STATEHOUSE_TLS_CERT");
-            heard(
-                    node.address(),
-                    shown(theirs, "ada"),
-                    "rejected the certificate",
-                    "expired, or is signed by a CA");
-            heard(
-                    node.address(),
-                    shown(ours, "old"),
-                    "rejected the certificate",
-                    "expired, or is signed by a CA");
+            heard(node.address(), shown(theirs, "ada"), "rejected the certificate", "expired, or is signed by a CA");
+            heard(node.address(), shown(ours, "old"), "rejected the certificate", "expired, or is signed by a CA");
         }
     }
 

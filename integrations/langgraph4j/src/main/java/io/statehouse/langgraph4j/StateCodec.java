@@ -65,7 +65,8 @@ record StateCodec(StateSerializer<?> serializer) {
             return serializer.dataToBytes(Map.of(VALUE, value));
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the graph's serializer cannot write a " + value.getClass().getName() + "; register a serializer for it, or keep it out of the state",
+                    "the graph's serializer cannot write a " + value.getClass().getName()
+                            + "; register a serializer for it, or keep it out of the state",
                     e);
         }
     }
@@ -103,7 +104,8 @@ record StateCodec(StateSerializer<?> serializer) {
             return Objects.requireNonNull(serializer.dataFromBytes(bytes).get(VALUE));
         } catch (IOException | ClassNotFoundException e) {
             throw new IllegalStateException(
-                    "the graph's serializer cannot read a checkpoint value; give the saver the serializer that" + " wrote it",
+                    "the graph's serializer cannot read a checkpoint value; give the saver the serializer that"
+                            + " wrote it",
                     e);
         }
     }

@@ -20,14 +20,18 @@ public final class ThreadTakenOverException extends RuntimeException {
         return new ThreadTakenOverException(
                 threadId,
                 isReleased
-                        ? "thread '" + threadId + "' was released while this run was in progress; invoke the graph again to start over"
-                        : "another run has taken over thread '" + threadId + "' since this one read it; invoke the graph again to continue from its latest checkpoint");
+                        ? "thread '" + threadId
+                                + "' was released while this run was in progress; invoke the graph again to start over"
+                        : "another run has taken over thread '" + threadId
+                                + "' since this one read it; invoke the graph again to continue from its latest checkpoint");
     }
 
     static ThreadTakenOverException unclear(String threadId) {
         return new ThreadTakenOverException(
                 threadId,
-                "several runs in this process are using thread '" + threadId + "' and cannot be told apart; invoke the graph again, and give each run's RunnableConfig" + " its own String instance as the thread id");
+                "several runs in this process are using thread '" + threadId
+                        + "' and cannot be told apart; invoke the graph again, and give each run's RunnableConfig"
+                        + " its own String instance as the thread id");
     }
 
     /** {@return the ID of the affected graph thread} */

@@ -334,9 +334,8 @@ class StatehouseSaverTest {
 
         assertThatExceptionOfType(ThreadTakenOverException.class)
                 .isThrownBy(() -> other.put(THREAD, checkpoint("a", Map.of("by", "the second"))))
-                .withMessage(
-                        "another run has taken over thread 't1' since this one read it; invoke the graph again to"
-                                + " continue from its latest checkpoint")
+                .withMessage("another run has taken over thread 't1' since this one read it; invoke the graph again to"
+                        + " continue from its latest checkpoint")
                 .satisfies(refused -> assertThat(refused.threadId()).isEqualTo("t1"));
         assertThat(saver.list(THREAD)).hasSize(2);
     }

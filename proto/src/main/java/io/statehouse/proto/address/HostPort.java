@@ -65,7 +65,9 @@ public record HostPort(String host, int port) {
                 && !text.startsWith("[")
                 && PORT.matcher(text.substring(colon + 1)).matches()
                 && isIpv6Address(text.substring(0, colon))) {
-            throw new IllegalArgumentException("'" + text + "' is ambiguous, because it may end with a port; write the IPv6 address as [" + text + "] or [" + text.substring(0, colon) + "]" + text.substring(colon));
+            throw new IllegalArgumentException(
+                    "'" + text + "' is ambiguous, because it may end with a port; write the IPv6 address as [" + text
+                            + "] or [" + text.substring(0, colon) + "]" + text.substring(colon));
         }
         return new HostPort(text, portWhenAbsent);
     }

@@ -167,7 +167,8 @@ public final class TextInput {
         if (result.isError()) {
             throw new UnreadableTextException(
                     "%s line %d is not %s text: byte %d is 0x%02X, which suggests a legacy encoding; save it as"
-                                    .formatted(name, number, encoding.charset(), bytes.position() + 1, bytes.get()) + " UTF-8, or convert it: iconv -f CODEPAGE -t UTF-8, with a CODEPAGE such as WINDOWS-1252");
+                                    .formatted(name, number, encoding.charset(), bytes.position() + 1, bytes.get())
+                            + " UTF-8, or convert it: iconv -f CODEPAGE -t UTF-8, with a CODEPAGE such as WINDOWS-1252");
         }
         return text.flip().toString();
     }

@@ -74,12 +74,14 @@ public final class Pem {
             }
         } catch (CertificateException e) {
             throw new PemException(
-                    file + " contains no readable certificate; inspect it with: openssl x509 -in " + file + " -noout -text",
+                    file + " contains no readable certificate; inspect it with: openssl x509 -in " + file
+                            + " -noout -text",
                     e);
         }
         if (found.isEmpty()) {
             boolean isKey = text.contains("PRIVATE KEY-----");
-            throw new PemException(file + " contains no certificate" + (isKey ? " but a key; are the two files swapped?" : ""));
+            throw new PemException(
+                    file + " contains no certificate" + (isKey ? " but a key; are the two files swapped?" : ""));
         }
         return List.copyOf(found);
     }
@@ -103,8 +105,7 @@ public final class Pem {
                 return new Identity(chain(each, certificates), found);
             }
         }
-        throw new PemException(
-                key + " is not the key of the certificate " + certificate + "; use a matching pair");
+        throw new PemException(key + " is not the key of the certificate " + certificate + "; use a matching pair");
     }
 
     /** From a certificate to the one that vouches for it, and so on. */
@@ -128,14 +129,17 @@ public final class Pem {
         String text = new String(read(file), StandardCharsets.US_ASCII);
         Matcher key = KEY.matcher(text);
         if (LOCKED.matcher(text).find()) {
-            throw new PemException(file + " is encrypted with a password, which is not supported; decrypt it with: openssl pkey -in " + file + " -out NEW");
+            throw new PemException(
+                    file + " is encrypted with a password, which is not supported; decrypt it with: openssl pkey -in "
+                            + file + " -out NEW");
         }
         if (!key.find()) {
             boolean isOther = OTHER_KEY.matcher(text).find();
             throw new PemException(
                     isOther
                             ? file + " contains a key that is truncated, or is not PKCS #8, PKCS #1 (RSA) or SEC 1 (EC)"
-                            : file + " contains no key (-----BEGIN PRIVATE KEY-----)" + (text.contains("BEGIN CERTIFICATE")
+                            : file + " contains no key (-----BEGIN PRIVATE KEY-----)"
+                                    + (text.contains("BEGIN CERTIFICATE")
                                             ? " but a certificate; are the two files swapped?"
                                             : ""));
         }
@@ -183,7 +187,8 @@ public final class Pem {
             throw new PemException("there is no file " + file, e);
         } catch (AccessDeniedException e) {
             throw new PemException(
-                    file + " is not readable by the user " + FileProblem.user() + "; chown or chmod it and its parent directories",
+                    file + " is not readable by the user " + FileProblem.user()
+                            + "; chown or chmod it and its parent directories",
                     e);
         } catch (IOException e) {
             throw new PemException(file + " cannot be read: " + FileProblem.of(e), e);

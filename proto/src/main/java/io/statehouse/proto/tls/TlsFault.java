@@ -123,19 +123,22 @@ public record TlsFault(Kind kind, String detail) {
         String certificate = "the certificate of " + names.other();
         return switch (kind) {
             case NO_TLS ->
-                names.other() + " does not use TLS on this port; remove the TLS settings here, or give it a certificate";
+                names.other()
+                        + " does not use TLS on this port; remove the TLS settings here, or give it a certificate";
             case UNKNOWN_AUTHORITY ->
                 certificate + " is signed by an untrusted CA; specify the CA certificate with " + names.authority();
             case OTHER_HOST ->
-                certificate + " is for other names (" + detail + "); connect by one of them, or issue a certificate for this name";
-            case EXPIRED ->
-                certificate + " has expired (" + detail + "); renew it, or correct this machine's clock";
-            case NOT_YET_VALID ->
-                certificate + " is not valid yet (" + detail + "); check the clocks of both machines";
+                certificate + " is for other names (" + detail
+                        + "); connect by one of them, or issue a certificate for this name";
+            case EXPIRED -> certificate + " has expired (" + detail + "); renew it, or correct this machine's clock";
+            case NOT_YET_VALID -> certificate + " is not valid yet (" + detail + "); check the clocks of both machines";
             case CERTIFICATE_WANTED ->
-                names.other() + " requires a client certificate and received no usable one; specify a certificate and its" + " key with " + names.certificate();
+                names.other()
+                        + " requires a client certificate and received no usable one; specify a certificate and its"
+                        + " key with " + names.certificate();
             case CERTIFICATE_REFUSED ->
-                names.other() + " rejected the certificate from " + names.certificate() + ": it has expired, or is signed by a CA that is not trusted there";
+                names.other() + " rejected the certificate from " + names.certificate()
+                        + ": it has expired, or is signed by a CA that is not trusted there";
         };
     }
 }

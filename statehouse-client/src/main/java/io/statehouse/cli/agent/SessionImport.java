@@ -47,7 +47,8 @@ final class SessionImport {
         long events = check(id);
         Object said = session.toMap().get("event_count");
         if (said instanceof Long count && count != events) {
-            throw new UsageError(file + " declares " + count + " events, but there are " + events + " in " + files.events(id));
+            throw new UsageError(
+                    file + " declares " + count + " events, but there are " + events + " in " + files.events(id));
         }
         long found = compareWithWhatIsThere(id, events);
         if (found < events || sessions.find(id) == null) {
@@ -78,7 +79,8 @@ final class SessionImport {
             sessions.events(id, Map.of(), new EventSessions.Span(1, found), event -> {
                 Json line = lines.require();
                 if (!comparable(Json.parse(event)).equals(comparable(line))) {
-                    throw new UsageError("session " + id + " already exists, and its event " + lines.number() + " differs from the one in " + files.events(id));
+                    throw new UsageError("session " + id + " already exists, and its event " + lines.number()
+                            + " differs from the one in " + files.events(id));
                 }
             });
         }

@@ -39,10 +39,13 @@ record BenchPlan(
     /** Who decides when the next operation starts. */
     enum Mode {
         /** The answer to the one before. */
-        CLOSED("closed loop: each caller starts its next operation when the previous one ends. No" + " operations start while the cluster stalls, so a stall counts only once per caller: check" + " the write gap as well as the percentiles, or use --mode open."),
+        CLOSED("closed loop: each caller starts its next operation when the previous one ends. No"
+                + " operations start while the cluster stalls, so a stall counts only once per caller: check"
+                + " the write gap as well as the percentiles, or use --mode open."),
         /** A clock. */
-        OPEN(
-                "open loop: operations are scheduled at the given rate, and latency is measured from the" + " scheduled start, including the wait for a free caller. A stall counts for every" + " operation that it delays.");
+        OPEN("open loop: operations are scheduled at the given rate, and latency is measured from the"
+                + " scheduled start, including the wait for a free caller. A stall counts for every"
+                + " operation that it delays.");
 
         private final String discipline;
 

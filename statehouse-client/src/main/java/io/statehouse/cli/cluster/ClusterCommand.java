@@ -62,7 +62,8 @@ public final class ClusterCommand {
             output.line("Applied commit TS: " + status.appliedCommitTs() + " (durable without the log: "
                     + status.durableCommitTs() + ", entries to apply: " + status.applyLagEntries() + ")");
             if (status.featureLevel() > 0) {
-                output.line("Feature level: " + status.featureLevel() + " (" + status.nodeId() + " supports " + status.featureLevelMax() + ")");
+                output.line("Feature level: " + status.featureLevel() + " (" + status.nodeId() + " supports "
+                        + status.featureLevelMax() + ")");
             }
             output.lines(MemberLines.table(status.members()));
         }
@@ -133,7 +134,8 @@ public final class ClusterCommand {
             String obstacle = MemberEndpoints.obstacle(at);
             if (!obstacle.isEmpty()) {
                 session.output()
-                        .failure(node + " cannot be reached from here: " + obstacle + "; pass an address that reaches it in --address");
+                        .failure(node + " cannot be reached from here: " + obstacle
+                                + "; pass an address that reaches it in --address");
                 exit = CommandExit.ERROR;
                 return;
             }

@@ -54,8 +54,8 @@ final class MemberCommands {
                     if (isOver || !canStillBeDone(e) || (said.isEmpty() && isNobodyThere(e))) {
                         throw e;
                     }
-                    String remark = "not done yet: " + e.getMessage()
-                            + (isSuspect(e) ? "; retrying for up to a minute" : "");
+                    String remark =
+                            "not done yet: " + e.getMessage() + (isSuspect(e) ? "; retrying for up to a minute" : "");
                     if (!remark.equals(said)) {
                         session.output().remark(remark);
                         said = remark;

@@ -89,7 +89,8 @@ public final class CommandContext implements AutoCloseable {
     /** A remark on the address, if it may have been exported for a node and not for this program. */
     String whereTheAddressIsFrom() {
         return isFromListenAddress()
-                ? "; the address comes from $STATEHOUSE_ADDR, a node's listen address; set" + " $STATEHOUSE_ADDRESS to override it"
+                ? "; the address comes from $STATEHOUSE_ADDR, a node's listen address; set"
+                        + " $STATEHOUSE_ADDRESS to override it"
                 : "";
     }
 

@@ -49,7 +49,8 @@ public final class ErrorText {
         if (failure instanceof IOException io) {
             return "cannot read or write: " + FileProblem.of(io);
         }
-        return "unexpected " + failure.getClass().getSimpleName() + ": " + failure.getMessage() + "; set STATEHOUSE_DEBUG=1 to see the stack trace, and please report it";
+        return "unexpected " + failure.getClass().getSimpleName() + ": " + failure.getMessage()
+                + "; set STATEHOUSE_DEBUG=1 to see the stack trace, and please report it";
     }
 
     private static String of(OutcomeUnknown unknown, Repetition repetition) {
@@ -84,7 +85,8 @@ public final class ErrorText {
             case CONFLICT -> since(refused, "current_version", "its version is ") + "read it again and retry";
             case TRANSACTION_ID_REUSED -> "omit --txn-id, or repeat exactly the same request";
             case TRANSACTION_EXPIRED, TRANSACTION_LOST, TRANSACTION_ABORTED -> "start a new transaction";
-            case COMPACTED -> since(refused, "oldest_commit_ts", "the oldest retained commit is ") + "choose a later point";
+            case COMPACTED ->
+                since(refused, "oldest_commit_ts", "the oldest retained commit is ") + "choose a later point";
             case FUTURE_POINT -> since(refused, "latest_commit_ts", "the latest is ") + "choose an earlier point";
             case QUOTA_EXCEEDED ->
                 refused.details().containsKey("budget")
@@ -116,7 +118,8 @@ public final class ErrorText {
     /** Every node tells its version, so what does not is no node's API. */
     private static String afterUnsupported(CommandContext session) {
         try {
-            return "the server has version " + session.client().version().version() + ", which is older than this statehousectl";
+            return "the server has version " + session.client().version().version()
+                    + ", which is older than this statehousectl";
         } catch (StatehouseException e) {
             return e instanceof Refused refused && refused.code() == RefusalCode.UNSUPPORTED
                     ? "the address does not serve the Statehouse API; is it the Raft port (raft.addr)?"

@@ -93,7 +93,8 @@ public final class TimelineCommand {
             Timeline timeline = session.client().timelines().create(made);
             answer(
                     json(timeline),
-                    "Created timeline " + timeline.name() + " from " + timeline.parent() + " at commit " + timeline.forkTs());
+                    "Created timeline " + timeline.name() + " from " + timeline.parent() + " at commit "
+                            + timeline.forkTs());
         }
     }
 

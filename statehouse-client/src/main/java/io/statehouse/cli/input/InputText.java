@@ -66,7 +66,8 @@ public final class InputText {
             return TypedPath.of(file);
         } catch (InvalidPathException e) {
             throw new UsageError(
-                    "'" + file + "' is not a valid file name in the locale's encoding, " + System.getProperty("sun.jnu.encoding") + "; use a UTF-8 locale: LC_ALL=C.UTF-8",
+                    "'" + file + "' is not a valid file name in the locale's encoding, "
+                            + System.getProperty("sun.jnu.encoding") + "; use a UTF-8 locale: LC_ALL=C.UTF-8",
                     e);
         }
     }

@@ -46,8 +46,8 @@ public final class OptionValues {
     public static Duration age(String text, String option) {
         return parse(text, "", option)
                 .filter(age -> age.toMillis() > 0)
-                .orElseThrow(
-                        () -> new UsageError(option + " is '" + text + "'; use a duration such as 90s, 15m, 12h or 30d"));
+                .orElseThrow(() ->
+                        new UsageError(option + " is '" + text + "'; use a duration such as 90s, 15m, 12h or 30d"));
     }
 
     private static Optional<Duration> parse(String text, String defaultUnit, String option) {
@@ -62,8 +62,8 @@ public final class OptionValues {
     public static long size(String text, String option) {
         try {
             return Amounts.bytes(text)
-                    .orElseThrow(
-                            () -> new UsageError(option + " is " + text + "; use a size such as 1000000, 512MiB or 2GiB"));
+                    .orElseThrow(() ->
+                            new UsageError(option + " is " + text + "; use a size such as 1000000, 512MiB or 2GiB"));
         } catch (AmbiguousAmountException e) {
             throw new UsageError(option + ": " + e.getMessage(), e);
         }

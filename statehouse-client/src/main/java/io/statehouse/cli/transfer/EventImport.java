@@ -101,7 +101,8 @@ final class EventImport {
                 apply(line, origin + line.commitTs(), reader.header().untilTime(), expired);
             } catch (StatehouseException e) {
                 throw new UsageError(
-                        "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; " + (applied + found) + " commits were imported; run the same command again to resume",
+                        "line " + reader.line() + ": " + ErrorText.of(e, session, ErrorText.Repetition.AT_ONCE) + "; "
+                                + (applied + found) + " commits were imported; run the same command again to resume",
                         e);
             }
         }
@@ -200,8 +201,9 @@ final class EventImport {
         }
         if (leftOut > 0) {
             session.output()
-                    .remark(
-                            "Skipped " + Plural.of(leftOut, "change") + ": leases, approvals, budgets and tool calls, which all timelines share; checkpoints," + " which refer to the old commit numbers; and the session index, which is rebuilt");
+                    .remark("Skipped " + Plural.of(leftOut, "change")
+                            + ": leases, approvals, budgets and tool calls, which all timelines share; checkpoints,"
+                            + " which refer to the old commit numbers; and the session index, which is rebuilt");
         }
     }
 }

@@ -88,7 +88,8 @@ public final class ExportCommand extends CliCommand {
         if (floor > 1) {
             session.output()
                     .remark(
-                            "Retention keeps the commits of " + scope + " since commit_ts " + floor + "; keys last written before that are not in this export. Use export --all to include them");
+                            "Retention keeps the commits of " + scope + " since commit_ts " + floor
+                                    + "; keys last written before that are not in this export. Use export --all to include them");
         }
     }
 

@@ -140,7 +140,8 @@ class SessionFilesTest {
                 .contains("line 3 does not have the expected sequence_number 3");
         assertThat(refused(whole.substring(0, whole.lastIndexOf("{\"session_id\"")), empty))
                 .contains("declares 6 events, but there are 5");
-        assertThat(refused(whole.replace("research-7", "other"), empty)).contains("is not an event of session research-7");
+        assertThat(refused(whole.replace("research-7", "other"), empty))
+                .contains("is not an event of session research-7");
         assertThat(refused("{\n", empty)).contains("not one JSON value");
         assertThat(run(empty, "agents", "--json").out()).contains("\"total\":0");
     }

@@ -58,7 +58,8 @@ class ExportReaderTest {
         harms.put("nothing to import", List::clear);
         harms.put("line 1 is no header", lines -> lines.remove(0));
         harms.put("line 1 has format 2", lines -> replace(lines, 0, "export\":1", "export\":2"));
-        harms.put("line 1 is missing the field 'cluster_id'", lines -> replace(lines, 0, "\"cluster_id\":\"c-1\",", ""));
+        harms.put(
+                "line 1 is missing the field 'cluster_id'", lines -> replace(lines, 0, "\"cluster_id\":\"c-1\",", ""));
         harms.put("line 2 is a second header", lines -> lines.add(1, lines.get(0)));
         harms.put(
                 "line 2 is not one JSON value",
@@ -76,8 +77,7 @@ class ExportReaderTest {
                 lines -> replace(lines, 1, "\"agent_id\":\"ada\",", ""));
         harms.put("line 2 is not a commit: the text of an operation", lines -> replace(lines, 1, "{ \\\"a\\\"", "{ a"));
         harms.put(
-                "line 2 has no integer in 'commit_ts'",
-                lines -> replace(lines, 1, "commit_ts\":4", "commit_ts\":4.5"));
+                "line 2 has no integer in 'commit_ts'", lines -> replace(lines, 1, "commit_ts\":4", "commit_ts\":4.5"));
         harms.put("line 2 has an invalid time", lines -> replace(lines, 1, "2026-11-21T10:15:30.250Z", "yesterday"));
         harms.put("line 3 has commit_ts 4 after 4", lines -> lines.add(2, lines.get(1)));
         harms.put("declares 2 commits, but there are 1", lines -> lines.remove(2));
