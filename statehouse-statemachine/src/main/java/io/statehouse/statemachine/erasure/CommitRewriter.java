@@ -1,0 +1,226 @@
+package io.statehouse.statemachine.erasure;
+
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Sha256;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.codec.JournalCodec;
+import io.statehouse.statemachine.codec.JournalRecord;
+import io.statehouse.statemachine.codec.JournalRedaction;
+import io.statehouse.statemachine.codec.KeyCodec;
+import io.statehouse.statemachine.codec.LedgerCodec;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.ErasureTarget;
+import io.statehouse.statemachine.command.RecordedRead;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.event.Voucher;
+import io.statehouse.statemachine.journal.HashChain;
+import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.state.ErasureReceipt;
+import io.statehouse.statemachine.state.Fingerprint;
+import io.statehouse.statemachine.state.KeptReply;
+import io.statehouse.statemachine.storage.Table;
+import io.statehouse.statemachine.storage.WriteUnit;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Rewrites commits for one step of an erasure: their events, the rows derived from them, and their stored replies. */
+final class CommitRewriter {
+    /** Labels that the server sets from method names and numbers. All others may hold or identify erased data. */
+    private static final Set<String> KEPT_LABELS = Set.of(
+            Eraser.LABEL,
+            "statehouse.method",
+            "statehouse.timeline",
+            "statehouse.merge",
+            "statehouse.merge.transactions",
+            "statehouse.revert.namespace");
+
+    private final ErasureScope scope;
+    private final ErasureContext context;
+    private final WriteUnit unit;
+    private final ErasureBudget budget;
+    private final VersionRows versions;
+    private final TreeMap<Integer, ErasureReceipt.Anchor> anchors = new TreeMap<>();
+    private final Set<CommitTs> rewritten = new TreeSet<>();
+    private ErasureReceipt.Tally tally;
+
+    CommitRewriter(ErasureScope scope, ErasureReceipt before, ErasureContext context, ErasureBudget budget) {
+        this.scope = scope;
+        this.context = context;
+        this.unit = context.unit();
+        this.budget = budget;
+        this.versions = new VersionRows(context);
+        this.tally = before.tally();
+        before.anchors().forEach(anchor -> anchors.put(anchor.target(), anchor));
+    }
+
+    ErasureReceipt.Tally tally() {
+        return tally;
+    }
+
+    List<ErasureReceipt.Anchor> anchors() {
+        return List.copyOf(anchors.values());
+    }
+
+    /** Erases a commit's events in a lane, and returns whether anything was left to erase. */
+    boolean eraseWrites(CommitTs at, Lane lane) {
+        JournalRecord record = JournalRecord.of(at, unit);
+        CommittedTransaction commit = record.commit();
+        JournalRedaction redaction = record.redact();
+        boolean isChanged = !erased(commit.origin()).equals(commit.origin());
+        Set<Agent> unnamedAgents = new LinkedHashSet<>();
+        for (int position : lane.covered(commit, scope)) {
+            KeyEvent event = commit.events().get(position);
+            anchor(record, position);
+            if (record.hasCommitment(position)) {
+                redaction.eraseValue(position);
+                tally = tally.plus(1, 0);
+                isChanged = true;
+            }
+            if (event instanceof KeyEvent.EntryPut put) {
+                eraseParts(KeyCodec.ofVersion(KeyCodec.ofKey(put.key()), at, put.version()), put.value());
+                versions.replaceWithTombstone(put, commit);
+            }
+            if (scope.coversName(event.key()) && !event.key().equals(scope.placeholderOf(event.key()))) {
+                Key placeholder = scope.placeholderOf(event.key());
+                redaction.eraseName(position, placeholder);
+                versions.remove(event, commit, record.expiresMillis(position));
+                if (placeholder.agent().id().isEmpty()) {
+                    unnamedAgents.add(event.key().agent());
+                }
+                isChanged = true;
+            }
+        }
+        unnamedAgents.forEach(agent -> versions.unlist(agent, at));
+        if (isChanged) {
+            store(record, redaction);
+        }
+        return isChanged;
+    }
+
+    /** Removes the erased names from a commit's read set. */
+    void eraseReads(CommitTs at) {
+        JournalRecord record = JournalRecord.of(at, unit);
+        budget.spend(record);
+        store(record, record.redact());
+    }
+
+    void eraseParts(byte[] version, JsonBytes value) {
+        if (value.isInParts()) {
+            tally = tally.plus(0, Parts.erase(version, value, this::covers, unit));
+        }
+    }
+
+    /** Whether the scope covers the version with this row key. */
+    boolean covers(byte[] version) {
+        return scope.covers(KeyCodec.keyAt(version, 0), KeyCodec.versionOfVersion(version));
+    }
+
+    /** Points all rewritten rows at the commit that closes the step, and returns the vouchers that it must hold. */
+    List<Voucher> vouch(CommitTs closing) {
+        List<Voucher> vouchers = new ArrayList<>();
+        for (CommitTs at : rewritten) {
+            JournalRecord record = JournalRecord.of(at, unit);
+            context.rewrites().put(at, record.withVouchedBy(closing), unit);
+            vouchers.add(new Voucher(at, HashChain.voucher(record, () -> chainHashBefore(at))));
+        }
+        return vouchers;
+    }
+
+    private byte[] chainHashBefore(CommitTs at) {
+        return at.value() == 1
+                ? new byte[Sha256.BYTES]
+                : JournalCodec.decodeChainHash(JournalCodec.rowOf(new CommitTs(at.value() - 1), unit));
+    }
+
+    private void store(JournalRecord record, JournalRedaction redaction) {
+        CommittedTransaction commit = record.commit();
+        CommitTs at = commit.commitTs();
+        redaction.setOrigin(erased(commit.origin()));
+        redaction.setReadSet(eraseReads(commit));
+        // The closing commit's number is not known yet; vouch() corrects it.
+        context.rewrites().put(at, redaction.build(context.entropy(), at), unit);
+        eraseReply(commit, commit.txnId().common());
+        eraseReply(commit, commit.txnId().ownedBy(commit.owner()));
+        if (rewritten.add(at)) {
+            tally = tally.plusCommit(at, record.isLegacy());
+        }
+    }
+
+    /** Returns the reads that stay. A rewritten event has a nonce, so all of them are indexed, also those of absent keys. */
+    private List<RecordedRead> eraseReads(CommittedTransaction commit) {
+        List<RecordedRead> kept = new ArrayList<>();
+        for (RecordedRead read : commit.readSet()) {
+            byte[] row = KeyCodec.ofListed(
+                    KeyCodec.ofReaders(KeyCodec.ofKey(read.key()), read.version()), commit.commitTs());
+            if (scope.coversName(read.key())) {
+                unit.delete(Table.READERS, row);
+                continue;
+            }
+            kept.add(read);
+            if (read.version() == 0) {
+                unit.put(Table.READERS, row, new byte[0]);
+            }
+        }
+        return kept;
+    }
+
+    private CommitOrigin erased(CommitOrigin origin) {
+        return new CommitOrigin(
+                scope.withNames() ? "" : origin.actor(),
+                "",
+                origin.labels().stream()
+                        .filter(label -> KEPT_LABELS.contains(label.name()))
+                        .toList());
+    }
+
+    /** Without a fingerprint, the reply answers any retry under the id. */
+    private void eraseReply(CommittedTransaction commit, TxnId id) {
+        byte[] key = KeyCodec.ofTxn(id);
+        byte[] row = unit.get(Table.LEDGER, key);
+        KeptReply kept = row == null ? null : LedgerCodec.decode(row);
+        if (kept != null
+                && kept.reply() instanceof Reply.Committed reply
+                && reply.commitTs().equals(commit.commitTs())) {
+            Reply left = reply.showing(deleted -> !scope.coversName(deleted.key()));
+            unit.put(
+                    Table.LEDGER,
+                    key,
+                    LedgerCodec.encode(new KeptReply(Fingerprint.NOTHING_ASKED, kept.keptWallMillis(), left, false)));
+        }
+    }
+
+    /** Records the operation for each target that has matched nothing older. */
+    private void anchor(JournalRecord record, int position) {
+        KeyEvent event = record.commit().events().get(position);
+        CommitTs at = record.commit().commitTs();
+        for (int index = 0; index < scope.targets().size(); index++) {
+            ErasureTarget target = scope.targets().get(index);
+            if (target.covers(event.key(), event.version()) && isBeforeAnchor(index, at)) {
+                int prefixLength = target.kind() == ErasureTarget.Kind.PREFIX
+                        ? target.name().length()
+                        : 0;
+                String chainHash = HexFormat.of().formatHex(record.chainHash());
+                anchors.put(
+                        index,
+                        new ErasureReceipt.Anchor(
+                                index, target.kind(), at, chainHash, position, prefixLength, target.sparedVersion()));
+            }
+        }
+    }
+
+    private boolean isBeforeAnchor(int target, CommitTs at) {
+        ErasureReceipt.Anchor known = anchors.get(target);
+        return known == null || known.commitTs().isAfter(at);
+    }
+}

@@ -1,0 +1,86 @@
+package io.statehouse.statemachine.state;
+
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.command.ErasureTarget;
+import java.util.List;
+
+/**
+ * The permanent record of an erasure. It holds no agent or key names.
+ *
+ * @param finished the commit that ended the erasure; commit 0 while it is running
+ */
+public record ErasureReceipt(long number, Request request, Tally tally, List<Anchor> anchors, CommitPoint finished) {
+    public ErasureReceipt {
+        anchors = List.copyOf(anchors);
+    }
+
+    public static ErasureReceipt begun(long number, Request request) {
+        return new ErasureReceipt(number, request, Tally.NONE, List.of(), new CommitPoint(CommitTs.ZERO, 0));
+    }
+
+    public boolean isFinished() {
+        return !finished.commitTs().equals(CommitTs.ZERO);
+    }
+
+    /**
+     * Who requested the erasure, when and why.
+     *
+     * @param id the transaction id of the request; with the time, it identifies the erasure across restores
+     */
+    public record Request(
+            String id, String namespace, boolean withNames, String reason, String actor, long wallMillis) {}
+
+    /**
+     * The work done so far.
+     *
+     * @param versions values erased
+     * @param commits rewrites of commits; one that spans several steps counts in each
+     * @param legacyCommits those among them that were made before feature level 11
+     * @param sharedParts how often a part of a large value stayed because a value outside the scope uses it
+     * @param firstCommit the lowest rewritten commit; 0 = none
+     */
+    public record Tally(
+            long versions,
+            long commits,
+            long legacyCommits,
+            long sharedParts,
+            CommitTs firstCommit,
+            CommitTs lastCommit) {
+        public static final Tally NONE = new Tally(0, 0, 0, 0, CommitTs.ZERO, CommitTs.ZERO);
+
+        public Tally plus(long moreVersions, long moreSharedParts) {
+            return new Tally(
+                    versions + moreVersions,
+                    commits,
+                    legacyCommits,
+                    sharedParts + moreSharedParts,
+                    firstCommit,
+                    lastCommit);
+        }
+
+        public Tally plusCommit(CommitTs at, boolean isLegacy) {
+            return new Tally(
+                    versions,
+                    commits + 1,
+                    legacyCommits + (isLegacy ? 1 : 0),
+                    sharedParts,
+                    commits == 0 || firstCommit.isAfter(at) ? at : firstCommit,
+                    at.isAfter(lastCommit) ? at : lastCommit);
+        }
+    }
+
+    /**
+     * Identifies a target by the first operation that it matched, so that a restore can read the name from a backup.
+     *
+     * @param target the position of the target in the scope
+     * @param chainHash of the commit, in hexadecimal
+     */
+    public record Anchor(
+            int target,
+            ErasureTarget.Kind kind,
+            CommitTs commitTs,
+            String chainHash,
+            int operation,
+            int prefixLength,
+            long sparedVersion) {}
+}
