@@ -28,4 +28,9 @@ public record Key(Agent agent, String name) implements Comparable<Key> {
     public int compareTo(Key other) {
         return ORDER.compare(this, other);
     }
+
+    /** Whether this key stands in the journal for one whose name was erased. Real names are never empty. */
+    public boolean isPlaceholder() {
+        return name.isEmpty();
+    }
 }

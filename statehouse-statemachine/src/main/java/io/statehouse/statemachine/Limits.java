@@ -44,6 +44,15 @@ public record Limits(
     /** The name of the bound that a quota puts on the agents of a namespace. */
     public static final String AGENTS_QUOTA = "quotaAgents";
 
+    /** The most targets of one erasure. */
+    public static final int ERASURE_TARGETS_MAX = 1_000;
+
+    /** The most erasures that may be running at once. */
+    public static final int RUNNING_ERASURES_MAX = 100;
+
+    /** The name of that limit. A refused caller may retry with the same transaction id. */
+    public static final String RUNNING_ERASURES = "runningErasuresMax";
+
     /** The most tokens a cluster keeps. */
     public static final int TOKENS_MAX = 1_000;
 

@@ -83,9 +83,19 @@ final class SimulatedWatcher {
             KeyEvent found = commit.events().get(i);
             boolean isSaidToBeGone =
                     found instanceof KeyEvent.EntryErased && isGone(replica, commit.commitTs(), found, expected.get(i));
-            require(isSaidToBeGone || found.equals(expected.get(i)), "the stream at " + next, found);
+            require(
+                    isSaidToBeGone || isNotYetErased(replica, found, expected.get(i)) || found.equals(expected.get(i)),
+                    "the stream at " + next,
+                    found);
         }
         next = next.next();
+    }
+
+    /** A replica that is behind still has the values that the model has erased since. */
+    private boolean isNotYetErased(SimulatedReplica replica, KeyEvent found, KeyEvent expected) {
+        return replica.state().progress().commitTs().value() < model.commits.size()
+                && found instanceof KeyEvent.EntryPut
+                && expected.equals(new KeyEvent.EntryDeleted(found.key(), found.version(), false, true));
     }
 
     /** Only the whole journal shows what is gone, and only below a floor or on a timeline, which may be deleted. */

@@ -1,8 +1,9 @@
 package io.statehouse.cluster.simulation;
 
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.LogPosition;
-import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.ModelComparison;
 import io.statehouse.statemachine.apply.NaiveState;
@@ -66,7 +67,7 @@ final class Simulation {
     private Simulation(long seed, Supplier<Disk> disks) {
         this.seed = seed;
         this.random = new Random(seed);
-        this.source = new RandomLog(random);
+        this.source = new RandomLog(random).withErasures();
         for (int i = 0; i < REPLICAS; i++) {
             replicas.add(new SimulatedReplica(disks.get()));
         }
@@ -323,7 +324,12 @@ final class Simulation {
 
     /** Told, so that a test can see that it happens often enough to prove something. */
     private void countWhatTimeDid() {
-        if (!mostAdvanced().state().progress().trimming().trimmed().equals(StateDigest.EMPTY)) {
+        if (model.commits.stream()
+                .flatMap(commit -> commit.events().stream())
+                .anyMatch(event -> event instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut())) {
+            count("erasure");
+        }
+        if (calm.retention(TimelineId.MAIN, Upkeep.AGENT.namespace()).floor().isAfter(CommitTs.ZERO)) {
             count("let go");
         }
         if (watchers.stream().anyMatch(SimulatedWatcher::isOvertaken)) {

@@ -30,6 +30,7 @@ class SimulationTest {
                         "apply",
                         "crash",
                         "death",
+                        "erasure",
                         "expiry",
                         "flush",
                         "install",

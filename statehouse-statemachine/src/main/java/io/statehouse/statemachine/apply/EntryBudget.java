@@ -2,6 +2,7 @@ package io.statehouse.statemachine.apply;
 
 import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.erasure.ErasureBudget;
 import io.statehouse.statemachine.retention.DeletedTimelines;
 import io.statehouse.statemachine.retention.RetentionBudget;
 
@@ -22,7 +23,8 @@ record EntryBudget(
         Allowance quotaCount,
         Allowance releasedParts,
         Allowance sweep,
-        DeletedTimelines.Budget timelineErasure) {
+        DeletedTimelines.Budget timelineErasure,
+        ErasureBudget erasure) {
     private static final long EXPIRY_BYTES_MAX = 4L << 20;
     private static final long READ_BYTES_MAX = 32L << 20;
     private static final long RELEASED_PARTS_MAX = 4_096;
@@ -36,13 +38,15 @@ record EntryBudget(
                         Allowance.of(READ_BYTES_MAX),
                         Allowance.of(RELEASED_PARTS_MAX),
                         Allowance.of(READ_BYTES_MAX),
-                        DeletedTimelines.Budget.ofEntry())
+                        DeletedTimelines.Budget.ofEntry(),
+                        ErasureBudget.ofEntry())
                 : new EntryBudget(
                         RetentionBudget.ofEntry(),
                         Allowance.unlimited(),
                         Allowance.unlimited(),
                         Allowance.unlimited(),
                         Allowance.unlimited(),
-                        DeletedTimelines.Budget.unlimited());
+                        DeletedTimelines.Budget.unlimited(),
+                        ErasureBudget.ofEntry());
     }
 }

@@ -15,6 +15,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
 import io.statehouse.statemachine.command.DeleteTimeline;
+import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
 import io.statehouse.statemachine.command.Reply;
@@ -30,8 +31,13 @@ import io.statehouse.statemachine.command.StorePart;
 import io.statehouse.statemachine.decide.Decider;
 import io.statehouse.statemachine.decide.Decision;
 import io.statehouse.statemachine.decide.RequestRules;
+import io.statehouse.statemachine.erasure.Eraser;
+import io.statehouse.statemachine.erasure.ErasureBudget;
+import io.statehouse.statemachine.erasure.ErasureContext;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.EventSeal;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.event.Voucher;
 import io.statehouse.statemachine.journal.HashChain;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.journal.LogTimeResets;
@@ -201,7 +207,18 @@ final class Execution {
             Quotas.tick(budget.quotaCount(), unit);
         }
         applied = applied.with(new DeletedTimelines(unit, erasure(), budget.timelineErasure()).tick());
+        if (applied.featureLevel() >= FeatureLevel.ERASURE) {
+            eraser().tick();
+        }
         return new Reply.Done();
+    }
+
+    Eraser eraser() {
+        return eraser(budget.erasure());
+    }
+
+    Eraser eraser(ErasureBudget work) {
+        return new Eraser(new ErasureContext(unit, heads, rewrites, stamp.salt(), new ErasureCommitter()), work);
     }
 
     private HistoryRetention retention() {
@@ -353,9 +370,16 @@ final class Execution {
             case DeleteTimeline delete -> take(new TimelineChanges(point, unit).delete(delete));
             case SetRetention set -> set(set);
             case SetQuota set -> set(set);
+            case Erase erase -> erase(erase);
             case CreateToken create -> Tokens.create(create.token().madeAt(applied.logWallMillis()), unit);
             case RevokeToken revoke -> Tokens.revoke(revoke, unit);
         };
+    }
+
+    private Reply erase(Erase erase) {
+        return applied.featureLevel() >= FeatureLevel.ERASURE
+                ? eraser().begin(erase)
+                : new Reply.Invalid("erase", "requires feature level " + FeatureLevel.ERASURE);
     }
 
     private Reply create(CreateTimeline create, CommitPoint point) {
@@ -377,7 +401,9 @@ final class Execution {
 
     private static boolean isOfThisTryOnly(Reply reply) {
         return reply instanceof Reply.PartsMissing
-                || (reply instanceof Reply.LimitExceeded limit && limit.limit().equals(Limits.ENTRY_EDIT_WORK));
+                || (reply instanceof Reply.LimitExceeded limit
+                        && (limit.limit().equals(Limits.ENTRY_EDIT_WORK)
+                                || limit.limit().equals(Limits.RUNNING_ERASURES)));
     }
 
     private Decision withParts(Decision decision) {
@@ -400,21 +426,27 @@ final class Execution {
     }
 
     private void commit(CommittedTransaction committed) {
+        commit(committed, List.of());
+    }
+
+    private void commit(CommittedTransaction committed, List<Voucher> vouchers) {
         CommitPoint point = new CommitPoint(committed.commitTs(), committed.wallMillis());
         if (applied.quotas() > 0) {
             Quotas.follow(committed.events(), unit);
         }
         KeyIndexer.follow(committed, heads, deferredDeletions, unit);
-        StateDigest digest = Projector.project(committed, unit, applied.digest(), ValueHome.at(applied.featureLevel()));
+        StateDigest rows = Projector.project(committed, unit, StateDigest.EMPTY, ValueHome.at(applied.featureLevel()));
         if (applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
             Projector.recordValueSizes(committed, unit);
         }
-        byte[] salt = HashChain.salt(stamp.salt(), point.commitTs());
-        byte[] chain = Journal.append(committed, salt, new CommitHashes(applied.chainHash(), digest), unit);
+        EventSeal seal = HashChain.seal(stamp.salt(), point.commitTs(), applied.featureLevel(), vouchers);
+        StateDigest increment = HashChain.increment(rows, seal.nonce());
+        StateDigest digest = applied.digest().plus(increment);
+        byte[] chain = Journal.append(committed, seal, new CommitHashes(applied.chainHash(), digest), unit);
         parts.committed(committed.events(), unit);
         heads.learn(committed);
         deadlines.keep(committed, unit);
-        applied = applied.committed(point, chain, digest);
+        applied = applied.committed(point, chain, digest).trimmedBy(increment.minus(rows));
         commits.accept(committed);
         if (LogTimeResets.isReset(committed.txnId(), point.commitTs())) {
             ledger.onReset(point.wallMillis());
@@ -422,6 +454,23 @@ final class Execution {
         if (applied.trimming().namespaces() > 0) {
             applied = applied.with(retention().follow(committed));
             Parts.dropReleased(applied.logWallMillis(), RELEASED_PER_COMMIT_MAX, budget.releasedParts(), unit);
+        }
+    }
+
+    private final class ErasureCommitter implements ErasureContext.Committer {
+        @Override
+        public CommitPoint nextPoint() {
+            return Execution.this.nextPoint();
+        }
+
+        @Override
+        public void commit(CommittedTransaction commit, List<Voucher> vouchers) {
+            Execution.this.commit(commit, vouchers);
+        }
+
+        @Override
+        public void trim(StateDigest difference) {
+            applied = applied.trimmedBy(difference);
         }
     }
 }

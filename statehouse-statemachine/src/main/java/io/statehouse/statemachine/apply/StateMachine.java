@@ -15,10 +15,14 @@ import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.command.BulkCommit;
 import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.Command;
+import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResetLogTime;
+import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.decide.RequestRules;
+import io.statehouse.statemachine.erasure.ErasurePreview;
+import io.statehouse.statemachine.erasure.Erasures;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.journal.Provenance;
@@ -56,6 +60,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,12 +144,19 @@ public final class StateMachine implements AutoCloseable {
                     .map(command -> repeat(command, before))
                     .toList();
         }
+        return apply(position, batch.stamp(), commits, execution -> execution.execute(batch.commands()));
+    }
+
+    /** Runs work as one entry at a position, and publishes the result. */
+    <T> T apply(
+            LogPosition position, Stamp stamp, Consumer<CommittedTransaction> commits, Function<Execution, T> work) {
+        Applied before = applied;
         begin();
-        List<Reply> replies;
+        T result;
         JournalRewrites rewrites = new JournalRewrites(counted, before.commitTs());
         try (WriteUnit unit = new WriteUnit(rewrites)) {
-            Execution execution = new Execution(memory, batch.stamp(), unit, rewrites, before, commits);
-            replies = execution.execute(batch.commands());
+            Execution execution = new Execution(memory, stamp, unit, rewrites, before, commits);
+            result = work.apply(execution);
             Applied after = execution.applied().at(position);
             if (rewrites.hasDeferred() || !execution.deferredDeletions().isEmpty()) {
                 publishInUnits(after, unit, execution.deferredDeletions());
@@ -153,7 +165,7 @@ public final class StateMachine implements AutoCloseable {
             }
         }
         isUnderway = false;
-        return replies;
+        return result;
     }
 
     /** Returns a number that keeps rising while an entry is being applied, however long the entry takes. */
@@ -243,6 +255,15 @@ public final class StateMachine implements AutoCloseable {
 
     public Journal journal() {
         return journal;
+    }
+
+    public Erasures erasures() {
+        return new Erasures(store);
+    }
+
+    /** Counts what an erasure would remove now. The work is bounded, but may take seconds. */
+    public ErasurePreview previewErasure(ErasureScope scope) {
+        return ErasurePreview.of(scope, applied.commitTs(), store);
     }
 
     /** Who wrote what, having read what. */
@@ -350,7 +371,7 @@ public final class StateMachine implements AutoCloseable {
 
     /**
      * Whether retention has something to work off once log time is this, in milliseconds since 1970, a namespace with a quota is
-     * still to be counted, or a timeline to be deleted.
+     * still to be counted, a timeline to be deleted, or an erasure to be continued.
      */
     public boolean isRetentionDue(long wallMillis) {
         Applied now = applied;
@@ -359,6 +380,7 @@ public final class StateMachine implements AutoCloseable {
                 || Parts.isReleaseDue(store, logWallMillis)
                 || (now.quotas() > 0 && Quotas.isDue(store))
                 || DeletedTimelines.isDue(store)
+                || erasures().isAnyRunning()
                 || InheritedDeadlines.isDue(store)
                 || TimelineChanges.isEndDue(store, logWallMillis);
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.statehouse.proto.storage.v1.CommittedEvent;
 import io.statehouse.proto.storage.v1.CommittedOperation;
+import io.statehouse.proto.storage.v1.CommittedVoucher;
 import io.statehouse.proto.storage.v1.JournalRow;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
@@ -13,8 +14,10 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.EventSeal;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.Voucher;
 import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
@@ -27,18 +30,24 @@ public final class JournalCodec {
     private JournalCodec() {}
 
     /** The bytes that the hash chain covers. */
-    public static byte[] encodeEvent(CommittedTransaction commit, byte[] salt) {
+    public static byte[] encodeEvent(CommittedTransaction commit, EventSeal seal) {
         CommittedEvent.Builder event = CommittedEvent.newBuilder()
                 .setCommitTs(commit.commitTs().value())
                 .setWallMs(commit.wallMillis())
                 .setTxnId(commit.txnId().value())
-                .setOrigin(Stored.toStored(commit.origin()));
+                .setOrigin(Stored.toStored(commit.origin()))
+                .setNonce(UnsafeByteOperations.unsafeWrap(seal.nonce()));
+        for (Voucher voucher : seal.vouchers()) {
+            event.addVouchers(CommittedVoucher.newBuilder()
+                    .setCommitTs(voucher.commitTs().value())
+                    .setHash(ByteString.copyFrom(voucher.hash())));
+        }
         if (!commit.owner().equals(CommittedTransaction.ownerOf(commit.events()))) {
             event.setTxnOwner(commit.owner());
         }
         int position = 0;
         for (KeyEvent fact : commit.events()) {
-            event.addOperations(toStored(fact, salt, position++));
+            event.addOperations(toStored(fact, seal.salt(), position++));
         }
         for (RecordedRead read : commit.readSet()) {
             event.addReadSet(Stored.toStored(read));
@@ -73,9 +82,14 @@ public final class JournalCodec {
     static boolean isWhole(JournalRow row, CommittedEvent event) {
         int puts = 0;
         for (CommittedOperation operation : event.getOperationsList()) {
-            puts += operation.hasValueCommitment() ? 1 : 0;
+            puts += hasSlot(operation) ? 1 : 0;
         }
         return puts == row.getValuesCount();
+    }
+
+    /** Whether an operation has a position in the row's values. */
+    static boolean hasSlot(CommittedOperation operation) {
+        return operation.hasValueCommitment() || operation.getErasedPut();
     }
 
     static CommittedTransaction decode(JournalRow row, CommittedEvent event) {
@@ -83,7 +97,7 @@ public final class JournalCodec {
         Set<Integer> erased = Set.copyOf(row.getErasedList());
         int values = 0;
         for (CommittedOperation operation : event.getOperationsList()) {
-            boolean isPut = operation.hasValueCommitment();
+            boolean isPut = hasSlot(operation);
             ByteString value = isPut ? row.getValues(values++) : ByteString.EMPTY;
             facts.add(
                     erased.contains(facts.size())
@@ -104,7 +118,8 @@ public final class JournalCodec {
         Key key = Stored.toKey(operation.getKey());
         return operation.hasValueCommitment()
                 ? new KeyEvent.EntryPut(key, operation.getVersion(), Stored.json(value), operation.getExpiresMs())
-                : new KeyEvent.EntryDeleted(key, operation.getVersion(), operation.getExpired());
+                : new KeyEvent.EntryDeleted(
+                        key, operation.getVersion(), operation.getExpired(), operation.getErasedPut());
     }
 
     /** The versions that a commit made, without their values. */
@@ -131,8 +146,8 @@ public final class JournalCodec {
             if (isGone) {
                 left.addErased(position);
             }
-            if (operation.hasValueCommitment()) {
-                isAnyValueLeft |= !isGone;
+            if (hasSlot(operation)) {
+                isAnyValueLeft |= !isGone && !operation.getErasedPut();
                 left.setValues(values, isGone ? ByteString.EMPTY : row.getValues(values));
                 values++;
             }
@@ -147,6 +162,14 @@ public final class JournalCodec {
 
     public static StateDigest decodeDigest(byte[] bytes) {
         return StateDigest.ofBytes(row(bytes).getDigest().toByteArray());
+    }
+
+    public static byte[] decodeChainHash(byte[] bytes) {
+        return row(bytes).getChainHash().toByteArray();
+    }
+
+    public static boolean hasNonce(byte[] bytes) {
+        return !event(row(bytes)).getNonce().isEmpty();
     }
 
     public static TxnId decodeTxnId(byte[] bytes) {
@@ -182,11 +205,11 @@ public final class JournalCodec {
         return decode(rowOf(at, rows));
     }
 
-    private static JournalRow row(byte[] bytes) {
+    static JournalRow row(byte[] bytes) {
         return Stored.parse(JournalRow.parser(), bytes, "a row of the journal");
     }
 
-    private static CommittedEvent event(JournalRow row) {
+    static CommittedEvent event(JournalRow row) {
         return Stored.parse(CommittedEvent.parser(), row.getEvent().newCodedInput(), "an event of the journal");
     }
 

@@ -5,11 +5,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.statehouse.proto.storage.v1.CommittedEvent;
 import io.statehouse.proto.storage.v1.CommittedOperation;
 import io.statehouse.proto.storage.v1.JournalRow;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StateDigest;
+import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.event.Voucher;
+import io.statehouse.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A row of the journal taken apart to be proven: what the chain covers, and whether the values are those it commits to. */
@@ -38,6 +43,15 @@ public final class JournalRecord {
         }
     }
 
+    /** Returns a commit that has happened; throws {@link StoreFailedException} if its row is missing or damaged. */
+    public static JournalRecord of(CommitTs at, Rows rows) {
+        JournalRecord record = read(JournalCodec.rowOf(at, rows));
+        if (record == null) {
+            throw new StoreFailedException("cannot read commit " + at + " in the journal; this replica must stop");
+        }
+        return record;
+    }
+
     public CommittedTransaction commit() {
         return commit;
     }
@@ -55,6 +69,63 @@ public final class JournalRecord {
         return StateDigest.ofBytes(row.getDigest().toByteArray());
     }
 
+    /** Returns the event's nonce; empty for an unmodified commit from before feature level 11. */
+    public byte[] nonce() {
+        return event.getNonce().toByteArray();
+    }
+
+    /** Returns the commit that vouches for the rewritten event; 0 if the event is the original. */
+    public CommitTs vouchedBy() {
+        return new CommitTs(row.getVouchedBy());
+    }
+
+    public boolean isRewritten() {
+        return row.getVouchedBy() != 0;
+    }
+
+    /** Returns the hash of the original event; empty unless that had a nonce and was rewritten. */
+    public byte[] originalEventHash() {
+        return row.getEventHash().toByteArray();
+    }
+
+    /** Whether the commit was made before feature level 11. */
+    public boolean isLegacy() {
+        return isRewritten() ? row.getEventHash().isEmpty() : event.getNonce().isEmpty();
+    }
+
+    /** Returns this commit's vouchers for earlier commits. */
+    public List<Voucher> vouchers() {
+        return event.getVouchersList().stream()
+                .map(voucher -> new Voucher(
+                        new CommitTs(voucher.getCommitTs()), voucher.getHash().toByteArray()))
+                .toList();
+    }
+
+    /** Returns the size of the stored row. */
+    public int bytes() {
+        return row.getSerializedSize();
+    }
+
+    /** Whether an operation is a put whose value can still be read, or confirmed through its commitment. */
+    public boolean hasCommitment(int position) {
+        return event.getOperations(position).hasValueCommitment();
+    }
+
+    /** Returns the deadline that an operation gave its value; 0 = none. */
+    public long expiresMillis(int position) {
+        return event.getOperations(position).getExpiresMs();
+    }
+
+    /** Returns a builder for the row after an erasure. */
+    public JournalRedaction redact() {
+        return new JournalRedaction(row, event);
+    }
+
+    /** Returns the row with another vouching commit. */
+    public byte[] withVouchedBy(CommitTs at) {
+        return row.toBuilder().setVouchedBy(at.value()).build().toByteArray();
+    }
+
     /** Whether retention has let go of some of its versions. */
     public boolean hasErased() {
         return row.getErasedCount() > 0;
@@ -66,9 +137,9 @@ public final class JournalRecord {
         int value = 0;
         for (int position = 0; position < event.getOperationsCount(); position++) {
             CommittedOperation operation = event.getOperations(position);
-            if (operation.hasValueCommitment()) {
+            if (JournalCodec.hasSlot(operation)) {
                 byte[] json = row.getValues(value++).toByteArray();
-                if (commit.events().get(position) instanceof KeyEvent.EntryErased) {
+                if (!(commit.events().get(position) instanceof KeyEvent.EntryPut)) {
                     // What is gone cannot be proven, only that it is.
                     if (json.length > 0) {
                         return position;

@@ -38,7 +38,8 @@ public final class JournalValues {
 
     /** Which of the journal's values belongs to the next event, counted from 1; {@link #NONE} when the version has it itself. */
     public int next(KeyEvent event) {
-        if (event instanceof KeyEvent.EntryErased erased && erased.wasPut()) {
+        if ((event instanceof KeyEvent.EntryErased erased && erased.wasPut())
+                || (event instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut())) {
             number++;
         }
         if (!(event instanceof KeyEvent.EntryPut)) {

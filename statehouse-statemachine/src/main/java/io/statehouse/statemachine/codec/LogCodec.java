@@ -34,6 +34,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
 import io.statehouse.statemachine.command.DeleteTimeline;
+import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
@@ -136,6 +137,7 @@ public final class LogCodec {
                         .setRules(QuotaCodec.toStored(set.quota())));
             case RaiseFeatureLevel raise ->
                 stored.setRaiseFeatureLevel(LoggedRaiseFeatureLevel.newBuilder().setLevel(raise.level()));
+            case Erase erase -> stored.setErase(ErasureCodec.toStored(erase));
             case ResetLogTime reset -> stored.setResetLogTime(LoggedResetLogTime.getDefaultInstance());
             case RetainDue due -> stored.setRetainDue(LoggedRetainDue.getDefaultInstance());
             case SetRetention set ->
@@ -197,6 +199,7 @@ public final class LogCodec {
                         stored.getStorePart().getUpload(),
                         stored.getStorePart().getUploadParts(),
                         stored.getStorePart().getCaller());
+            case ERASE -> ErasureCodec.toCommand(id, stored.getErase());
             case RETAIN_DUE -> new RetainDue();
             case RESET_LOG_TIME -> new ResetLogTime();
             case CREATE_TIMELINE -> toCreate(id, stored.getCreateTimeline());

@@ -49,6 +49,11 @@ public final class PartCodec {
             return KeyCodec.concat(row(USE), version);
         }
 
+        /** Returns the key of the version row that a row of {@link #uses} names. */
+        public byte[] versionOfUse(byte[] use) {
+            return Arrays.copyOfRange(use, row(USE).length, use.length);
+        }
+
         /** The rows of all versions that have the part. */
         public KeyRange uses() {
             return KeyRange.ofPrefix(row(USE));

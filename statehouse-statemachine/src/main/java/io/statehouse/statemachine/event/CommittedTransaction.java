@@ -50,4 +50,14 @@ public record CommittedTransaction(
                 ? CommitTransaction.NO_NAMESPACE
                 : events.getFirst().key().agent().namespace();
     }
+
+    /** Returns the commit as readers see it, without the events whose key names were erased. */
+    public CommittedTransaction withoutPlaceholders() {
+        if (events.stream().noneMatch(event -> event.key().isPlaceholder())) {
+            return this;
+        }
+        List<KeyEvent> named =
+                events.stream().filter(event -> !event.key().isPlaceholder()).toList();
+        return new CommittedTransaction(commitTs, wallMillis, txnId, named, readSet, origin, owner);
+    }
 }

@@ -29,15 +29,20 @@ public sealed interface KeyEvent {
      * The key lost its value, or was marked deleted without having had one.
      *
      * @param isExpiry the key expired; no client deleted it
+     * @param isErasedPut the event was a put until an erasure removed its value
      */
-    record EntryDeleted(Key key, long version, boolean isExpiry) implements KeyEvent {
+    record EntryDeleted(Key key, long version, boolean isExpiry, boolean isErasedPut) implements KeyEvent {
+        public EntryDeleted(Key key, long version, boolean isExpiry) {
+            this(key, version, isExpiry, false);
+        }
+
         public EntryDeleted(Key key, long version) {
             this(key, version, false);
         }
     }
 
     /**
-     * The key got or lost a value, which a later commit has superseded and retention has let go. Only read, never decided.
+     * A version that has no row: retention removed it, or its name was erased. Only read, never decided.
      *
      * @param wasPut it was a value; else the loss of one
      */

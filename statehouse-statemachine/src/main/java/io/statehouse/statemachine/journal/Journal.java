@@ -4,8 +4,10 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.codec.JournalCodec;
+import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.EventSeal;
 import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Store;
@@ -33,15 +35,15 @@ public final class Journal {
      *
      * @param hashes the chain's hash before the commit and the digest with it
      */
-    public static byte[] append(CommittedTransaction commit, byte[] salt, CommitHashes hashes, WriteUnit unit) {
-        byte[] event = JournalCodec.encodeEvent(commit, salt);
-        byte[] chain = HashChain.next(hashes.chain(), event);
+    public static byte[] append(CommittedTransaction commit, EventSeal seal, CommitHashes hashes, WriteUnit unit) {
+        byte[] event = JournalCodec.encodeEvent(commit, seal);
+        byte[] chain = HashChain.next(hashes.chain(), event, seal.hasNonce());
         byte[] at = KeyCodec.ofNumber(commit.commitTs().value());
         unit.put(
                 Table.JOURNAL,
                 at,
-                JournalCodec.encodeRow(commit, event, salt, new CommitHashes(chain, hashes.digest())));
-        JournalIndex.index(commit, unit);
+                JournalCodec.encodeRow(commit, event, seal.salt(), new CommitHashes(chain, hashes.digest())));
+        JournalIndex.index(commit, seal.hasNonce(), unit);
         return chain;
     }
 
@@ -146,7 +148,8 @@ public final class Journal {
             }
             byte[] found = commits.row();
             byte[] row = found == null ? JournalCodec.rowOf(at, store) : found;
-            CommittedTransaction inScope = commits.scope().cut(JournalCodec.decode(row));
+            CommittedTransaction inScope =
+                    commits.scope().cut(JournalCodec.decode(row).withoutPlaceholders());
             if (inScope != null) {
                 events.add(inScope);
                 bytes += row.length;
@@ -157,7 +160,14 @@ public final class Journal {
 
     /** One commit; null before the first and beyond the last. */
     public @Nullable CommittedTransaction find(CommitTs at) {
-        return at.equals(CommitTs.ZERO) || at.isAfter(latest.get()) ? null : JournalCodec.read(at, store);
+        return at.equals(CommitTs.ZERO) || at.isAfter(latest.get())
+                ? null
+                : JournalCodec.read(at, store).withoutPlaceholders();
+    }
+
+    /** Returns a commit that has happened, with its hashes and with the placeholders of erased names. */
+    public JournalRecord record(CommitTs at) {
+        return JournalRecord.of(at, store);
     }
 
     TxnId txnId(CommitTs at) {

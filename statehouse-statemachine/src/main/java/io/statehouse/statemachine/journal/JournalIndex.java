@@ -19,14 +19,17 @@ public final class JournalIndex {
 
     private JournalIndex() {}
 
-    public static void index(CommittedTransaction commit, WriteUnit unit) {
+    /** Indexes a commit. Reads of absent keys are indexed only if the stored event has a nonce. */
+    public static void index(CommittedTransaction commit, boolean hasNonce, WriteUnit unit) {
         for (Agent agent : agents(commit.events())) {
-            list(Table.AGENT_EVENTS, KeyCodec.ofAgent(agent), commit, unit);
+            if (!agent.id().isEmpty()) {
+                list(Table.AGENT_EVENTS, KeyCodec.ofAgent(agent), commit, unit);
+            }
             list(Table.NAMESPACE_EVENTS, KeyCodec.ofNamespace(agent), commit, unit);
         }
         for (RecordedRead read : commit.readSet()) {
-            // Version 0 says that there was nothing to read: no transaction wrote it, so none asks who read it.
-            if (read.version() > 0) {
+            // No transaction wrote version 0, so only an erasure of names looks for its readers.
+            if (read.version() > 0 || (hasNonce && read.version() == 0)) {
                 list(Table.READERS, KeyCodec.ofReaders(KeyCodec.ofKey(read.key()), read.version()), commit, unit);
             }
         }

@@ -70,7 +70,7 @@ public final class CommitRecall {
         List<KeyEvent> changes = new ArrayList<>();
         int next = 0;
         for (KeyOperation operation : operations) {
-            if (next >= events.size() || !events.get(next).key().equals(operation.key())) {
+            if (next >= events.size() || !mayBe(events.get(next).key(), operation.key())) {
                 return null;
             }
             changes.add(events.get(next));
@@ -91,5 +91,9 @@ public final class CommitRecall {
             }
         }
         return changes;
+    }
+
+    private static boolean mayBe(Key committed, Key requested) {
+        return committed.isPlaceholder() || committed.equals(requested);
     }
 }

@@ -13,6 +13,7 @@ import io.statehouse.statemachine.command.ClientCommand;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateToken;
+import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.RecordedRead;
@@ -51,6 +52,8 @@ public final class Fingerprints {
 
     private static final byte COMMAND_AS_LOGGED = 20;
 
+    private static final byte ERASE = 21;
+
     private Fingerprints() {}
 
     /** Every part is ended or has a fixed length by its tag, so that no two requests lay out the same bytes. */
@@ -83,6 +86,9 @@ public final class Fingerprints {
             case CreateToken create -> add(out, create.token());
             // Which token has the name is what the node adds that logs it; a repetition may find another one, or none.
             case RevokeToken revoke -> KeyCodec.write(out.put(REVOKE_TOKEN), revoke.name());
+            // Leaves out the targets: the ledger would otherwise confirm a guess of an erased name.
+            case Erase erase ->
+                KeyCodec.write(KeyCodec.write(out.put(ERASE), erase.scope().namespace()), erase.reason());
             case SettingCommand later -> out.put(COMMAND_AS_LOGGED).put(LogCodec.encodeRequest(later));
         };
     }

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,27 @@ public final class Parts {
             byte[] row = PartCodec.ofReleased(logWallMillis + PartUploads.KEPT.toMillis(), version);
             unit.put(Table.READERS, row, value.stored());
         }
+    }
+
+    /**
+     * Ends a version's use of its parts at once, and deletes those that nothing else needs.
+     *
+     * @param isErasedToo tells whether the same erasure covers another version, given the key of its row
+     * @return the number of parts that stay for data outside the erasure
+     */
+    public static int erase(byte[] version, JsonBytes value, Predicate<byte[]> isErasedToo, WriteUnit unit) {
+        Set<Place> places = of(PartCodec.namespaceOf(version), value);
+        places.forEach(place -> unit.delete(Table.READERS, place.ofUse(version)));
+        int shared = 0;
+        for (Place place : places) {
+            Row use = unit.first(Table.READERS, place.uses());
+            boolean stays = use == null
+                    ? unit.get(Table.READERS, place.ofUpload()) != null
+                    : !isErasedToo.test(place.versionOfUse(use.key()));
+            shared += stays ? 1 : 0;
+        }
+        dropUnused(places, unit);
+        return shared;
     }
 
     /** Whether parts of versions that are gone are to be let go. */

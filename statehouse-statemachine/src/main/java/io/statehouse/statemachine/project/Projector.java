@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.project;
 
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
@@ -16,7 +17,7 @@ import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.Objects;
 
-/** Turns events into rows. The only class that writes state tables; it believes what events say. */
+/** Turns events into rows. Only erasure changes those rows afterwards. */
 public final class Projector {
     private static final byte[] NO_VALUE = new byte[0];
 
@@ -39,11 +40,19 @@ public final class Projector {
                 unit.put(Table.HEADS, key, HeadCodec.encode(KeyHead.of(event, commit.commitTs()), journalValue));
                 digest = digest.plus(row, EntryCodec.encodeHeader(event, commit), valueHash(event));
             }
-            if (isNew(event, key, unit)) {
+            if (event.key().isPlaceholder()) {
+                projectParents(event.key().agent(), commit.commitTs(), unit);
+            } else if (isNew(event, key, unit)) {
                 projectNewKey(event.key(), key, commit.commitTs(), unit);
             }
         }
         return digest;
+    }
+
+    /** Returns what the row of one event adds to the digest. */
+    public static StateDigest digestOf(KeyEvent event, CommittedTransaction commit) {
+        byte[] row = KeyCodec.ofVersion(KeyCodec.ofKey(event.key()), commit.commitTs(), event.version());
+        return StateDigest.EMPTY.plus(row, EntryCodec.encodeHeader(event, commit), valueHash(event));
     }
 
     /** The versions of a key that a timeline has inherited do not begin at 1 there: its names are those that were written on it. */
@@ -93,14 +102,21 @@ public final class Projector {
     }
 
     private static void projectNewKey(Key key, byte[] row, CommitTs at, WriteUnit unit) {
+        unit.put(Table.KEYS, row, KeyCodec.ofNumber(at.value()));
+        projectParents(key.agent(), at, unit);
+    }
+
+    /** Lists an agent and its namespace if they are new. An agent whose name was erased has an empty id and is not listed. */
+    private static void projectParents(Agent agent, CommitTs at, WriteUnit unit) {
         byte[] since = KeyCodec.ofNumber(at.value());
-        unit.put(Table.KEYS, row, since);
-        byte[] agent = KeyCodec.ofAgent(key.agent());
-        if (unit.get(Table.AGENTS, agent) != null) {
-            return;
+        if (!agent.id().isEmpty()) {
+            byte[] row = KeyCodec.ofAgent(agent);
+            if (unit.get(Table.AGENTS, row) != null) {
+                return;
+            }
+            unit.put(Table.AGENTS, row, since);
         }
-        unit.put(Table.AGENTS, agent, since);
-        byte[] namespace = KeyCodec.ofNamespace(key.agent());
+        byte[] namespace = KeyCodec.ofNamespace(agent);
         if (unit.get(Table.NAMESPACES, namespace) == null) {
             unit.put(Table.NAMESPACES, namespace, since);
         }

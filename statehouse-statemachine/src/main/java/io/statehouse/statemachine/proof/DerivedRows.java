@@ -2,11 +2,15 @@ package io.statehouse.statemachine.proof;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.HeadCodec;
+import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.ValueHome;
+import io.statehouse.statemachine.erasure.Erasures;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
@@ -22,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that commits must have left behind, made again and compared with those that are there. */
@@ -29,21 +34,24 @@ final class DerivedRows {
     private static final int NAMES_REMEMBERED_MAX = 1 << 14;
 
     private final Rows rows;
+    private final Predicate<Key> isLosingName;
 
     /** Names that were found listed since their first commit; that does not change. */
     private final Set<ByteBuffer> listed = new HashSet<>();
 
     DerivedRows(Rows rows) {
         this.rows = rows;
+        this.isLosingName = new Erasures(rows).losingNames();
     }
 
     /** Makes the rows of a commit again and compares them. */
-    Findings compare(CommittedTransaction commit, StateDigest before) {
+    Findings compare(JournalRecord record) {
+        CommittedTransaction commit = record.commit();
         Comparison comparison = new Comparison();
         StateDigest digest;
         try (WriteUnit expected = new WriteUnit(rows)) {
-            digest = Projector.project(commit, expected, before, ValueHome.VERSIONS);
-            JournalIndex.index(commit, expected);
+            digest = Projector.project(commit, expected, StateDigest.EMPTY, ValueHome.VERSIONS);
+            JournalIndex.index(commit, record.nonce().length > 0, expected);
             expected.replay(comparison);
         }
         String wrong = comparison.wrong == null ? firstWrongName(commit) : comparison.wrong;
@@ -53,7 +61,7 @@ final class DerivedRows {
     /** What is marked as erased must be gone, and a floor must have passed it. */
     private @Nullable String firstWronglyErased(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {
-            if (event instanceof KeyEvent.EntryErased erased) {
+            if (event instanceof KeyEvent.EntryErased erased && !erased.key().isPlaceholder()) {
                 Agent agent = erased.key().agent();
                 byte[] row = KeyCodec.ofVersion(KeyCodec.ofKey(erased.key()), commit.commitTs(), erased.version());
                 if (rows.get(Table.VERSIONS, row) != null) {
@@ -75,7 +83,7 @@ final class DerivedRows {
      * What came of a comparison.
      *
      * @param wrong what is wrong with the rows; null when nothing is
-     * @param digest with the rows as they must be
+     * @param digest the sum of the version rows that the commit calls for
      */
     record Findings(@Nullable String wrong, StateDigest digest) {}
 
@@ -85,12 +93,28 @@ final class DerivedRows {
             Agent agent = event.key().agent();
             byte[] agentRow = KeyCodec.ofAgent(agent);
             byte[] namespaceRow = KeyCodec.ofNamespace(agent);
-            if (!isKnownSince(Table.AGENTS, agentRow, Table.AGENT_EVENTS, commit.commitTs())
+            if (!(agent.id().isEmpty() || isKnownSince(Table.AGENTS, agentRow, Table.AGENT_EVENTS, commit.commitTs()))
                     || !isKnownSince(Table.NAMESPACES, namespaceRow, Table.NAMESPACE_EVENTS, commit.commitTs())) {
                 return "the agent or namespace of a key is not listed since its first commit";
             }
+            if (!agent.timeline().equals(TimelineId.MAIN) && !isListedOnTimeline(event.key(), commit.commitTs())) {
+                return "a key of a timeline is not listed since its first commit";
+            }
         }
         return null;
+    }
+
+    /** On a timeline, the version does not tell whether a key is new, so the projector does not write its row again. */
+    private boolean isListedOnTimeline(Key key, CommitTs at) {
+        if (key.isPlaceholder() || isLosingName.test(key)) {
+            return true;
+        }
+        byte[] row = rows.get(Table.KEYS, KeyCodec.ofKey(key));
+        long since = row == null || row.length != Long.BYTES ? 0 : KeyCodec.number(row);
+        return since > 0
+                && since <= at.value()
+                && rows.get(Table.AGENT_EVENTS, KeyCodec.ofListed(KeyCodec.ofAgent(key.agent()), new CommitTs(since)))
+                        != null;
     }
 
     private boolean isKnownSince(Table names, byte[] name, Table events, CommitTs at) {
@@ -132,8 +156,9 @@ final class DerivedRows {
         @Override
         public void put(Table table, byte[] key, byte[] value) {
             byte[] found = rows.get(table, key);
-            boolean isRight =
-                    isSame(table, key, found, value) || (table == Table.HEADS && isLaterVersion(key, found, value));
+            boolean isRight = isSame(table, key, found, value)
+                    || (table == Table.HEADS && isLaterVersion(key, found, value))
+                    || (table == Table.KEYS && isLosingName.test(KeyCodec.keyAt(key, 0)));
             if (wrong == null && !isRight) {
                 wrong = "a row of table " + table.diskName() + (found == null ? " is missing" : " differs");
             }

@@ -23,6 +23,7 @@ final class JournalWalk {
     private final Rows rows;
     private final Applied target;
     private final DerivedRows derived;
+    private final RewrittenCommits rewritten;
     private CommitTs reached;
     private byte[] chain;
     private long wallMillis;
@@ -33,6 +34,7 @@ final class JournalWalk {
         this.rows = rows;
         this.target = target;
         this.derived = new DerivedRows(rows);
+        this.rewritten = new RewrittenCommits(rows);
         this.reached = from;
         this.chain = new byte[Sha256.BYTES];
     }
@@ -89,9 +91,9 @@ final class JournalWalk {
         if (!record.commit().commitTs().equals(at)) {
             return "the event says that it is commit " + record.commit().commitTs();
         }
-        chain = HashChain.next(chain, record.event());
-        if (!Arrays.equals(chain, record.chainHash())) {
-            return "the chain's hash does not follow from the event and the hash before";
+        String unlinked = link(record);
+        if (unlinked != null) {
+            return unlinked;
         }
         Integer forged = record.firstForgedValue();
         if (forged != null) {
@@ -102,15 +104,32 @@ final class JournalWalk {
             return "the wall time falls below that of the commit before";
         }
         wallMillis = record.commit().wallMillis();
-        DerivedRows.Findings findings = derived.compare(record.commit(), digest);
+        DerivedRows.Findings findings = derived.compare(record);
+        StateDigest expected = digest.plus(HashChain.increment(findings.digest(), record.nonce()));
         digest = record.digest();
         // The rows of what is erased cannot be made again, so the digest with them is believed.
-        if (findings.wrong() == null
-                && !record.hasErased()
-                && !findings.digest().equals(digest)) {
+        if (findings.wrong() == null && !record.hasErased() && !record.isRewritten() && !expected.equals(digest)) {
             return "the rows of this commit do not lead from the digest before to the one that apply kept";
         }
         return findings.wrong();
+    }
+
+    /** Advances the chain; returns why the commit does not continue it, or null. */
+    private @Nullable String link(JournalRecord record) {
+        if (record.isRewritten()) {
+            String wrong = rewritten.check(record, chain);
+            chain = record.chainHash();
+            return wrong;
+        }
+        chain = HashChain.next(chain, record.event(), !record.isLegacy());
+        return Arrays.equals(chain, record.chainHash()) && record.originalEventHash().length == 0
+                ? null
+                : "the chain's hash does not follow from the event and the hash before";
+    }
+
+    /** Returns how many of the verified commits an erasure has rewritten. */
+    long rewritten() {
+        return rewritten.count();
     }
 
     private @Nullable Mismatch atTarget(Cursor cursor) {

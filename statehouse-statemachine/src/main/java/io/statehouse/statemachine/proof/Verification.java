@@ -56,9 +56,9 @@ public final class Verification implements AutoCloseable {
         }
         Mismatch fault = nextFault(rowsMax);
         byte[] digest = target.digest().toBytes();
-        Verdict verdict = areFilesProven ? new Verdict(null, "", walk.chain(), digest) : null;
+        Verdict verdict = areFilesProven ? new Verdict(null, "", walk.chain(), digest, walk.rewritten()) : null;
         if (fault != null) {
-            verdict = new Verdict(fault.at(), fault.reason(), walk.chain(), digest);
+            verdict = new Verdict(fault.at(), fault.reason(), walk.chain(), digest, walk.rewritten());
         }
         return new Progress(walk.reached(), target.commitTs(), verdict);
     }
@@ -127,9 +127,10 @@ public final class Verification implements AutoCloseable {
      * @param reason what does not agree
      * @param chainHash of the last commit found right
      * @param digest as apply kept it
+     * @param rewritten how many of the verified commits an erasure has rewritten
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared; the two hashes are never modified
-    public record Verdict(@Nullable CommitTs firstBad, String reason, byte[] chainHash, byte[] digest) {
+    public record Verdict(@Nullable CommitTs firstBad, String reason, byte[] chainHash, byte[] digest, long rewritten) {
         public boolean isIntact() {
             return firstBad == null;
         }

@@ -107,6 +107,27 @@ public final class Quotas {
         unit.delete(Table.META, rowOf(gone, namespace));
     }
 
+    /** Stops counting an agent whose name was erased. */
+    public static void forgetAgent(Agent agent, WriteUnit unit) {
+        byte[] at = rowOf(agent.timeline(), agent.namespace());
+        byte[] row = unit.get(Table.META, at);
+        Usage usage = row == null ? null : QuotaCodec.decode(row);
+        if (usage != null && usage.agents() > 0 && usage.holds(KeyCodec.ofAgent(agent))) {
+            unit.put(Table.META, at, QuotaCodec.encode(usage.plus(0, -1)));
+        }
+    }
+
+    /** Removes an erased key name from the position of the count. An unfinished count starts over. */
+    public static void forgetKey(Key key, WriteUnit unit) {
+        byte[] at = rowOf(key.agent().timeline(), key.agent().namespace());
+        byte[] row = unit.get(Table.META, at);
+        Usage usage = row == null ? null : QuotaCodec.decode(row);
+        if (usage != null && Arrays.equals(usage.countedTo(), KeyCodec.ofKey(key))) {
+            Usage without = usage.isCounted() ? usage.countedTo(new byte[0], true) : Usage.uncounted(usage.quota());
+            unit.put(Table.META, at, QuotaCodec.encode(without));
+        }
+    }
+
     /** The first quota that a commit of these events would pass; null when it passes none. */
     public static @Nullable Reply firstPassed(List<KeyEvent> events, Rows rows) {
         for (Map.Entry<Space, Change> one : changes(events, rows).entrySet()) {

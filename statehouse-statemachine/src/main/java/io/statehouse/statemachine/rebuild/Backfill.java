@@ -6,7 +6,6 @@ import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.ListCodec;
-import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.JournalIndex;
 import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.project.Projector;
@@ -81,14 +80,20 @@ public final class Backfill {
         for (Table lists : List.of(Table.AGENT_EVENTS, Table.NAMESPACE_EVENTS)) {
             walk.forEach(lists, KeyRange.all(), (row, unit) -> separate(lists, row, unit));
         }
-        complete(walk, AppliedCodec.listsUpTo(store), JournalIndex::index);
-        complete(walk, AppliedCodec.headsUpTo(store), Projector::projectHeads);
+        complete(
+                walk,
+                AppliedCodec.listsUpTo(store),
+                (row, unit) -> JournalIndex.index(JournalCodec.decode(row), JournalCodec.hasNonce(row), unit));
+        complete(
+                walk,
+                AppliedCodec.headsUpTo(store),
+                (row, unit) -> Projector.projectHeads(JournalCodec.decode(row), unit));
     }
 
     /** Puts the rows of an index for all commits behind the last one that has them. */
-    private static void complete(TableWalk walk, CommitTs last, BiConsumer<CommittedTransaction, WriteUnit> index) {
+    private static void complete(TableWalk walk, CommitTs last, BiConsumer<byte[], WriteUnit> index) {
         KeyRange later = KeyRange.all().startingBehind(KeyCodec.ofNumber(last.value()));
-        walk.forEach(Table.JOURNAL, later, (row, unit) -> index.accept(JournalCodec.decode(row.value()), unit));
+        walk.forEach(Table.JOURNAL, later, (row, unit) -> index.accept(row.value(), unit));
     }
 
     /** Puts a row for each commit of one that lists many. */

@@ -1,10 +1,12 @@
 package io.statehouse.statemachine.rebuild;
 
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
+import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalValues;
@@ -13,6 +15,7 @@ import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.PartCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.codec.ValueHome;
+import io.statehouse.statemachine.erasure.Erasures;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
@@ -31,6 +34,7 @@ import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +51,13 @@ public final class Rebuild {
 
     private final Rows original;
     private final Store made;
+    private final Predicate<Key> isLosingName;
     private StateDigest digest = StateDigest.EMPTY;
 
     private Rebuild(Rows original, Store made) {
         this.original = original;
         this.made = made;
+        this.isLosingName = new Erasures(original).losingNames();
     }
 
     /**
@@ -75,6 +81,7 @@ public final class Rebuild {
         }
         Backfill.indexKeys(made);
         copy(Table.META, HoldCodec.all(), ROWS_PER_UNIT);
+        copy(Table.META, ErasureCodec.all(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allContents(), PARTS_PER_UNIT);
         copy(Table.READERS, PartCodec.allUploads(), ROWS_PER_UNIT);
         copy(Table.READERS, PartCodec.allReleased(), PARTS_PER_UNIT);
@@ -96,19 +103,35 @@ public final class Rebuild {
         new TableWalk(original, made, rowsPerUnit).forEach(table, range, (row, unit) -> {
             unit.put(table, row.key(), row.value());
             if (table == Table.JOURNAL) {
-                project(JournalCodec.decode(row.value()), row.key(), unit);
+                project(JournalCodec.decode(row.value()), JournalCodec.hasNonce(row.value()), row.key(), unit);
             } else if (table == Table.READERS && PartCodec.allReleased().holds(row.key())) {
                 Parts.useReleased(row, unit);
             }
         });
     }
 
-    private void project(CommittedTransaction commit, byte[] at, WriteUnit unit) {
+    private void project(CommittedTransaction commit, boolean hasNonce, byte[] at, WriteUnit unit) {
         if (KeyCodec.number(at) != commit.commitTs().value()) {
             throw new StoreFailedException("the journal holds commit " + commit.commitTs() + " at another place");
         }
         digest = Projector.project(commit, unit, digest, homeOf(commit));
-        JournalIndex.index(commit, unit);
+        JournalIndex.index(commit, hasNonce, unit);
+        for (KeyEvent event : commit.events()) {
+            // The events that first listed such a key and its agent may be placeholders already.
+            if (isLosingName.test(event.key())) {
+                carryOver(Table.KEYS, KeyCodec.ofKey(event.key()), unit);
+                carryOver(Table.AGENTS, KeyCodec.ofAgent(event.key().agent()), unit);
+            }
+        }
+    }
+
+    private void carryOver(Table table, byte[] key, WriteUnit unit) {
+        byte[] row = original.get(table, key);
+        if (row == null) {
+            unit.delete(table, key);
+        } else {
+            unit.put(table, key, row);
+        }
     }
 
     /** Where the original has the values of a commit: that depended on what its cluster knew by then. */

@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.rebuild;
 
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.StoreFailedException;
@@ -9,13 +10,13 @@ import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.HoldCodec;
-import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.LedgerCodec;
 import io.statehouse.statemachine.codec.RetentionCodec;
 import io.statehouse.statemachine.codec.ValueHome;
 import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.erasure.Erasures;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
@@ -58,6 +59,7 @@ public final class Rewind {
 
     private final Store store;
     private final CommitPoint point;
+    private final RepeatedVouchers vouchers;
     /** Whether some version was gone that a later commit had made. */
     private boolean hasErased;
 
@@ -67,12 +69,15 @@ public final class Rewind {
     private Rewind(Store store, CommitPoint point) {
         this.store = store;
         this.point = point;
+        this.vouchers = new RepeatedVouchers(store, point.commitTs());
     }
 
     /**
-     * Takes the store back, and flushes it.
+     * Takes the store back, and flushes it. Erased data stays erased; if it was erased after the commit, new commits without operations
+     * follow and vouch for that.
      *
-     * @throws IllegalArgumentException when the store has no such commit, or retention has let go of what it takes
+     * @throws IllegalArgumentException when the store has no such commit, retention has removed versions that it needs, or an
+     *     erasure is running
      */
     public static Applied run(Store store, CommitTs to) {
         Backfill.run(store);
@@ -80,6 +85,9 @@ public final class Rewind {
         byte[] last = store.get(Table.JOURNAL, KeyCodec.ofNumber(to.value()));
         if (to.isAfter(now.commitTs()) || last == null) {
             throw new IllegalArgumentException("there is no commit " + to + "; the last one is " + now.commitTs());
+        }
+        if (new Erasures(store).isAnyRunning()) {
+            throw new IllegalArgumentException("an erasure is running; it must finish before the store is rewound");
         }
         JournalRecord record = JournalRecord.read(last);
         if (record == null) {
@@ -145,11 +153,12 @@ public final class Rewind {
                 refusals, now.forgetting().refusalsSwept(), swept.isAfter(point.commitTs()) ? point.commitTs() : swept);
         Applied rewound =
                 now.takenBackTo(point, last.chainHash(), last.digest()).with(forgetting);
-        if (hasErased) {
-            // Versions of later commits that have gone with their timelines are none of those that are gone by now.
+        if (hasErased || now.featureLevel() >= FeatureLevel.ERASURE) {
+            // Removed commits have contributed to it, through their nonces or through versions that are gone.
             StateDigest trimmed = last.digest().minus(sumOfVersions());
             rewound = rewound.with(new Applied.Trimming(now.trimming().namespaces(), trimmed));
         }
+        rewound = vouchers.append(rewound);
         try (WriteUnit unit = new WriteUnit(store)) {
             TimelineChanges.takeBack(point.commitTs(), unit);
             Timelines.all(unit).stream()
@@ -177,7 +186,9 @@ public final class Rewind {
                     Cursor cursor = store.descending(Table.JOURNAL, KeyRange.between(first, end))) {
                 for (; commits < COMMITS_PER_UNIT && cursor.advance(); commits++) {
                     end = cursor.key();
-                    takeBack(JournalCodec.decode(cursor.value()), unit);
+                    JournalRecord record = JournalRecord.of(new CommitTs(KeyCodec.number(end)), store);
+                    vouchers.collect(record);
+                    takeBack(record.commit(), unit);
                     unit.delete(Table.JOURNAL, end);
                 }
                 store.write(unit);
@@ -189,7 +200,7 @@ public final class Rewind {
         commit.events().forEach(event -> KeyIndexer.remove(KeyCodec.ofKey(event.key()), unit));
         try (WriteUnit leftBehind = new WriteUnit(store)) {
             Projector.project(commit, leftBehind, StateDigest.EMPTY, ValueHome.VERSIONS);
-            JournalIndex.index(commit, leftBehind);
+            JournalIndex.index(commit, true, leftBehind);
             new KeyExpirations().keep(commit, leftBehind);
             unit.deleteRowsOf(leftBehind);
         }

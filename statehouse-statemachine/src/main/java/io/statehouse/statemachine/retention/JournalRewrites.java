@@ -73,6 +73,12 @@ public final class JournalRewrites implements Rows {
         return !deferred.isEmpty();
     }
 
+    /** Replaces a row in the unit. Later removals from that row are not deferred, because the unit would hide them. */
+    public void put(CommitTs at, byte[] row, WriteUnit unit) {
+        unit.put(Table.JOURNAL, keyOf(at), row);
+        inUnitBytes += inUnit.add(at) ? row.length : 0;
+    }
+
     /** Removes the values of some versions of a commit. */
     void erase(CommitTs at, Set<MadeVersion> versions, WriteUnit unit) {
         if (inUnitBytes < IN_UNIT_BYTES_MAX || inUnit.contains(at) || at.isAfter(lastStored)) {

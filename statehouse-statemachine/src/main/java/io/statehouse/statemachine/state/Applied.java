@@ -86,6 +86,11 @@ public record Applied(
         return new Applied(position, point, logWallMillis, hashes, forgetting, later, featureLevel, quotas);
     }
 
+    /** Adds to the part of the digest that no version row accounts for. */
+    public Applied trimmedBy(StateDigest difference) {
+        return with(new Trimming(trimming.namespaces(), trimming.trimmed().plus(difference)));
+    }
+
     /** What the log may hold from now on; it never falls. */
     public Applied withFeatureLevel(int level) {
         int higher = Math.max(featureLevel, level);
@@ -111,7 +116,7 @@ public record Applied(
      * What retention has let go.
      *
      * @param namespaces how many namespaces have or had a policy
-     * @param trimmed over the version rows that are gone
+     * @param trimmed the digest minus the sum of the version rows that exist
      */
     public record Trimming(long namespaces, StateDigest trimmed) {
         public static final Trimming NOTHING = new Trimming(0, StateDigest.EMPTY);

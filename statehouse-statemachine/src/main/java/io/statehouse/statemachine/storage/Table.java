@@ -11,7 +11,7 @@ import java.util.Locale;
 public enum Table {
     /**
      * {@code timeline · namespace · agent · key · ~commit_ts · ~version} → EntryRow: the value, or which of
-     * the journal's it is. Rows never change; retention takes superseded ones away.
+     * the journal's it is. Retention removes superseded rows, and an erasure replaces values with tombstones.
      */
     VERSIONS,
     /** {@code commit_ts} → JournalRow: the commit with all its values but those that retention has blanked. */
@@ -48,7 +48,7 @@ public enum Table {
     /**
      * {@code "applied"} → AppliedRow: how far this store has come, written with every unit. {@code "quota " · timeline ·
      * namespace} → QuotaRow: what a namespace may take and takes. Rows that begin with the bytes 0, 1 and 2 are the key index, the
-     * holds of timelines and deferred erasures; see their codecs.
+     * holds of timelines and the versions that retention has yet to remove from the journal; see their codecs and {@code ErasureCodec}.
      */
     META;
 

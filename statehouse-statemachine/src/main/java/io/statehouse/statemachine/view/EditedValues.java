@@ -54,4 +54,8 @@ final class EditedValues {
             values.remove(event.key());
         }
     }
+
+    void clear() {
+        values.clear();
+    }
 }

@@ -56,6 +56,12 @@ public final class HeadCache {
         }
     }
 
+    void clear() {
+        heads.clear();
+        edited.clear();
+        bytes = 0;
+    }
+
     private boolean forget(Key key) {
         bytes -= bytes(key);
         return true;

@@ -175,7 +175,9 @@ final class NewestEntries {
             Set<String> names = new HashSet<>();
             for (MadeVersion made : JournalCodec.decodeVersions(row).reversed()) {
                 String name = made.key().name();
-                boolean isMeant = made.key().agent().equals(there) && name.startsWith(request.prefix());
+                boolean isMeant = made.key().agent().equals(there)
+                        && !made.key().isPlaceholder()
+                        && name.startsWith(request.prefix());
                 // Only the last version that a commit made of a key can be the newest.
                 if (isMeant && names.add(name)) {
                     if (isBehind) {

@@ -161,6 +161,11 @@ public final class PendingHeads implements KeyHeads {
                 "commit " + at + " is listed under " + agent.id() + " and not in the journal; this replica must stop");
     }
 
+    /** Drops all cached heads and values. Call it after rows changed other than by a commit. */
+    public void forgetAll() {
+        cache.clear();
+    }
+
     /** Follows a commit whose rows are in the unit. */
     public void learn(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {

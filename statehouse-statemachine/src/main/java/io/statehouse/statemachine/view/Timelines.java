@@ -29,6 +29,12 @@ public final class Timelines {
         return number == null ? null : find(rows, KeyCodec.timelineOf(number));
     }
 
+    /** Returns the last timeline number that was assigned; 0 = none. */
+    public static int lastNumber(Rows rows) {
+        byte[] row = rows.get(Table.META, TimelineCodec.countKey());
+        return row == null ? 0 : TimelineCodec.decodeCount(row).last();
+    }
+
     /** Whether a namespace has a timeline. */
     public static boolean isThere(Rows rows, TimelineId timeline, String namespace) {
         if (timeline.equals(TimelineId.MAIN)) {

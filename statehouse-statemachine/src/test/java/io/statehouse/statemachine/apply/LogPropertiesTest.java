@@ -31,7 +31,7 @@ class LogPropertiesTest {
     @Test
     void theSameLogMakesTheSameStateOnDiskInMemoryAndInTheModel() {
         for (int log = 0; log < LOGS_ON_DISK; log++) {
-            RandomLog source = new RandomLog(random);
+            RandomLog source = new RandomLog(random).withErasures();
             try (RocksStore disk = RocksStore.open(directory.resolve("same" + log));
                     TreeStore memory = new TreeStore()) {
                 StateMachine onDisk = StateMachine.open(disk, RandomLog.LIMITS);
@@ -58,7 +58,7 @@ class LogPropertiesTest {
 
     @Test
     void aBatchIsTheSameAfterTheLog() {
-        RandomLog source = new RandomLog(random);
+        RandomLog source = new RandomLog(random).withErasures();
         for (int made = 0; made < 2_000; made++) {
             LoggedBatch batch = source.batch(1 + random.nextInt(COMMANDS_MAX));
 

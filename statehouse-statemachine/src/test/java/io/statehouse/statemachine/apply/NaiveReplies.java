@@ -5,6 +5,7 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.SettingCommand;
@@ -32,6 +33,20 @@ final class NaiveReplies {
 
     void setLogTime(long millis) {
         logMillis = millis;
+    }
+
+    int level() {
+        return level;
+    }
+
+    /** After an erasure, the reply to a commit answers any request under its id. */
+    void forgetRequest(CommittedTransaction commit) {
+        Kept known = kept.get(commit.txnId());
+        if (known != null
+                && known.reply() instanceof Reply.Committed reply
+                && reply.commitTs().equals(commit.commitTs())) {
+            kept.put(commit.txnId(), new Kept(null, known.wallMillis(), reply));
+        }
     }
 
     void raise(int to) {
@@ -118,6 +133,10 @@ final class NaiveReplies {
             return commit.operations().equals(before.operations())
                     && commit.conditions().equals(before.conditions())
                     && commit.readSet().equals(before.readSet());
+        }
+        if (one instanceof Erase erase && other instanceof Erase before) {
+            return erase.scope().namespace().equals(before.scope().namespace())
+                    && erase.reason().equals(before.reason());
         }
         return one.equals(other);
     }

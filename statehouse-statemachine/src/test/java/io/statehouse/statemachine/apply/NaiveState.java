@@ -15,6 +15,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
 import io.statehouse.statemachine.command.DeleteTimeline;
+import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
@@ -67,6 +68,7 @@ public final class NaiveState {
     private final NaiveTokens tokens = new NaiveTokens();
     private final NaiveQuotas quotas = new NaiveQuotas();
     private final NaiveParts parts;
+    private final NaiveErasure erasure;
     private final Limits limits;
     private long logMillis;
 
@@ -87,6 +89,7 @@ public final class NaiveState {
         this.replies = new NaiveReplies(limits, commits);
         this.parts = new NaiveParts(limits);
         this.timelines = new NaiveTimelines(histories, quotas, floors);
+        this.erasure = new NaiveErasure(histories, commits, timelines, replies);
     }
 
     public List<Reply> execute(LoggedBatch batch) {
@@ -156,6 +159,7 @@ public final class NaiveState {
             case SetQuota set -> valid(set, this::set);
             case CreateTimeline create -> valid(create, valid -> change(valid, timelines::create));
             case DeleteTimeline delete -> valid(delete, valid -> change(valid, timelines::delete));
+            case Erase erase -> valid(erase, this::erase);
             case CreateToken create -> valid(create, tokens::create);
             case RevokeToken revoke -> valid(revoke, tokens::revoke);
             case ResolveTransaction resolve -> new Reply.Aborted();
@@ -198,6 +202,13 @@ public final class NaiveState {
     private <C extends SettingCommand> Reply valid(C command, Function<C, Reply> setting) {
         Reply broken = new RequestRules(limits).firstBroken(command);
         return broken == null ? setting.apply(command) : broken;
+    }
+
+    private Reply erase(Erase erase) {
+        if (replies.level() < FeatureLevel.ERASURE) {
+            return new Reply.Invalid("erase", "requires feature level 11");
+        }
+        return erasure.erase(erase, logMillis);
     }
 
     private Reply set(SetQuota set) {

@@ -21,6 +21,9 @@ import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.CreateToken;
+import io.statehouse.statemachine.command.Erase;
+import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
@@ -40,6 +43,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Logs that try everything: hostile names, repeated and reused ids, conditions that fail, limits passed, clocks that jump. */
@@ -83,6 +87,7 @@ public final class RandomLog {
     private TimelineId here = TimelineId.MAIN;
 
     private @Nullable Command waiting;
+    private boolean hasErasures;
 
     public RandomLog(Random random) {
         this(random, HOSTILE.getFirst());
@@ -94,6 +99,12 @@ public final class RandomLog {
         this.home = home;
         this.parts = new RandomParts(random, LIMITS);
         this.timelines = new RandomTimelines(random, home);
+    }
+
+    /** Adds erasures of values to the log. They change the past, which tests of rewinding and of the journal do not expect. */
+    public RandomLog withErasures() {
+        hasErasures = true;
+        return this;
     }
 
     public List<LoggedBatch> batches(int count, int commandsMax) {
@@ -135,7 +146,15 @@ public final class RandomLog {
     }
 
     public Command command() {
-        Command command = switch (random.nextInt(24)) {
+        Command command = switch (random.nextInt(hasErasures ? 26 : 24)) {
+            case 24, 25 ->
+                random.nextInt(3) == 0
+                        ? new RaiseFeatureLevel(FeatureLevel.LATEST)
+                        : new Erase(
+                                freshId(),
+                                erasureScope(hostile(4), false),
+                                random.nextInt(20) == 0 ? "" : "reason",
+                                "me");
             case 20, 21, 22, 23 -> parts.part();
             case 0, 1, 2 -> made.isEmpty() ? commit(freshId()) : anyMade();
             case 3 -> made.isEmpty() ? commit(freshId()) : commit(anyMade().txnId());
@@ -147,6 +166,25 @@ public final class RandomLog {
         };
         made.add(command);
         return command;
+    }
+
+    ErasureScope erasureScope(String namespace, boolean withNames) {
+        return new ErasureScope(
+                namespace,
+                Stream.generate(this::erasureTarget)
+                        .limit(1 + random.nextInt(3))
+                        .toList(),
+                withNames);
+    }
+
+    private ErasureTarget erasureTarget() {
+        return switch (random.nextInt(12)) {
+            case 0 -> ErasureTarget.namespace();
+            case 1, 2, 3 -> ErasureTarget.agent(hostile(6));
+            case 4, 5, 6, 7 -> ErasureTarget.prefix(hostile(6), random.nextBoolean() ? "a" : hostile(6));
+            case 8, 9 -> ErasureTarget.key(hostile(6), hostile(HOSTILE.size()));
+            default -> ErasureTarget.past(hostile(6), hostile(HOSTILE.size()));
+        };
     }
 
     private Command unasked() {

@@ -38,7 +38,7 @@ class TimelinePropertiesTest {
 
     /** Half of the logs have large values on their timelines. */
     private RandomLog log(int number) {
-        return number % 2 == 0 ? new RandomLog(random) : new RandomLog(random, RandomParts.NAMESPACE);
+        return number % 2 == 0 ? new RandomLog(random).withErasures() : new RandomLog(random, RandomParts.NAMESPACE);
     }
 
     @Test

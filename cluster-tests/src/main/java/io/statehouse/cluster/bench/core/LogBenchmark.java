@@ -1,17 +1,20 @@
 package io.statehouse.cluster.bench.core;
 
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.EventSeal;
 import io.statehouse.statemachine.journal.HashChain;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.storage.TreeStore;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -26,7 +29,8 @@ public class LogBenchmark {
     private static final int TRANSACTIONS = 64;
 
     private final TreeStore store = new TreeStore();
-    private final byte[] salt = HashChain.salt(new byte[Sha256.BYTES], new CommitTs(1));
+    private final EventSeal seal =
+            HashChain.seal(new byte[Sha256.BYTES], new CommitTs(1), FeatureLevel.LATEST, List.of());
     private final CommitHashes hashes = new CommitHashes(new byte[Sha256.BYTES], StateDigest.EMPTY);
     private byte[] entry = {};
     private @Nullable LoggedBatch batch;
@@ -64,13 +68,13 @@ public class LogBenchmark {
     @Benchmark
     public byte[] journalAppend() {
         try (var unit = new WriteUnit(store)) {
-            return Journal.append(Objects.requireNonNull(commit), salt, hashes, unit);
+            return Journal.append(Objects.requireNonNull(commit), seal, hashes, unit);
         }
     }
 
     /** Links of the chain over events. */
     @Benchmark
     public byte[] chain() {
-        return HashChain.next(hashes.chain(), event);
+        return HashChain.next(hashes.chain(), event, true);
     }
 }
