@@ -9,15 +9,19 @@ import { options } from "./vendor/preact.js";
 /** The component that is rendering. */
 let rendering = /** @type {any} */ (null);
 
-/** @type {Record<string, (node: any) => void>} */
+/**
+ * Preact's option hooks. Its published modules shorten `_render` to `__r` and `_component` to `__c`.
+ *
+ * @type {Record<string, (node: any) => void>}
+ */
 const STEPS = {
-    _render: node => {
-        rendering = node._component;
+    __r: node => {
+        rendering = node.__c;
     },
     diffed: () => {
         rendering = null;
     },
-    unmount: ({ _component: component }) => component?.read?.forEach((/** @type {Set<any>} */ subscribers) => subscribers.delete(component)),
+    unmount: ({ __c: component }) => component?.read?.forEach((/** @type {Set<any>} */ subscribers) => subscribers.delete(component)),
 };
 
 for (const [name, run] of Object.entries(STEPS)) {

@@ -74,7 +74,10 @@ final class DashboardFiles {
             "style.css",
             "time.js",
             "token.js",
-            "vendor/preact.js");
+            "vendor/hooks.module.js",
+            "vendor/htm.module.js",
+            "vendor/preact.js",
+            "vendor/preact.module.js");
 
     /** No resources of other origins, no inline code, no markup from strings, no framing. */
     static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
@@ -107,12 +110,23 @@ final class DashboardFiles {
 
     DashboardFiles() {
         Map<String, byte[]> contents = new LinkedHashMap<>();
-        NAMES.forEach(name -> contents.put(name, read(name)));
+        NAMES.forEach(name -> contents.put(name, content(name)));
         byte[] sum = Sha256.of(contents.values().toArray(new byte[0][]));
         String hash = HexFormat.of().formatHex(sum, 0, HASH_BYTES);
         contents.forEach((name, bytes) -> files.put(FILES + hash + "/" + name, File.of(name, FOR_GOOD, bytes)));
         String page = new String(read("index.html"), StandardCharsets.UTF_8).replace(HASH, hash);
         index = File.of("index.html", "no-cache", page.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a file as it is served. Preact's hooks import a package name, which would need an inline import map. */
+    static byte[] content(String name) {
+        byte[] file = read(name);
+        if (!name.equals("vendor/hooks.module.js")) {
+            return file;
+        }
+        return new String(file, StandardCharsets.UTF_8)
+                .replace("from\"preact\"", "from\"./preact.module.js\"")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] read(String name) {

@@ -47,7 +47,8 @@ class DashboardFilesTest {
     private static final int FIRST_VIEW_BYTES_MAX = 80 << 10;
 
     /** There for people and their tools. */
-    private static final Set<String> NOT_SERVED = Set.of("index.html", "package.json", "vendor/preact.d.ts");
+    private static final Set<String> NOT_SERVED =
+            Set.of("index.html", "package.json", "vendor/preact.d.ts", "vendor/preact.LICENSE", "vendor/htm.LICENSE");
 
     private static final Pattern IMPORT = Pattern.compile("(?:from |import )\"(\\.[^\"]+)\"");
     private static final Pattern LATE_IMPORT = Pattern.compile("import\\(\"(\\.[^\"]+)\"\\)");
@@ -83,7 +84,7 @@ class DashboardFilesTest {
     }
 
     private static String read(String name) throws Exception {
-        return Files.readString(directory().resolve(name));
+        return new String(DashboardFiles.content(name), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -167,6 +168,19 @@ class DashboardFilesTest {
         }
     }
 
+    @Test
+    void noModuleImportsAPackageName() throws Exception {
+        for (String name : DashboardFiles.NAMES) {
+            assertThat(read(name)).as(name).doesNotContainPattern("\\} ?from ?\"[^.]");
+        }
+    }
+
+    /** JSON can set {@code constructor} to null but not to undefined, so only the strict test keeps stored data from becoming markup. */
+    @Test
+    void preactDoesNotTakeJsonForAnElement() throws Exception {
+        assertThat(read("vendor/preact.module.js")).containsPattern("if\\(void 0!==\\w+\\.constructor\\)return null");
+    }
+
     private static Set<String> imports(String name, Pattern kind) throws Exception {
         return kind.matcher(read(name))
                 .results()
@@ -212,8 +226,13 @@ class DashboardFilesTest {
     @Test
     void nothingMakesMarkupOrCodeOfTextOrLeadsElsewhere() throws Exception {
         for (String name : DashboardFiles.NAMES) {
+            if (name.equals("vendor/preact.module.js")) {
+                // Preact sets innerHTML only for dangerouslySetInnerHTML, and Trusted Types would block that.
+                continue;
+            }
             assertThat(read(name))
                     .as(name)
+                    .doesNotContain("dangerouslySetInnerHTML")
                     .doesNotContainPattern(
                             "innerHTML\\s*=|outerHTML|insertAdjacentHTML|document\\.write|\\beval\\(|new Function")
                     .doesNotContainPattern("style=\"");
