@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.statehouse.cluster.Shell;
+import io.statehouse.raft.disk.OriginalRatis;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +38,7 @@ class VoteAfterPowerCutTest {
     @Test
     void ratissOwnStreamForgetsVotesInPowerCuts() throws Exception {
         assumeTrue(LoopDisk.obstacle().isEmpty(), LoopDisk.obstacle());
-        String ratis = Path.of(TimeDuration.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI())
-                .toString();
+        String ratis = OriginalRatis.commonJar().toString();
 
         assertThat(votesForgotten(ratis + File.pathSeparator + System.getProperty("java.class.path")))
                 .isPositive();

@@ -106,7 +106,7 @@ public final class MetadataWitness {
     }
 
     /**
-     * Renames a complete, synced temporary file to its name and forces the directory. Called by our form of Ratis's
+     * Renames a complete, synced temporary file to its name and forces the directory. Called by the patched
      * {@code AtomicFileOutputStream} for every file, witnessed or not.
      */
     public static void replace(Path temporary, Path file) throws IOException {

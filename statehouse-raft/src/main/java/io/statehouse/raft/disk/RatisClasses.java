@@ -9,62 +9,60 @@ import java.util.List;
 import java.util.Properties;
 import org.apache.ratis.util.VersionInfo;
 
-/**
- * Refuses to start when the classes of Ratis that statehouse-raft replaces are not replaced, or Ratis is of another release.
- */
+/** Refuses to start if an application has put its own Ratis ahead of the patched one in statehouse-raft. */
 final class RatisClasses {
-    /** The release that our classes were written for. Compare each with its original before this changes. */
+    /** The release that the patches in src/main/patches were written for. */
     static final String VERSION = "3.3.0";
 
-    static final List<String> REPLACED = List.of(
+    static final List<String> PATCHED = List.of(
             "org.apache.ratis.server.impl.FollowerState",
             "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel",
             "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog",
             "org.apache.ratis.server.storage.RaftStorageMetadataFileImpl",
             "org.apache.ratis.util.AtomicFileOutputStream",
-            "org.apache.ratis.util.PeerProxyMap",
-            "org.apache.ratis.util.PureJavaCrc32C");
+            "org.apache.ratis.util.PeerProxyMap");
+
+    private static final String REMEDY = "remove ratis-common and ratis-server from the class path";
 
     private RatisClasses() {}
 
     static void require() {
         requireVersion(version());
-        if (!REPLACED.stream().allMatch(RatisClasses::isReplaced)) {
+        if (!PATCHED.stream().allMatch(RatisClasses::isPatched)) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "one of " + REPLACED
-                            + " was loaded as Ratis has it, which can forget a vote or a commit, find a dead leader"
-                            + " late or lose a member that moved; put statehouse-raft before Ratis on the class path");
+                    "one of " + PATCHED + " was loaded without its patch, so this node could lose a vote or a commit; "
+                            + REMEDY);
         }
     }
 
-    private static boolean isReplaced(String name) {
+    private static boolean isPatched(String name) {
         try {
-            return ReplacesRatis.class.isAssignableFrom(Class.forName(name));
+            return PatchedRatisClass.class.isAssignableFrom(Class.forName(name));
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException("Ratis is not on the class path", e);
         }
     }
 
-    /** Ratis looks for its own version by a word in capitals, which it does not find where those of i have a dot, as in Turkish. */
+    /** Reads the file directly, because Ratis's own lookup fails in a Turkish locale. */
     private static String version() {
-        var told = new Properties();
+        var properties = new Properties();
         try (InputStream file = VersionInfo.class.getResourceAsStream("/ratis-version.properties")) {
             if (file != null) {
-                told.load(file);
+                properties.load(file);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return told.getProperty("version", "without a version");
+        return properties.getProperty("version", "without a version");
     }
 
     static void requireVersion(String found) {
         if (!found.equals(VERSION)) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "Ratis " + found + " is on the class path, and statehouse-raft replaces classes of Ratis " + VERSION
-                            + "; put ratis-server, ratis-grpc and ratis-common " + VERSION + " there");
+                    "Ratis " + found + " is on the class path, and statehouse-raft contains Ratis " + VERSION + "; "
+                            + REMEDY);
         }
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,13 +90,7 @@ class KilledProcessTest {
 
     @Test
     void aNodeWithRatissOwnStreamFirstOnItsClassPathIsRefused() throws Exception {
-        String ratis = Path.of(TimeDuration.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI())
-                .toString();
-        assertThat(ratis).contains("ratis-common");
+        String ratis = OriginalRatis.commonJar().toString();
 
         Process process = start(ratis + File.pathSeparator + System.getProperty("java.class.path"));
 
@@ -107,7 +100,7 @@ class KilledProcessTest {
         }
         assertThat(process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue()).isEqualTo(ExitCode.BAD_CONFIGURATION.number());
-        assertThat(lines).anyMatch(line -> line.contains("can forget a vote"));
+        assertThat(lines).anyMatch(line -> line.contains("without its patch"));
     }
 
     private Process start(String classPath) throws IOException {

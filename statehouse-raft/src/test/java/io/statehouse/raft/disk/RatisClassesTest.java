@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.StartRefusedException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,34 +33,46 @@ class RatisClassesTest {
     }
 
     @Test
-    void eachReplacedClassHasItsLicenseIsNamedInTheNoticeAndAskedForAtTheStart() throws IOException {
-        Path root = Path.of("").toAbsolutePath();
-        while (!Files.exists(root.resolve("NOTICE"))) {
-            root = Objects.requireNonNull(root.getParent(), "the project's root");
-        }
-        List<String> replaced = replaced(root.resolve("statehouse-raft/src/main/java"));
-
-        assertThat(RatisClasses.REPLACED).containsExactlyInAnyOrderElementsOf(replaced);
-        assertThat(Files.readAllLines(root.resolve("NOTICE")).stream()
-                        .filter(line -> line.startsWith("  org.apache.ratis."))
-                        .map(String::strip))
-                .containsExactlyInAnyOrderElementsOf(replaced);
-    }
-
-    /** Those that Ratis has too; others are only beside its own. */
-    private static List<String> replaced(Path sources) throws IOException {
-        List<String> replaced = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(sources.resolve("org/apache/ratis"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String name = sources.relativize(file).toString().replace(".java", "");
-                var found = RatisClassesTest.class.getClassLoader().getResources(name + ".class");
-                if (Collections.list(found).size() > 1) {
-                    assertThat(file).content().startsWith("/*\n * Licensed to the Apache Software Foundation (ASF)");
-                    replaced.add(name.replace('/', '.'));
-                }
+    void everyPatchedClassIsInTheNoticeAndCheckedAtStartup() throws IOException {
+        List<String> patched = new ArrayList<>();
+        try (Stream<Path> patches = Files.list(Path.of("src/main/patches"))) {
+            for (Path patch : patches.toList()) {
+                Files.readAllLines(patch).stream()
+                        .filter(line -> line.startsWith("+++ b/"))
+                        .map(line -> line.replaceAll("^\\S+ b/|\\.java$", "").replace('/', '.'))
+                        .forEach(patched::add);
             }
         }
-        return replaced;
+
+        assertThat(RatisClasses.PATCHED).containsExactlyInAnyOrderElementsOf(patched);
+        assertThat(Files.readAllLines(Path.of("../NOTICE")).stream()
+                        .filter(line -> line.startsWith("  org.apache.ratis."))
+                        .map(String::strip))
+                .containsExactlyInAnyOrderElementsOf(patched);
+    }
+
+    @Test
+    void aPatchThatDoesNotApplyFailsTheBuild(@TempDir Path work) throws Exception {
+        Path patches = Files.createDirectory(work.resolve("patches"));
+        Files.writeString(
+                patches.resolve("FollowerState.patch"),
+                Files.readString(Path.of("src/main/patches/FollowerState.patch"))
+                        .replace("-      runImpl();", "-      runOther();"));
+
+        Process build = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "src/build/java/PatchRatis.java",
+                        "sources",
+                        patches.toString(),
+                        OriginalRatis.jars().toString(),
+                        work.resolve("out").toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(build.waitFor()).isNotZero();
+        assertThat(output).contains("does not apply to org/apache/ratis/server/impl/FollowerState.java", "runOther");
     }
 
     @Test

@@ -66,7 +66,7 @@ class BufferedWriteChannelTest {
             write(channel, "cc");
             assertThat(asked).containsExactly(6L, 5L);
             assertThatThrownBy(() -> write(channel, "d".repeat(BUFFER_BYTES + 1)))
-                    .hasMessage("an entry has 9 bytes; the write buffer holds 8");
+                    .hasMessage("writeSize = 9 > writeBuffer.capacity() = 8");
             channel.flush();
         }
         assertThat(segment()).hasContent("aaaaaabbbcc");

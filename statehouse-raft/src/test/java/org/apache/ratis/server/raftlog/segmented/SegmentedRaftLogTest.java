@@ -76,6 +76,19 @@ class SegmentedRaftLogTest {
         assertThat(closing.get()).isTrue();
     }
 
+    @Test
+    void aRequestedRollHappensOnceAtTheNextAppend() throws IOException {
+        try (SegmentedRaftLog log = open(CompletableFuture.completedFuture(null))) {
+            append(log, 1, 0, 9).join();
+            log.rollSegmentAt(5);
+            append(log, 1, 10, 12).join();
+        }
+
+        assertThat(directory.resolve("current").toFile().list())
+                .filteredOn(name -> name.startsWith("log_"))
+                .containsExactlyInAnyOrder("log_0-9", "log_inprogress_10");
+    }
+
     private static CompletableFuture<Void> append(RaftLog log, long term, long first, long last) {
         return JavaUtils.allOf(log.append(LongStream.rangeClosed(first, last)
                 .mapToObj(index -> LogEntryProto.newBuilder()

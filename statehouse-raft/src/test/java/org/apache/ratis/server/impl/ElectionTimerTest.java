@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
-class FollowerStateTest {
+class ElectionTimerTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
@@ -24,10 +24,10 @@ class FollowerStateTest {
         try (var cluster = LocalCluster.start(directory, 1)) {
             cluster.commit(LogCommands.put("t1", "k", "1"));
             var server = (RaftServerImpl) cluster.log("n1").running().division();
-            var follower = new FollowerState(server, "a test");
+            var timer = new ElectionTimer(new FollowerState(server, "a test"), server, () -> true);
             TimeDuration turn = server.properties().minRpcTimeout();
             TimeDuration lastTurn = server.properties().maxRpcTimeout();
-            await("all is applied").atMost(SOON).until(() -> follower.silenceToStand(turn), turn::equals);
+            await("all is applied").atMost(SOON).until(() -> timer.requiredSilence(turn), turn::equals);
 
             // From now on entries are committed and not applied.
             server.getStateMachine().pause();
@@ -35,7 +35,7 @@ class FollowerStateTest {
 
             await("a longer wait")
                     .atMost(SOON)
-                    .until(() -> follower.silenceToStand(turn).compareTo(lastTurn) > 0);
+                    .until(() -> timer.requiredSilence(turn).compareTo(lastTurn) > 0);
         }
     }
 }
