@@ -46,11 +46,11 @@ import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.LogRetention;
+import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.server.RatisLog;
 import io.statehouse.raft.server.SoloLog;
 import io.statehouse.raft.settings.RaftOptions;
-import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.TreeStore;
@@ -190,7 +190,7 @@ public final class StatehouseNode implements AutoCloseable {
         NodeSecurity.Tokens tokens = config.security().tokens();
         return tokens == null
                 ? AccessPolicy.OPEN
-                : new TokenPolicy(log, tokens.bootstrap(), Clock.systemUTC(), config.audit());
+                : new TokenPolicy(log, tokens.bootstrap(), tokens.owner(), Clock.systemUTC(), config.audit());
     }
 
     private static Services.Past past(StateService state, StateService.Node core, NodeLimits limits) {
@@ -244,7 +244,7 @@ public final class StatehouseNode implements AutoCloseable {
                 options.flushInterval(),
                 options.limits(),
                 options.retention(),
-                MemberTls.of(config.security().raft()),
+                config.security().memberTls(),
                 config.featureLevelMax());
     }
 
@@ -300,7 +300,17 @@ public final class StatehouseNode implements AutoCloseable {
 
     /** Whether it can serve all that its release knows. */
     public boolean isReady() {
-        return health.whyNotReady() == null && log.query(StateMachine::featureLevel) >= config.featureLevelMax();
+        return health.notReady() == null && hasAllFeatures();
+    }
+
+    /** Like {@link #isReady}, but also true with a nearly full disk, where reads and deletes still work. */
+    boolean isServing() {
+        NotReady obstacle = health.notReady();
+        return (obstacle == null || obstacle.reason() == NotReady.Reason.DISK_FULL) && hasAllFeatures();
+    }
+
+    private boolean hasAllFeatures() {
+        return log.query(StateMachine::featureLevel) >= config.featureLevelMax();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.statehouse.node.caller;
 
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Role;
@@ -96,6 +97,11 @@ public interface AccessPolicy {
     /** Whether callers must show a token. */
     default boolean asksForTokens() {
         return false;
+    }
+
+    /** Returns the token that authenticated the caller, or null if there is none or it was revoked. */
+    default @Nullable AccessToken tokenOf(Authority authority) {
+        return null;
     }
 
     /** Where a caller has a role; {@code *} = in all namespaces. */

@@ -103,12 +103,15 @@ public record NodeConfig(
     }
 
     public static NodeConfig from(Settings settings) {
+        return from(settings, NodeSecurity.from(settings));
+    }
+
+    static NodeConfig from(Settings settings, NodeSecurity security) {
         List<Member> members = members(settings);
         Member self = self(settings, members);
         boolean isAsCalled = !members.isEmpty() && settings.isDefault(Setting.ADDR);
         HostPort api = isAsCalled ? HostPort.parse(self.apiAddress()) : Addresses.of(settings, Setting.ADDR);
         HostPort http = Addresses.of(settings, Setting.HTTP_ADDR);
-        NodeSecurity security = NodeSecurity.from(settings);
         boolean isInMemory = settings.isOn(Setting.USE_MEMORY);
         if (!settings.isOn(Setting.INSECURE)) {
             security.requireApiTls(Setting.ADDR, api);

@@ -1,6 +1,7 @@
 package io.statehouse.node.config;
 
 import io.statehouse.proto.address.HostPort;
+import io.statehouse.raft.tls.MemberTls;
 import io.statehouse.raft.tls.TlsFiles;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -29,8 +30,9 @@ public record NodeSecurity(
      * Callers must present a token.
      *
      * @param bootstrap a secret that may make and revoke tokens; empty = there is none
+     * @param owner the admin token of a node in local mode, which is not stored in the cluster; empty = there is none
      */
-    public record Tokens(String bootstrap) {
+    public record Tokens(String bootstrap, String owner) {
         /** Never the secret. */
         @Override
         public String toString() {
@@ -54,6 +56,16 @@ public record NodeSecurity(
         return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings));
     }
 
+    /** Returns the security of a single node that serves the holder of one token. */
+    static NodeSecurity ofOwner(String token) {
+        return new NodeSecurity(null, false, null, new Tokens("", token));
+    }
+
+    /** Returns who may call the Raft port. A node with an owner has no peers, so nobody may. */
+    public MemberTls memberTls() {
+        return tokens != null && !tokens.owner().isEmpty() ? MemberTls.CLOSED : MemberTls.of(raft);
+    }
+
     private static @Nullable Tokens tokens(Settings settings) {
         String bootstrap = settings.text(Setting.AUTH_BOOTSTRAP);
         if (!settings.isOn(Setting.AUTH)) {
@@ -67,7 +79,7 @@ public record NodeSecurity(
             throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " has fewer than "
                     + BOOTSTRAP_CHARACTERS_MIN + " characters; make one with: openssl rand -hex 32");
         }
-        return new Tokens(bootstrap);
+        return new Tokens(bootstrap, "");
     }
 
     /** Told and not refused: a node that has run with such a secret must start, and other tokens work. */

@@ -34,10 +34,12 @@ import org.jspecify.annotations.Nullable;
 public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
     private static final String BOOTSTRAP_CALLS = "statehouse.v1.AccessService/";
+    private static final String OWNER = "local";
     private static final String NO_SECRET = "";
 
     private final ReplicatedLog log;
     private final String bootstrapSha256;
+    private final AccessToken owner;
     private final InstantSource clock;
     private final @Nullable AuditPlace place;
     private final AuditLog audit = new AuditLog();
@@ -47,14 +49,18 @@ public final class TokenPolicy implements AccessPolicy {
      * With the tokens of a log.
      *
      * @param bootstrap a secret that may make and revoke tokens; empty = there is none
+     * @param ownerSecret the admin token of a node in local mode; empty = there is none
      * @param clock dates the audit
      * @param place where the audit is kept; null = in the log of the process alone
      */
-    public TokenPolicy(ReplicatedLog log, String bootstrap, InstantSource clock, @Nullable AuditPlace place) {
+    public TokenPolicy(
+            ReplicatedLog log, String bootstrap, String ownerSecret, InstantSource clock, @Nullable AuditPlace place) {
         this.log = log;
         this.clock = clock;
         this.place = place;
         this.bootstrapSha256 = bootstrap.isEmpty() ? NO_SECRET : TokenText.sha256(bootstrap);
+        String ownerSha256 = ownerSecret.isEmpty() ? NO_SECRET : TokenText.sha256(ownerSecret);
+        this.owner = new AccessToken(OWNER, ownerSha256, List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE)), OWNER, 0, 0);
     }
 
     @Override
@@ -89,6 +95,9 @@ public final class TokenPolicy implements AccessPolicy {
         TokenText shown = TokenText.parse(arrival.authorization());
         if (shown == null) {
             return null;
+        }
+        if (shown.name().isEmpty() && isSame(owner.secretSha256(), shown.secretSha256())) {
+            return new Authority(OWNER, shown.secretSha256(), shown.text(), arrival);
         }
         if (shown.name().isEmpty()) {
             return isSame(bootstrapSha256, shown.secretSha256())
@@ -188,10 +197,18 @@ public final class TokenPolicy implements AccessPolicy {
         if (authority.name().equals(BOOTSTRAP)) {
             return List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE));
         }
-        AccessToken token = log.query(machine -> Optional.ofNullable(machine.token(authority.name())))
+        AccessToken token = tokenOf(authority);
+        return token != null && isInForce(token) ? token.grants() : List.of();
+    }
+
+    @Override
+    public @Nullable AccessToken tokenOf(Authority authority) {
+        if (authority.name().equals(OWNER) && isSame(owner.secretSha256(), authority.secretSha256())) {
+            return owner;
+        }
+        // Another token may have taken the name since.
+        return log.query(machine -> Optional.ofNullable(machine.token(authority.name())))
+                .filter(token -> isSame(token.secretSha256(), authority.secretSha256()))
                 .orElse(null);
-        return token != null && isSame(token.secretSha256(), authority.secretSha256()) && isInForce(token)
-                ? token.grants()
-                : List.of();
     }
 }

@@ -21,14 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberTls {
     /** Without TLS: for members in a private network. */
-    public static final MemberTls NONE = new MemberTls(null);
+    public static final MemberTls NONE = new MemberTls(null, false);
+
+    /** Refuses every call: for the only member of a cluster, whose Raft port would otherwise bypass the API's tokens. */
+    public static final MemberTls CLOSED = new MemberTls(null, true);
 
     private static final String PROTOCOL = "TLSv1.3";
 
     private final @Nullable LiveCertificates certificates;
+    private final boolean isClosed;
 
-    private MemberTls(@Nullable LiveCertificates certificates) {
+    private MemberTls(@Nullable LiveCertificates certificates, boolean isClosed) {
         this.certificates = certificates;
+        this.isClosed = isClosed;
     }
 
     /**
@@ -37,7 +42,7 @@ public final class MemberTls {
      * @throws io.statehouse.raft.StartRefusedException when they cannot be used
      */
     public static MemberTls of(@Nullable TlsFiles files) {
-        return files == null ? NONE : new MemberTls(LiveCertificates.of(files));
+        return files == null ? NONE : new MemberTls(LiveCertificates.of(files), false);
     }
 
     /**
@@ -61,7 +66,7 @@ public final class MemberTls {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         LiveCertificates shown = certificates;
         return shown == null
-                ? builder
+                ? guard(builder)
                 : guard(builder.sslContext(context(SslContextBuilder.forServer(shown.keyManager())
                         .trustManager(shown.trustManager())
                         .clientAuth(ClientAuth.REQUIRE))));
@@ -79,7 +84,8 @@ public final class MemberTls {
 
     /** Has a server ask every caller which node it is; to be called last, since what is added last is asked first. */
     public NettyServerBuilder guard(NettyServerBuilder builder) {
-        return certificates == null ? builder : builder.intercept(new NodeCheck());
+        // Without TLS no caller has a certificate, so the check refuses all of them.
+        return certificates == null && !isClosed ? builder : builder.intercept(new NodeCheck());
     }
 
     /** Has Ratis do the same. */

@@ -9,7 +9,6 @@ import io.statehouse.proto.v1.GetCallerRequest;
 import io.statehouse.proto.v1.GetCallerResponse;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.AccessToken;
-import java.util.Optional;
 
 /** Tells callers who they are. */
 record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) implements CallerServiceGrpc.AsyncService {
@@ -22,12 +21,10 @@ record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) imple
         GetCallerResponse.Builder response = GetCallerResponse.newBuilder()
                 .setAsksForTokens(policy.asksForTokens())
                 .setLogTimeMs(log.logTime().millis());
-        Optional<AccessToken> token = policy.asksForTokens()
-                ? log.query(machine -> Optional.ofNullable(machine.token(authority.name())))
-                : Optional.empty();
-        // Another token may have got the name since.
-        token.filter(found -> found.secretSha256().equals(authority.secretSha256()))
-                .ifPresent(own -> response.setToken(AccessEndpoint.info(own)));
+        AccessToken token = policy.tokenOf(authority);
+        if (token != null) {
+            response.setToken(AccessEndpoint.info(token));
+        }
         return response.build();
     }
 }
