@@ -5,6 +5,13 @@ import { signal } from "./signal.js";
 const KEY = `statehouse.token:${new URL("../../", import.meta.url).pathname}`;
 const TAB_REPLY_MS = 120;
 
+/** The link to a local node's dashboard has the token in its fragment. It is removed from the address bar at once. */
+const linked = /^#token=(\w+)$/.exec(location.hash)?.[1];
+if (linked && location.hostname === "127.0.0.1") {
+    sessionStorage.setItem(KEY, linked);
+    history.replaceState(null, "", location.pathname + location.search);
+}
+
 /** Empty if the caller has none. */
 export const token = signal(sessionStorage.getItem(KEY) ?? "");
 
