@@ -247,7 +247,7 @@ copy_manual() {
   local page
   cp -R "$STATEHOUSE_ROOT/docs" "$1/"
   for page in "$STATEHOUSE_ROOT"/docs/*.md; do
-    sed -E -e 's#/scripts/(statehoused|statehousectl|cluster|certs|quickstart|warm)#/bin/\1#g' \
+    sed -E -e 's#/scripts/(statehoused|statehousectl|cluster|certs|demo|quickstart|warm)#/bin/\1#g' \
       -e 's#dist/client\.args#lib/client.args#g' -e 's#PWD/scripts:#PWD/bin:#' -e '/^[$] \.\/scripts\/build$/d' \
       -e 's,\[([^]]*)\]\(\.\./([^)#]*)[^)]*\),\1 (`\2` in the sources),g' "$page" >"$1/docs/${page##*/}"
   done
@@ -289,21 +289,42 @@ require_base_archive() {
   fi
 }
 
+# Prints the path of this installation's AOT cache in the user's cache directory. Fails if it has no use for one: a checkout and
+# a warmed installation have their own archive, and Java before 25 cannot create it in one step.
+user_startup_cache() {
+  local directory="${XDG_CACHE_HOME:-}" runtime="$STATEHOUSE_ROOT/runtime" major key
+  if is_clone || ! major="$(java_major "$runtime")" || [ "$major" -lt 25 ] ||
+    [ -f "$STATEHOUSE_ROOT/run/statehoused-java$major.archive" ]; then return 1; fi
+  if [ -z "$directory" ]; then
+    [ -n "${HOME:-}" ] || return 1
+    if [ "$(uname -s)" = Darwin ]; then directory="$HOME/Library/Caches"; else directory="$HOME/.cache"; fi
+  fi
+  # The JVM accepts a cache only for the jars that it was made from.
+  key="$(LC_ALL=C TZ=UTC ls -gno "$STATEHOUSE_ROOT"/lib/*.jar "$runtime/lib/modules" | awk '{ $1 = $2 = ""; print }' | cksum)"
+  printf '%s/statehouse/statehoused-%s.aot\n' "$directory" "${key%% *}"
+}
+
 # run_java NAME MAIN-CLASS ARGUMENT…: becomes the program. The jars travel in the environment, so that process lists stay
 # readable; the symbolic link gives the process its name where the system names it after the file.
 run_java() {
-  local name="$1" java_home java link_dir archive flags=() flag mask
+  local name="$1" process="$1" java_home java link_dir archive flags=() flag mask
   shift
   java_home="$(runtime_home)"
   java="$java_home/bin/java"
-  if [ "$(uname -s)" = Linux ]; then
+  if [ -n "${STATEHOUSE_ARCHIVE:-}" ]; then
+    # A training run is not to be mistaken for a node.
+    process=statehouse-warm
+  elif [ -x "$java_home/bin/$name" ]; then
+    # Wheels and npm packages cannot contain links, so they have a copy of the launcher.
+    java="$java_home/bin/$name"
+  elif [ "$(uname -s)" = Linux ]; then
     link_dir="$(distribution)/run"
     if [ ! "$link_dir/$name" -ef "$java" ] && mkdir -p "$link_dir" 2>/dev/null; then
       ln -s "$java" "$link_dir/.$name.$$" 2>/dev/null && mv -f "$link_dir/.$name.$$" "$link_dir/$name" 2>/dev/null || true
     fi
     if [ "$link_dir/$name" -ef "$java" ]; then java="$link_dir/$name"; fi
   fi
-  archive="$(startup_archive "$name" "$java_home")"
+  archive="${startup_cache:-$(startup_archive "$name" "$java_home")}"
   if [ -n "${STATEHOUSE_ARCHIVE:-}" ]; then
     while IFS= read -r flag; do flags+=("$flag"); done < <(archive_flags make "$STATEHOUSE_ARCHIVE" "$java_home")
   elif [ -f "$archive" ] && [ -z "$(find "$(distribution)/lib" -name '*.jar' -newer "$archive" -print | sed -n 1p)" ]; then
@@ -317,7 +338,7 @@ run_java() {
     mask="$(unquoted STATEHOUSE_UMASK)"
     umask "${mask:-077}"
   fi
-  exec -a "$name" "$java" ${flags[@]+"${flags[@]}"} "$@"
+  exec -a "$process" "$java" ${flags[@]+"${flags[@]}"} "$@"
 }
 
 # sources_are_older_than STAMP: whether nothing that a build reads has changed since the file was made.

@@ -6,22 +6,15 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
-import io.statehouse.node.error.Refusals;
-import io.statehouse.proto.address.HostPort;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
 import io.statehouse.raft.HostNames;
-import io.statehouse.raft.Listening;
 import io.statehouse.raft.StartRefusedException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -32,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** The process statehoused: reads its configuration, runs one node until it is told to stop, and ends with a code that says why. */
 public final class NodeMain {
@@ -57,6 +49,7 @@ public final class NodeMain {
 
     public static void main(String[] arguments) {
         HostNames.resolveAgainSoon();
+        exitWithStdinIfAsked();
         NodeMain main = new NodeMain(System.out, System.err);
         ExitCode code = main.runInProcess(arguments);
         if (code != ExitCode.OK) {
@@ -83,8 +76,14 @@ public final class NodeMain {
     ExitCode run(String[] arguments, Map<String, String> environment) {
         BuildInfo build = BuildInfo.read();
         try {
+            // The command of the clients' launchers. It is not for people, and skips the parser to start sooner.
+            if (arguments.length == 2 && arguments[0].equals("local") && arguments[1].startsWith("/")) {
+                return runLocally(() -> new LocalMode(environment, build).serveOnDemand(Path.of(arguments[1])));
+            }
             return switch (new Flags("statehoused " + build.version()).parse(arguments, environment)) {
                 case Flags.Wish.Say say -> print(say.text());
+                case Flags.Wish.Dev dev ->
+                    runLocally(() -> new LocalMode(environment, build).serveInForeground(dev, out));
                 case Flags.Wish.PrintConfig config -> printConfig(config.settings());
                 case Flags.Wish.Offline offline -> workOffline(offline.wish());
                 case Flags.Wish.Run run -> awaitStop(run.settings(), configured(run.settings(), build));
@@ -132,7 +131,7 @@ public final class NodeMain {
     }
 
     private ExitCode workOffline(OfflineCommand wish) {
-        startLogging(NodeConfig.LogFormat.TEXT);
+        NodeLogging.start(NodeConfig.LogFormat.TEXT);
         try {
             return written(new OfflineWork(out).run(wish));
         } catch (StartRefusedException e) {
@@ -169,7 +168,8 @@ public final class NodeMain {
     }
 
     private static ExitCode serve(NodeConfig config, BuildInfo build) {
-        Logger log = startLogging(config.logFormat());
+        NodeLogging.start(config.logFormat());
+        Logger log = LoggerFactory.getLogger(NodeMain.class);
         trustNetworkBuffers();
         log.info(
                 "statehoused starts version={} git_sha={} node={}",
@@ -181,70 +181,51 @@ public final class NodeMain {
             node.start();
             awaitSignal(node);
             return ExitCode.OK;
-        } catch (StartRefusedException e) {
-            return refuse(log, e.exitCode(), String.valueOf(e.getMessage()), e);
         } catch (Exception e) {
-            if (isCausedBy(e, BindException.class) || isCausedBy(e, UnresolvedAddressException.class)) {
-                return refuse(log, ExitCode.ALREADY_RUNNING, whyNotBound(config, e), e);
+            StartRefusedException refusal = StartFailure.explain(config, e);
+            if (refusal == null) {
+                ExitCode code = ExitCode.STORAGE_FAILED;
+                log.error("cannot start exit={} code={}", code, code.number(), e);
+                return code;
             }
-            ExitCode code = ExitCode.STORAGE_FAILED;
-            if (isCausedBy(e, IOException.class)) {
-                return refuse(log, code, Refusals.line(e), e);
-            }
-            log.error("cannot start exit={} code={}", code, code.number(), e);
+            ExitCode code = refusal.exitCode();
+            log.error("cannot start: {} exit={} code={}", refusal.getMessage(), code, code.number());
+            log.debug("stack trace of the failed start", e);
             return code;
         }
     }
 
-    /** One line: what an operator can mend is not in a stack trace. */
-    private static ExitCode refuse(Logger log, ExitCode code, String why, Exception failure) {
-        log.error("cannot start: {} exit={} code={}", why, code, code.number());
-        log.debug("stack trace of the failed start", failure);
-        return code;
-    }
-
-    private static String whyNotBound(NodeConfig config, Exception failure) {
-        for (HostPort address : List.of(config.apiAddress(), config.httpAddress())) {
-            @Nullable InetAddress resolved = address.resolve().getAddress();
-            if (resolved == null) {
-                return "the host name of " + address + " does not resolve";
-            }
-            if (!isOfThisMachine(resolved)) {
-                return address
-                        + " is no address of this machine; STATEHOUSE_ADDR is where a node listens, and the nodes"
-                        + " that clients call are named by STATEHOUSE_ADDRESS";
-            }
-        }
-        String cause = Refusals.line(failure);
-        if (cause.contains("Permission denied")) {
-            return failure.getMessage() + ", " + Listening.NO_PERMISSION;
-        }
-        return cause.contains("already in use") ? failure.getMessage() + ", it is in use" : cause;
-    }
-
-    /** Only an answer to why an address could not be used, for some systems lend addresses. */
-    private static boolean isOfThisMachine(InetAddress address) {
+    private ExitCode runLocally(LocalRun run) {
+        trustNetworkBuffers();
         try {
-            return address.isAnyLocalAddress()
-                    || address.isLoopbackAddress()
-                    || NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException e) {
-            return true;
+            run.untilStopped();
+        } catch (StartRefusedException e) {
+            complain(e.getMessage());
+            return e.exitCode();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        // The shutdown hook stops the node.
+        System.exit(ExitCode.OK.number());
+        return ExitCode.OK;
     }
 
-    /** The format must be known before the first logger is made. */
-    private static Logger startLogging(NodeConfig.LogFormat format) {
-        String file = switch (format) {
-            case TEXT -> "io/statehouse/node/logback-text.xml";
-            case JSON -> "io/statehouse/node/logback-json.xml";
-        };
-        if (System.getProperty("logback.configurationFile") == null) {
-            System.setProperty("logback.configurationFile", file);
+    private interface LocalRun {
+        void untilStopped() throws InterruptedException;
+    }
+
+    /** The test fixtures hold the other end of stdin, so that a killed test run leaves no node behind. */
+    private static void exitWithStdinIfAsked() {
+        if (Boolean.getBoolean("statehouse.exitWithStdin")) {
+            Thread.ofPlatform().name("statehouse-stdin").daemon().start(() -> {
+                try {
+                    System.in.transferTo(OutputStream.nullOutputStream());
+                } catch (IOException e) {
+                    // A broken pipe means the same as its end.
+                }
+                Halt.ofRefusedStart(ExitCode.OK);
+            });
         }
-        SLF4JBridgeHandler.removeHandlersForRootLogger();
-        SLF4JBridgeHandler.install();
-        return LoggerFactory.getLogger(NodeMain.class);
     }
 
     /** Netty, and Ratis's copy of it, take the stack of one buffer in 128 to tell where one was lost; this node holds none of them. */
@@ -268,14 +249,5 @@ public final class NodeMain {
                     }
                 }));
         stopped.await();
-    }
-
-    private static boolean isCausedBy(Throwable failure, Class<? extends Exception> kind) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (kind.isInstance(cause)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -36,6 +36,7 @@ final class ForbiddenCalls extends ArchCondition<JavaClass> {
     /** Where clocks and generators are made and handed down; IdentityCheck draws the one id that names a new cluster. */
     static final List<String> ROOTS = List.of(
             "io.statehouse.node.NodeMain",
+            "io.statehouse.node.LocalMode",
             // The entry point of the offline commands, which resolves a time such as "1h ago".
             "io.statehouse.node.config.OfflineFlags",
             "io.statehouse.node.StatehouseNode",

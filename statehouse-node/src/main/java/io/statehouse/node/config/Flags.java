@@ -11,14 +11,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of statehoused: a flag for each {@link Setting}, {@code config print}, and the work of {@link OfflineFlags}. */
+/** The command line of statehoused: a flag for each {@link Setting}, {@code dev}, {@code config print}, and the work of {@link OfflineFlags}. */
 public final class Flags {
     private static final String NAME = "statehoused";
     private static final String CONFIG = "--config";
     private static final String CONFIG_ENV = "STATEHOUSE_CONFIG";
+    private static final String DEV = "dev";
+    private static final String DEMO = "--demo";
+
+    private static final List<Setting> ADDRESSES = List.of(Setting.ADDR, Setting.HTTP_ADDR, Setting.RAFT_ADDR);
 
     private static final List<Setting> ALL = List.of(Setting.values());
 
@@ -45,9 +50,36 @@ public final class Flags {
                 .description("Prints every setting and where it comes from.")
                 .abbreviateSynopsis(true);
         main.addSubcommand("config", config.addSubcommand("print", print));
+        main.addSubcommand(DEV, dev());
         OfflineFlags.addTo(main, () -> withSettings(CommandSpec.create(), PLACE));
         commandLine = new CommandLine(main);
         commandLine.registerConverter(Path.class, text -> TypedPath.of(Quotes.without(text)));
+    }
+
+    private static CommandSpec dev() {
+        CommandSpec dev = withHelp(CommandSpec.create());
+        dev.usageMessage()
+                .description(
+                        "Runs one durable node for development, on loopback and without tokens, until Ctrl-C.",
+                        "Initializes an empty directory. Limits can be set in the environment.");
+        dev.addPositional(PositionalParamSpec.builder()
+                .index("0")
+                .arity("0..1")
+                .type(Path.class)
+                .paramLabel("DIR")
+                .description("The data directory. Default: ./state.")
+                .build());
+        dev.addOption(OptionSpec.builder(DEMO)
+                .description("Runs the example agents first, so that the dashboard has data.")
+                .build());
+        for (Setting address : ADDRESSES) {
+            dev.addOption(OptionSpec.builder(address.flag())
+                    .type(String.class)
+                    .paramLabel("HOST:PORT")
+                    .description(address.meaning() + " Default: " + address.fallback() + ".")
+                    .build());
+        }
+        return dev;
     }
 
     private static CommandSpec withHelp(CommandSpec spec) {
@@ -81,6 +113,9 @@ public final class Flags {
     public sealed interface Wish {
         record Run(Settings settings) implements Wish {}
 
+        /** {@code statehoused dev}, with the addresses that were given as flags. */
+        record Dev(Path directory, Map<Setting, String> addresses, boolean loadsDemo) implements Wish {}
+
         record PrintConfig(Settings settings) implements Wish {}
 
         /** Work on a data directory that no node uses. */
@@ -107,12 +142,27 @@ public final class Flags {
         if (isHelpWanted || deepest.commandSpec().name().equals("config")) {
             return new Wish.Say(deepest.commandSpec().commandLine().getUsageMessage());
         }
+        if (deepest.commandSpec().name().equals(DEV)) {
+            return devWish(result, deepest);
+        }
         Settings settings = Settings.resolve(flags(commands), environment, file(commands, environment));
         return switch (deepest.commandSpec().name()) {
             case NAME -> new Wish.Run(settings);
             case "print" -> new Wish.PrintConfig(settings);
             default -> new Wish.Offline(OfflineFlags.wish(deepest, settings));
         };
+    }
+
+    private static Wish devWish(ParseResult program, ParseResult dev) {
+        if (!program.matchedOptions().isEmpty()) {
+            throw new ConfigException(program.matchedOptions().getFirst().longestName()
+                    + " cannot precede dev; statehoused dev --help lists its flags");
+        }
+        Path directory = dev.matchedPositionalValue(0, Path.of("state"));
+        if (directory.toString().isEmpty()) {
+            throw new ConfigException("DIR is blank; name a directory, such as ./state");
+        }
+        return new Wish.Dev(directory.toAbsolutePath().normalize(), flags(List.of(dev)), dev.hasMatchedOption(DEMO));
     }
 
     /** The program and the commands named behind it. Each may have flags; of one that is there twice the last counts. */

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * server is closed, {@link #close} last. Ratis is always started with {@code RECOVER}: its directory was made here.
  */
 public final class DiskGuard implements AutoCloseable {
+    /** The subdirectory with the files of local mode, none of which is data. */
+    public static final String LOCAL = "local";
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     static final String MARKS = "marks";
@@ -126,6 +129,16 @@ public final class DiskGuard implements AutoCloseable {
     /** What makes a data directory one in use; nothing where a node would call it empty. */
     public static List<String> namesInUse(Path dataDirectory) throws IOException {
         return Files.exists(dataDirectory) ? IdentityCheck.namesInUse(dataDirectory) : List.of();
+    }
+
+    /** Returns whether a node has initialized the directory. */
+    public static boolean hasIdentity(Path dataDirectory) {
+        return Files.exists(dataDirectory.resolve(IdentityCheck.FILE));
+    }
+
+    /** Creates a data directory and its parents durably, for their owner only. */
+    public static void createDirectories(Path dataDirectory) throws IOException {
+        DurableFile.createDirectories(dataDirectory);
     }
 
     /**

@@ -22,8 +22,8 @@ final class IdentityCheck {
                     + " let it in: statehousectl cluster replace NODE. A cluster of one member is restored from a backup.";
 
     /** A new, unused file system already has lost+found. */
-    private static final Set<String> MEANS_NOTHING =
-            Set.of(DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, "lost+found");
+    private static final Set<String> MEANS_NOTHING = Set.of(
+            DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL, "lost+found");
 
     private final Path directory;
     private final String nodeId;

@@ -1,0 +1,62 @@
+package io.statehouse.node.config;
+
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The configuration of a single node in local mode: {@code statehoused dev}, and the clients' {@code local()}. */
+public final class LocalSettings {
+    /** These are ignored in the environment, where they are meant for a cluster or its clients. */
+    private static final Set<Setting> FIXED = EnumSet.of(
+            Setting.NODE_ID,
+            Setting.MEMBERS,
+            Setting.INIT,
+            Setting.JOIN,
+            Setting.DATA_DIR,
+            Setting.USE_MEMORY,
+            Setting.ADDR,
+            Setting.HTTP_ADDR,
+            Setting.RAFT_ADDR,
+            Setting.ADVERTISED_ADDRS,
+            Setting.INSECURE,
+            Setting.TLS_CERT,
+            Setting.TLS_KEY,
+            Setting.TLS_CA,
+            Setting.TLS_CLIENT_AUTH,
+            Setting.RAFT_TLS_CERT,
+            Setting.RAFT_TLS_KEY,
+            Setting.RAFT_TLS_CA,
+            Setting.AUTH,
+            Setting.AUTH_BOOTSTRAP,
+            Setting.ELECTION_TIMEOUT_MIN_MS,
+            Setting.SHUTDOWN_GRACE_MS);
+
+    private LocalSettings() {}
+
+    /**
+     * Returns the configuration. Limits and similar settings come from the environment.
+     *
+     * @param addresses the addresses that differ from the defaults
+     * @param ownerToken the token that callers need; empty if they need none
+     */
+    public static NodeConfig of(
+            Path directory, Map<Setting, String> addresses, Map<String, String> environment, String ownerToken) {
+        Map<String, String> tuning = new HashMap<>(environment);
+        FIXED.forEach(setting -> tuning.keySet().removeAll(setting.envs()));
+        Map<Setting, String> flags = new EnumMap<>(Setting.class);
+        flags.putAll(addresses);
+        flags.put(Setting.DATA_DIR, directory.toString());
+        flags.put(Setting.INIT, "true");
+        flags.put(Setting.AUTH, Boolean.toString(!ownerToken.isEmpty()));
+        // The only voter has no reason to wait before it elects itself.
+        flags.put(Setting.ELECTION_TIMEOUT_MIN_MS, "100ms");
+        flags.put(Setting.SHUTDOWN_GRACE_MS, "2s");
+        Settings settings = Settings.resolve(flags, tuning, null);
+        return ownerToken.isEmpty()
+                ? NodeConfig.from(settings)
+                : NodeConfig.from(settings, NodeSecurity.ofOwner(ownerToken));
+    }
+}
