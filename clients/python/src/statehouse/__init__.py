@@ -1,6 +1,7 @@
 """Python client for Statehouse, a replicated, transactional, versioned state store for AI agents.
 
-`Client` and `AsyncClient` provide the full API. `Statehouse` is compatible with the earlier `statehouse` package.
+`Client` and `AsyncClient` provide the full API, and `local` returns a client with its own node.
+`Statehouse` is compatible with the earlier `statehouse` package.
 """
 
 from importlib import metadata as _metadata
@@ -18,6 +19,7 @@ else:
 
 from ._data import data_bytes, data_url
 from ._ids import new_id
+from ._local import LocalClient, local
 from .aio import AsyncClient, AsyncClientTransaction, AsyncStatehouse, AsyncTransaction, AsyncWatch
 from .changes import (
     Add,
@@ -45,6 +47,7 @@ from .exceptions import (
     FuturePoint,
     InvalidRequest,
     LimitExceeded,
+    LocalNodeError,
     NotApplicable,
     NotFound,
     NotFoundError,
@@ -133,6 +136,8 @@ __all__ = [
     "KeyVersion",
     "Lease",
     "LimitExceeded",
+    "LocalClient",
+    "LocalNodeError",
     "Member",
     "MergePatch",
     "NotApplicable",
@@ -176,5 +181,6 @@ __all__ = [
     "data_bytes",
     "data_url",
     "item_key",
+    "local",
     "new_id",
 ]

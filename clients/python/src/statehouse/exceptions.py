@@ -11,6 +11,10 @@ class StatehouseError(Exception):
     """Base class of this package's exceptions."""
 
 
+class LocalNodeError(StatehouseError):
+    """A node on this machine could not be started. The message gives the cause."""
+
+
 class Refused(StatehouseError):
     """The server rejected the request. Nothing was applied, and an identical retry is rejected too.
 
