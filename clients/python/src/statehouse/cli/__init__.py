@@ -1,16 +1,21 @@
-"""The command line of the package: statehousectl, or python -m statehouse.cli."""
+"""The package's `statehousectl`, also `python -m statehouse.cli`.
+
+It implements a few read-only commands, and passes every other command line to the full program of the server.
+"""
 
 import argparse
 import io
 import os
 import re
+import subprocess
 import sys
 from collections.abc import Sequence
 from datetime import datetime, timezone
 from decimal import Decimal
+from typing import Any, NoReturn
 
-from .. import _text, _times
-from ..exceptions import StatehouseError
+from .. import _programs, _text, _times
+from ..exceptions import LocalNodeError, StatehouseError
 from ..sync import Client
 from . import commands
 from .printable import printable
@@ -24,6 +29,8 @@ def main(args: Sequence[str] | None = None) -> None:
         # What is stored is UTF-8, whatever the locale says or Windows takes for a pipe.
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
+    if not _is_understood(args):
+        _pass_on(args)
     sys.exit(run(args))
 
 
@@ -48,8 +55,46 @@ def run(args: Sequence[str] | None = None) -> int:
         return INTERRUPTED
 
 
-def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser("statehousectl", description="Looks into the state of agents.")
+class _NotUnderstood(Exception):
+    pass
+
+
+class _TrialParser(argparse.ArgumentParser):
+    """Raises instead of printing an error or the help: the full program's help is the complete one."""
+
+    def error(self, message: str) -> NoReturn:
+        raise _NotUnderstood
+
+    def print_help(self, file: Any = None) -> NoReturn:
+        raise _NotUnderstood
+
+
+def _is_understood(args: Sequence[str] | None) -> bool:
+    try:
+        _parser(_TrialParser).parse_args(args)
+    except _NotUnderstood:
+        return False
+    return True
+
+
+def _pass_on(args: Sequence[str] | None) -> NoReturn:
+    """Runs the full program. If it is missing, prints this program's error or help, and how to install it."""
+    try:
+        program = _programs.find("statehousectl")
+    except LocalNodeError as missing:
+        try:
+            _parser().parse_args(args)
+        finally:
+            print(f"\nOther commands and options need the full statehousectl, but {missing}", file=sys.stderr)
+        sys.exit(FAILED)
+    if args is not None:
+        # The caller is a Python program, which may catch SystemExit.
+        sys.exit(subprocess.call([str(program), *args], env=_programs.environment()))
+    os.execve(program, [str(program), *sys.argv[1:]], _programs.environment())
+
+
+def _parser(kind: type[argparse.ArgumentParser] = argparse.ArgumentParser) -> argparse.ArgumentParser:
+    parser = kind("statehousectl", description="Looks into the state of agents.")
     parser.add_argument("--address", help="HOST:PORT of the nodes, separated by commas (STATEHOUSE_ADDRESS)")
     verbs = parser.add_subparsers(required=True, metavar="COMMAND")
 
