@@ -20,6 +20,8 @@ export interface Retry {
   connectTimeoutMs: number;
 }
 
+const DEFAULT_ADDRESS = /^http:\/\/(localhost|127\.0\.0\.1):3030$/;
+
 /** The nodes of a cluster as the calls of one client have found them; the last to answer is asked first. */
 export class Nodes {
   private first = 0;
@@ -121,6 +123,9 @@ export class Tries {
     if (!(verdict.isSilence && this.last !== "")) {
       // A try that the end of the call cut short says less than the one before.
       this.last = `${address}: ${verdict.message}`;
+      if (DEFAULT_ADDRESS.test(address) && verdict.message.startsWith("connection refused")) {
+        this.last += " Start one with: statehoused dev";
+      }
     }
     if (verdict.kind !== "unsent" || verdict.isSilence) {
       // A node that says nothing in time may be busy, so it is waited for like one that was heard.

@@ -13,6 +13,8 @@ from ._verdict import Kind, Verdict
 from .exceptions import OutcomeUnknown, StatehouseError, Unavailable
 from .options import Retry
 
+_DEFAULT_ADDRESSES = ("localhost:50051", "127.0.0.1:50051")
+
 
 class Nodes:
     """The nodes of a cluster as the calls of one client have found them; the last to answer is asked first."""
@@ -128,6 +130,8 @@ class Tries:
         if not (verdict.says_little and self._last):
             # Such as a try that the end of the call cut short: the one before says more.
             self._last = f"{address}: {verdict.message}"
+            if address in _DEFAULT_ADDRESSES and verdict.message.startswith("connection refused"):
+                self._last += " Start one with: statehoused dev"
         if verdict.kind is not Kind.UNSENT or verdict.is_silence:
             # A node that says nothing in time may be busy, so it is waited for like one that was heard.
             self._nodes.has_reached_one = True
