@@ -1,50 +1,42 @@
-"""What the tests of the client and of all adapters share: nodes, and a namespace for each test. A plugin of pytest."""
+"""A pytest plugin for the tests of the client and all adapters: short names for the fixtures of the public plugin."""
 
-import itertools
 import os
 from collections.abc import Iterator
 
 import pytest
-from nodes import GUARDED, IN_MEMORY, Cluster, await_all_features
+from nodes import GUARDED, SMALL_JVM
 
-from statehouse import Client
+from statehouse.testing import Cluster
 
-_numbers = itertools.count(1)
-
-
-def _running(variable: str, settings: dict[str, str]) -> Iterator[str]:
-    if address := os.environ.get(variable):
-        yield address
-        return
-    with Cluster(1, settings) as started:
-        yield started.addresses
+pytest_plugins = ["statehouse.testing.plugin"]
 
 
 @pytest.fixture(scope="session")
-def address() -> Iterator[str]:
-    """A node that keeps everything in memory, or the one that STATEHOUSE_TEST_ADDRESS names."""
-    for address in _running("STATEHOUSE_TEST_ADDRESS", IN_MEMORY):
-        with Client(address, timeout=60) as db:
-            await_all_features(db)
-        yield address
+def statehouse_settings() -> dict[str, str]:
+    return SMALL_JVM
+
+
+@pytest.fixture(scope="session")
+def address(statehouse_address: str) -> str:
+    return statehouse_address
+
+
+@pytest.fixture
+def namespace(statehouse_namespace: str) -> str:
+    return statehouse_namespace
+
+
+@pytest.fixture(scope="session")
+def cluster(statehouse_session_cluster: Cluster) -> Cluster:
+    """Only for tests that are marked as long."""
+    return statehouse_session_cluster
 
 
 @pytest.fixture(scope="session")
 def guarded() -> Iterator[str]:
-    """A node that asks for a token, or the one that STATEHOUSE_TEST_GUARDED names."""
-    yield from _running("STATEHOUSE_TEST_GUARDED", GUARDED)
-
-
-@pytest.fixture(scope="session")
-def cluster() -> Iterator[Cluster]:
-    """Three nodes, of which one may be killed; for tests that are marked as long."""
-    with Cluster(3) as started:
-        with Client(started.addresses, timeout=60) as db:
-            await_all_features(db)
-        yield started
-
-
-@pytest.fixture
-def namespace() -> str:
-    """A namespace that no other test has."""
-    return f"test-{os.getpid()}-{next(_numbers)}"
+    """A node that requires a token, or the one that STATEHOUSE_TEST_GUARDED names."""
+    if address := os.environ.get("STATEHOUSE_TEST_GUARDED"):
+        yield address
+        return
+    with Cluster(1, GUARDED) as node:
+        yield node.addresses

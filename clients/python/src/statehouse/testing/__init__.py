@@ -1,0 +1,8 @@
+"""Real Statehouse nodes for tests. The pytest fixtures in `statehouse.testing.plugin` are built on these.
+
+Requires the `statehouse-server` package, or a build named by STATEHOUSE_DIST.
+"""
+
+from ._nodes import Cluster, Node, free_port, new_namespace
+
+__all__ = ["Cluster", "Node", "free_port", "new_namespace"]
