@@ -1,6 +1,6 @@
 /** The nodes that the files of tests share, each in a process of its own. */
 
-import { awaitAllFeatures, Cluster, GUARDED, IN_MEMORY } from "./nodes.js";
+import { Cluster, GUARDED, IN_MEMORY } from "./nodes.js";
 
 /** Starts one node and one that asks for a token, unless one is named; `environment` tells the tests of them. */
 export async function shareNodes(): Promise<{ environment: Record<string, string>; stop: () => Promise<void> }> {
@@ -14,7 +14,6 @@ export async function shareNodes(): Promise<{ environment: Record<string, string
   };
   try {
     const [open, guarded] = (await Promise.all(starts)).map((cluster) => cluster.addresses) as [string, string];
-    await awaitAllFeatures(open);
     return { environment: { STATEHOUSE_TEST_HTTP: open, STATEHOUSE_TEST_HTTP_GUARDED: guarded }, stop };
   } catch (error) {
     await stop();

@@ -40,6 +40,7 @@ function checkStatically() {
     run("format and lint; fix with npx biome check --write", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
   run("types", "tsc", ["--noEmit"]);
+  run("types without Node's, for browsers", "tsc", ["-p", "tsconfig.browser.json"]);
   run("released API", process.execPath, ["tools/check-api.js"]);
   const made = join(TARGET, "wire.ts");
   mkdirSync(TARGET, { recursive: true });
