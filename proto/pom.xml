@@ -10,7 +10,7 @@
 
   <artifactId>statehouse-proto</artifactId>
   <name>Statehouse contract</name>
-  <description>The contract: wire (statehouse.v1) and disk (statehouse.storage.v1).</description>
+  <description>The wire format, the disk format, the contract of the agent layer, and shared helpers.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -20,6 +20,10 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
     </dependency>
     <!-- Only the service stubs need gRPC; whoever uses them declares it. The storage messages need protobuf alone. -->
     <dependency>
