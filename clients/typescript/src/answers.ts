@@ -137,7 +137,9 @@ export function explained(of: wire.ExplainedRead): values.ExplainedRead {
 
 /** Who read later what a transaction wrote. */
 export function later(of: wire.DownstreamRead): values.LaterRead {
-  return { ...read(of.ref as wire.VersionRef), id: of.txnId, commitTs: Number(of.commitTs) };
+  // Servers before 0.2 send no labels.
+  const labels = of.labels?.length ? { labels: Object.fromEntries(of.labels.map(({ name, value }) => [name, value])) } : {};
+  return { ...read(of.ref as wire.VersionRef), id: of.txnId, commitTs: Number(of.commitTs), ...labels };
 }
 
 /** When something was committed, and how much. */

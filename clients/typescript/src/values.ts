@@ -133,6 +133,8 @@ export interface ExplainedRead extends Read {
 export interface LaterRead extends Read {
   readonly id: string;
   readonly commitTs: number;
+  /** The transaction's labels; absent if it has none. `session` names the session in which it recorded events. */
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
 /** The provenance of a transaction: its writes, its reads, and the later readers of its writes. */

@@ -246,6 +246,7 @@ export interface DownstreamRead {
   txnId: string;
   commitTs: Long;
   ref?: VersionRef;
+  labels: Label[];
 }
 
 export type ErrorCode =

@@ -131,9 +131,10 @@ def explained(one: Any, value: Any) -> ExplainedRead:
 
 
 def later(one: Any) -> LaterRead:
-    """Who read later what a transaction wrote."""
+    """Converts a later reader of a transaction's write."""
     ref = one.ref
-    return LaterRead(one.txn_id, one.commit_ts, ref.agent_id, ref.key, ref.version, ref.namespace)
+    labels = {label.name: label.value for label in one.labels}
+    return LaterRead(one.txn_id, one.commit_ts, ref.agent_id, ref.key, ref.version, ref.namespace, labels)
 
 
 def activity(answer: Any) -> Activity:

@@ -171,6 +171,8 @@ class LaterRead:
     key: str
     version: int
     namespace: str = ""
+    labels: Mapping[str, str] = field(default_factory=dict, compare=False)
+    """The transaction's labels. `session` names the session in which it recorded events."""
 
 
 @dataclass(frozen=True)

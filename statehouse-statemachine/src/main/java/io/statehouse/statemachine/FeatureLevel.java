@@ -82,6 +82,9 @@ public final class FeatureLevel {
     /** Erasure, and events with a nonce, whose hashes cannot confirm a guess of an erased value. */
     public static final int ERASURE = 11;
 
+    /** Sessions whose latest payloads are pointers to events instead of copies. */
+    public static final int PAYLOAD_POINTERS = 11;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 11;
 

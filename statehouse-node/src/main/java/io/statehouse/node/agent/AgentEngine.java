@@ -9,6 +9,7 @@ import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.MethodResult;
 import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.agent.pause.PauseListing;
 import io.statehouse.node.agent.scope.GuildMethods;
 import io.statehouse.node.agent.scope.ScopeMethods;
 import io.statehouse.node.agent.session.EventCatalogue;
@@ -16,12 +17,13 @@ import io.statehouse.node.agent.session.EventMethods;
 import io.statehouse.node.agent.session.EventStates;
 import io.statehouse.node.agent.session.FoldMethods;
 import io.statehouse.node.agent.session.Reducers;
+import io.statehouse.node.agent.session.SessionMethods;
 import io.statehouse.node.agent.session.SessionRemoval;
 import io.statehouse.node.agent.tool.ExecutionMethods;
 import io.statehouse.node.agent.tool.ToolMethods;
 import io.statehouse.node.agent.user.MemoryMethods;
-import io.statehouse.node.agent.user.SessionMethods;
 import io.statehouse.node.agent.user.UserMethods;
+import io.statehouse.node.agent.user.UserSessionMethods;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.decision.Decisions;
@@ -44,13 +46,13 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * The methods of the agent layer by name: the one implementation behind gRPC, JSON-RPC and the client.
+ * Dispatches calls to the methods of the agent layer, for gRPC, JSON-RPC and MCP.
  *
- * <p>Each call is one committed transaction or one linearizable read. Calls wait, and are made by virtual threads.
+ * <p>Most calls are one transaction or one linearizable read. Methods that block run on virtual threads.
  */
 public final class AgentEngine {
-    /** In the name of every method that is not one of the published, whose callers may give what is not known. */
-    private static final String NATIVE = ".";
+    /** Appears in the name of every method that rejects unknown parameters. The older methods ignore them. */
+    private static final String TYPED = ".";
 
     private static final int NAME_SHOWN_MAX = 64;
     private static final int ID_BYTES = 16;
@@ -60,8 +62,10 @@ public final class AgentEngine {
     private final SortedMap<String, Method> methods;
 
     /**
-     * @param reducers the operator's own, for event sessions
-     * @param isStrict whether a username that is taken is an error, and a status never goes back
+     * Creates an engine with all methods.
+     *
+     * @param reducers the installed reducers for event sessions
+     * @param isStrict whether duplicate usernames and backward status transitions are errors
      */
     public AgentEngine(Decisions decisions, Foundations foundations, Reducers reducers, boolean isStrict) {
         this(decisions, foundations, methods(reducers, isStrict));
@@ -73,7 +77,7 @@ public final class AgentEngine {
         this.methods = methods;
     }
 
-    /** An engine over the same state that has other methods. */
+    /** Returns an engine over the same state with other methods. */
     public AgentEngine of(Map<String, Method> others) {
         return new AgentEngine(decisions, foundations, new TreeMap<>(others));
     }
@@ -81,10 +85,12 @@ public final class AgentEngine {
     static SortedMap<String, Method> methods(Reducers reducers, boolean isStrict) {
         SortedMap<String, Method> methods = new TreeMap<>();
         methods.putAll(UserMethods.all(isStrict));
-        methods.putAll(SessionMethods.all(isStrict));
+        methods.putAll(UserSessionMethods.all(isStrict));
         methods.putAll(ExecutionMethods.all(isStrict));
         methods.putAll(MemoryMethods.all());
+        methods.putAll(SessionMethods.all());
         methods.putAll(EventMethods.all());
+        methods.putAll(PauseListing.all());
         methods.putAll(new EventStates().all());
         methods.putAll(EventCatalogue.all());
         methods.putAll(SessionRemoval.all());
@@ -99,17 +105,17 @@ public final class AgentEngine {
         return methods;
     }
 
-    /** Which role each method asks for, in the namespace of the call. */
+    /** Returns the role that each method requires in the namespace of the call. */
     public static SortedMap<String, Role> roles(Reducers reducers, boolean isStrict) {
         SortedMap<String, Role> roles = new TreeMap<>();
         methods(reducers, isStrict).forEach((name, method) -> roles.put(name, method.role()));
         return roles;
     }
 
-    /** What the layer stands on beside the state. */
+    /** Dependencies of the agent layer. */
     public record Foundations(AccessPolicy policy, LimitGuard guard, Clock clock, RandomGenerator random) {}
 
-    /** An id for a call whose caller gave none. */
+    /** Returns a transaction id for a caller that gave none. */
     public TxnId newTxnId() {
         byte[] bytes = new byte[ID_BYTES];
         foundations.random().nextBytes(bytes);
@@ -120,87 +126,86 @@ public final class AgentEngine {
         return methods.containsKey(method);
     }
 
-    /** The timeline of a name; an empty one is main's too. Waits for what this node may not know yet. */
+    /** Resolves a timeline name; an empty one means main. May block until this node has caught up. */
     public TimelineId timeline(CallContext caller, String namespace, String name) {
         return name.isEmpty() || name.equals(CreateTimeline.MAIN)
                 ? TimelineId.MAIN
                 : decisions.timeline(caller, namespace, name);
     }
 
-    /** Throws when the namespace does not have the timeline, which is not main. Waits. */
+    /** Throws if the namespace does not have the timeline, which must not be main. Blocks. */
     public void requireTimeline(CallContext caller, String namespace, TimelineId timeline) {
         var unused = Decisions.await(caller, decisions.timeline(caller, namespace, timeline), false);
     }
 
-    /** What to say of a name that is no method's. */
+    /** Returns the error message for an unknown method name. */
     public String whyUnknown(String method) {
         String shown = method.substring(0, Math.min(method.length(), NAME_SHOWN_MAX));
         return "there is no " + shown + "; did you mean " + Spelling.nearest(shown, methods.keySet().stream()) + "?";
     }
 
-    /** Whether a method that is known may change state. */
+    /** Returns whether a method exists and may write. */
     public boolean isWrite(String method) {
         Method known = methods.get(method);
         return known != null && known.isWrite();
     }
 
     /**
-     * One call.
+     * A request.
      *
-     * @param timeline of the namespace
-     * @param txnId the same for a repetition, so that it changes nothing twice; no other call's
-     * @param params an object by name, an array in the method's order, or null
+     * @param txnId identifies the call, so that a retry changes nothing twice
+     * @param params an object, an array in positional order, or JSON null
      */
     public record Call(TimelineId timeline, String namespace, String method, TxnId txnId, JsonNode params) {}
 
     /**
-     * Answers a call; every other outcome is a {@link ServiceException}.
+     * Runs a call and returns its result, or throws {@link ServiceException}.
      *
-     * @param mayWrite whether the caller asked in a way that may change state
+     * @param mayWrite whether the request came by a route that may write
      */
     public JsonNode run(CallContext caller, Call call, boolean mayWrite) {
-        Asked asked = admit(caller, call, mayWrite);
+        Admitted admitted = admit(caller, call, mayWrite);
         if (!call.timeline().equals(TimelineId.MAIN)) {
-            var unusedTimeline = Decisions.await(caller, asked.ask().timelineFound(), false);
+            var unusedTimeline = Decisions.await(caller, admitted.context().timelineFound(), false);
         }
         try {
-            return asked.method().body().run(asked.ask(), asked.params());
+            return admitted.method().body().run(admitted.context(), admitted.params());
         } catch (ServiceException e) {
-            // Callers by JSON-RPC and MCP have not chosen the id that they are told to ask for.
+            // JSON-RPC and MCP callers did not choose the id, and need it to resolve an unknown outcome.
             throw Refusals.naming(call.txnId(), e);
         }
     }
 
     /**
-     * The same without waiting. The future fails with what {@link Refusals} can translate.
+     * Like {@link #run}, without blocking. The future fails with an exception that {@link Refusals} can translate.
      *
-     * @param waiters whose threads may wait, for what cannot do without
+     * @param waiters runs the methods that block
      */
     public CompletableFuture<MethodResult> begin(CallContext caller, Call call, boolean mayWrite, Executor waiters) {
-        Asked asked = admit(caller, call, mayWrite);
-        // Not all that a method looks at lies on the timeline, so it would not notice that there is none.
+        Admitted admitted = admit(caller, call, mayWrite);
+        // A method that uses only shared agents would not notice that its timeline does not exist.
         return call.timeline().equals(TimelineId.MAIN)
-                ? begin(asked, waiters)
-                : asked.ask().timelineFound().thenCompose(found -> begin(asked, waiters));
+                ? begin(admitted, waiters)
+                : admitted.context().timelineFound().thenCompose(found -> begin(admitted, waiters));
     }
 
-    private static CompletableFuture<MethodResult> begin(Asked asked, Executor waiters) {
-        Method.Prompt prompt = asked.method().prompt();
-        if (prompt != null) {
-            return prompt.begin(asked.ask(), asked.params());
+    private static CompletableFuture<MethodResult> begin(Admitted admitted, Executor waiters) {
+        Method.NonBlocking nonBlocking = admitted.method().nonBlocking();
+        if (nonBlocking != null) {
+            return nonBlocking.begin(admitted.context(), admitted.params());
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    JsonNode answer = asked.method().body().run(asked.ask(), asked.params());
+                    JsonNode answer = admitted.method().body().run(admitted.context(), admitted.params());
                     return () -> answer;
                 },
                 waiters);
     }
 
-    /** A call that may be made. */
-    private record Asked(Method method, MethodCall ask, Params params) {}
+    /** A call that passed authorization. */
+    private record Admitted(Method method, MethodCall context, Params params) {}
 
-    private Asked admit(CallContext caller, Call call, boolean mayWrite) {
+    private Admitted admit(CallContext caller, Call call, boolean mayWrite) {
         AccessPolicy policy = foundations.policy();
         foundations.guard().checkNamespace(call.namespace());
         policy.require(caller, Method.roleOf(mayWrite), call.namespace());
@@ -216,16 +221,16 @@ public final class AgentEngine {
             policy.require(caller, method.role(), call.namespace());
         }
         Params params = Params.of(call.params(), method.params());
-        if (call.method().contains(NATIVE)) {
+        if (call.method().contains(TYPED)) {
             params.requireKnown(method.params());
         }
-        var contents =
-                new Decisions.Contents(call.method(), method.isWrite() ? IdempotencyKey.ofParams(params.toNode()) : "");
-        MethodCall ask = new MethodCall(
+        var contents = new Decisions.Contents(
+                call.method(), method.isWrite() ? IdempotencyKey.ofParams(params.toNode()) : "", null);
+        MethodCall context = new MethodCall(
                 decisions,
                 new Decisions.Asked(caller, call.timeline(), call.namespace(), call.txnId(), contents),
                 foundations.clock(),
                 this::newTxnId);
-        return new Asked(method, ask, params);
+        return new Admitted(method, context, params);
     }
 }

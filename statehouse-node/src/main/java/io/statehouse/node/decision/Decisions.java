@@ -11,6 +11,7 @@ import io.statehouse.node.service.PastViews;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.node.service.ValueStarts;
+import io.statehouse.proto.agent.RunContract;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.CompactedException;
@@ -91,7 +92,13 @@ public final class Decisions {
             return new Asked(caller, timeline, namespace, txnId, contents, CommitSource.CLIENT);
         }
 
-        /** What the log says of the call. */
+        /** Returns this call with commits that are labeled with a session. */
+        public Asked inSession(String sessionId) {
+            var labeled = new Contents(contents.method(), contents.params(), sessionId);
+            return new Asked(caller, timeline, namespace, txnId, labeled, source);
+        }
+
+        /** Returns the labels of the call's commits, by which a retry is recognized. */
         private List<CommitOrigin.Label> labels() {
             List<CommitOrigin.Label> labels = new ArrayList<>(List.of(
                     new CommitOrigin.Label("statehouse.method", contents.method()),
@@ -99,16 +106,21 @@ public final class Decisions {
             if (!timeline.equals(TimelineId.MAIN)) {
                 labels.add(new CommitOrigin.Label("statehouse.timeline", Integer.toString(timeline.id())));
             }
+            if (contents.session() != null) {
+                labels.add(new CommitOrigin.Label(RunContract.SESSION_LABEL, contents.session()));
+            }
             return labels;
         }
     }
 
     /**
-     * What was asked, as the log says it.
+     * The request, as the labels of its commits record it.
      *
-     * @param params a hash of what it was asked with
+     * @param params a hash of the parameters
+     * @param session the session in which it records events, or null
      */
-    public record Contents(String method, String params) {}
+    public record Contents(
+            String method, String params, @Nullable String session) {}
 
     /** What a look at the state comes to. */
     public sealed interface Step<T> {
@@ -142,6 +154,7 @@ public final class Decisions {
      * @param erased why the value is not known any more; null = it is
      */
     public record Done(
+            CommitTs commitTs,
             long wallMillis,
             List<Long> versions,
             @Nullable JsonBytes value,
@@ -296,7 +309,7 @@ public final class Decisions {
                             past.floor(
                                     new JournalQuery.Scope.OfAgent(first.key().agent())))
                     : null;
-            Done done = new Done(committed.wallMillis(), committed.versions(), value, erased);
+            Done done = new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, erased);
             return new Found.Known<>(decision.repeated().apply(done, past.present()));
         }
         return new Found.Conflicted<>(requireConflict(state.told(asked.caller(), id, Refusals.of(id, fate))));
@@ -331,7 +344,8 @@ public final class Decisions {
         KeyOperation first = proposed.operations().get(0);
         JsonBytes value = first instanceof KeyOperation.Put put ? put.value() : null;
         return state.commitInTime(asked.caller(), transaction, asked.source())
-                .thenApply(committed -> new Done(committed.wallMillis(), committed.versions(), value, null));
+                .thenApply(committed ->
+                        new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null));
     }
 
     /** Of all refusals these alone are a reason to look again. */

@@ -12,8 +12,10 @@ import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.journal.Provenance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +67,7 @@ public final class ProvenanceService {
     public record Explanation(
             CommittedTransaction commit,
             List<Provenance.Read> reads,
-            List<Provenance.Reader> readers,
+            List<Reader> readers,
             Provenance.@Nullable Position next) {
         public Explanation {
             reads = List.copyOf(reads);
@@ -158,13 +160,17 @@ public final class ProvenanceService {
             throw Refusals.future(from.after(), machine.view().at());
         }
         Provenance.Readers readers = provenance.readers(commit, from, query.readersMax());
-        List<Provenance.Reader> shown = readers.readers().stream()
-                .filter(reader -> isShown(machine.journal().find(reader.commitTs()), viewer))
-                .toList();
+        List<Reader> shown = new ArrayList<>();
+        for (Provenance.Reader reader : readers.readers()) {
+            CommittedTransaction stored = machine.journal().find(reader.commitTs());
+            CommittedTransaction visible = stored == null ? null : viewer.found(stored);
+            if (visible != null) {
+                shown.add(new Reader(reader, visible.origin().labels()));
+            }
+        }
         return new Explanation(commit, reads.reads(), shown, readers.next());
     }
 
-    private static boolean isShown(@Nullable CommittedTransaction reader, EventAccess viewer) {
-        return reader != null && viewer.found(reader) != null;
-    }
+    /** A later transaction that read a version, with its labels. */
+    public record Reader(Provenance.Reader read, List<CommitOrigin.Label> labels) {}
 }

@@ -1,88 +1,92 @@
 package io.statehouse.node.mcp;
 
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.agent.tool.ToolMethods;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.ToolContract;
+import io.statehouse.proto.agent.ToolContract.ClaimTool;
+import io.statehouse.proto.agent.ToolContract.FinishTool;
+import io.statehouse.proto.agent.ToolContract.GetTool;
+import io.statehouse.proto.agent.ToolContract.ReconcileTool;
+import io.statehouse.proto.agent.ToolContract.ToolClaim;
+import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Has actions that must happen once be done once: the ledger of tools, in words for models. */
+/** The MCP tools {@code claim} and {@code finish}: the tool ledger, with short results for models. */
 final class EffectTools {
-    private static final int MINUTES_USUAL = 10;
+    private static final int MINUTES_DEFAULT = 10;
     private static final int MINUTES_MAX = 1_440;
-
-    /** A failed action was not done, and may be tried again without a practical limit. */
-    private static final int ATTEMPTS_MAX = 1_000;
 
     private EffectTools() {}
 
-    static JsonNode claim(MethodCall ask, Params params) {
-        long minutes = Math.max(1, params.whole("minutes", MINUTES_USUAL, MINUTES_MAX));
-        DocumentBuilder wanted = DocumentBuilder.empty()
-                .with("tool", params.name("action"))
-                .with("input", params.any("input"))
-                .with("key", ToolParams.text(params, "key"))
-                .with("holder", ask.callerName().isEmpty() ? "mcp" : ask.callerName())
-                .with("ttl_ms", Duration.ofMinutes(minutes).toMillis())
-                .with("attempts_max", ATTEMPTS_MAX);
-        DocumentBuilder effect = DocumentBuilder.of(ToolMethods.claim(ask, Params.of(wanted.toNode(), List.of())));
-        return shown(ask, effect.has("token") ? effect.with("status", "claimed") : effect);
+    /** A failed action had no side effect, so it may be retried as often as the ledger allows. */
+    static JsonNode claim(MethodCall call, Params params) {
+        long minutes = Math.max(1, params.whole("minutes", MINUTES_DEFAULT, MINUTES_MAX));
+        ToolClaim claim = ToolMethods.claim(
+                call,
+                new ClaimTool(
+                        ToolParams.text(params, "key"),
+                        params.name("action"),
+                        ContractCodec.raw(Objects.requireNonNullElse(params.any("input"), DocumentBuilder.NULL)),
+                        call.callerName().isEmpty() ? "mcp" : call.callerName(),
+                        Duration.ofMinutes(minutes).toMillis(),
+                        ToolContract.ATTEMPTS_MAX));
+        return result(call, claim.call(), claim.token());
     }
 
-    /** Without a token, reconciles an action whose claimer never reported its outcome. */
-    static JsonNode finish(MethodCall ask, Params params) {
+    /** Without a token, reconciles an action whose holder never reported its outcome. */
+    static JsonNode finish(MethodCall call, Params params) {
+        if (!params.has("token")) {
+            return result(
+                    call,
+                    ToolMethods.reconcile(call, ContractCodec.decode(ReconcileTool.class, params))
+                            .call(),
+                    null);
+        }
+        FinishTool request = ContractCodec.decode(FinishTool.class, params);
         try {
-            JsonNode effect =
-                    params.has("token") ? ToolMethods.finish(ask, params) : ToolMethods.reconcile(ask, params);
-            return shown(ask, DocumentBuilder.of(effect));
+            return result(call, ToolMethods.finish(call, request).call(), null);
         } catch (ServiceException e) {
-            if (e.kind() != ErrorKind.FENCED || !isFinished(ask, params)) {
+            if (e.kind() != ErrorKind.FENCED || !ToolMethods.isFinished(call, request)) {
                 throw e;
             }
-            // The client was away when it was answered, and says the same again.
-            return shown(ask, DocumentBuilder.of(ToolMethods.get(ask, params)));
+            // The client missed the first response and is retrying.
+            return result(call, ToolMethods.get(call, new GetTool(request.key())), null);
         }
     }
 
-    /** Whether this claim was finished before, with the same outcome. */
-    private static boolean isFinished(MethodCall ask, Params params) {
-        return ask.look(ReadPoint.NOW, view -> {
-            DocumentBuilder effect = Keys.document(view, ToolMethods.effect(ask, params.name("key")));
-            return effect != null
-                    && effect.number("token") == params.number("token")
-                    && effect.text("status").equals(params.text("outcome"));
-        });
+    private static JsonNode result(MethodCall call, ToolInfo tool, @Nullable Long token) {
+        DocumentBuilder result = DocumentBuilder.empty()
+                .with("status", token == null ? tool.status().word() : "claimed")
+                .with("key", tool.key());
+        if (token != null) {
+            result.with("token", token);
+        }
+        JsonNode output = ContractCodec.node(tool.output());
+        if (!output.equals(DocumentBuilder.NULL)) {
+            result.with("output", truncated(call, tool, output));
+        }
+        if (tool.error() != null) {
+            result.with("error", truncated(call, tool, DocumentBuilder.string(tool.error())));
+        }
+        return result.toNode();
     }
 
-    private static JsonNode shown(MethodCall ask, DocumentBuilder effect) {
-        DocumentBuilder shown = DocumentBuilder.empty();
-        for (String name : List.of("status", "key", "token")) {
-            if (effect.has(name)) {
-                shown.with(name, effect.node(name));
-            }
-        }
-        for (String name : List.of("output", "error")) {
-            if (effect.has(name)) {
-                shown.with(name, result(ask, effect, name));
-            }
-        }
-        return shown.toNode();
-    }
-
-    /** What would fill the model's memory is read where the ledger has it. */
-    private static JsonNode result(MethodCall ask, DocumentBuilder effect, String name) {
-        JsonBytes result = JsonWriter.write(effect.node(name));
-        return result.length() <= ShownValue.BYTES_MAX
-                ? effect.node(name)
-                : ShownValue.add(ask, DocumentBuilder.empty(), ToolMethods.effect(ask, effect.text("key")), result)
+    /** Replaces a value that would fill the model's context by its beginning and the key that holds it. */
+    private static JsonNode truncated(MethodCall call, ToolInfo tool, JsonNode value) {
+        JsonBytes text = JsonWriter.write(value);
+        return text.length() <= ShownValue.BYTES_MAX
+                ? value
+                : ShownValue.add(call, DocumentBuilder.empty(), ToolMethods.ledgerKey(call, tool.key()), text)
                         .toNode();
     }
 }

@@ -58,7 +58,7 @@ record ExplainTool(ProvenanceService provenance) {
                 .with(
                         "led_to",
                         DocumentBuilder.list(why.readers().stream()
-                                .map(Provenance.Reader::txnId)
+                                .map(reader -> reader.read().txnId())
                                 .distinct()
                                 .flatMap(id -> written(ask, new Subject.Transaction(id)).stream())
                                 .toList()));

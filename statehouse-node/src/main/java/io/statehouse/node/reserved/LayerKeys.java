@@ -2,6 +2,7 @@ package io.statehouse.node.reserved;
 
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
+import java.util.stream.Stream;
 
 /** Which keys of the agent layer are no values of their own, so that a merge must not treat each by itself. */
 public final class LayerKeys {
@@ -21,6 +22,12 @@ public final class LayerKeys {
 
     /** Begins the keys of event payloads that are stored in parts. */
     public static final String PAYLOAD = "payload/";
+
+    /** Begins the markers of the idempotency keys of recorded events. */
+    public static final String RECORDED = "recorded/";
+
+    /** Begins the keys of a session's open pauses. */
+    public static final String PAUSE = "pause/";
 
     /** The agent that lists and indexes the event sessions of a namespace. */
     public static final String SESSION_CATALOGUE = "@event-sessions";
@@ -65,7 +72,7 @@ public final class LayerKeys {
     public static boolean followsEvents(Key key) {
         return isSum(key)
                 || (isOfSession(key.agent())
-                        && (key.name().startsWith(LATEST) || key.name().startsWith(PAYLOAD)));
+                        && Stream.of(LATEST, PAYLOAD, RECORDED, PAUSE).anyMatch(key.name()::startsWith));
     }
 
     public static boolean isDocument(Key key) {

@@ -1,6 +1,7 @@
 package io.statehouse.node.reserved;
 
 import io.statehouse.node.caller.CommitSource;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import java.util.List;
@@ -13,35 +14,17 @@ import java.util.Set;
  */
 public final class ReservedAgents {
     /** These constrain writers, so not even a method changes them on a writer's behalf. */
-    private static final Set<String> OPERATOR_ONLY = Set.of(StoredApproval.DECISIONS, SharedAgents.BUDGETS);
-
-    /** Reserved agents that have separate keys on each timeline; the others are in {@link SharedAgents}. */
-    private static final Set<String> PER_TIMELINE = Set.of(
-            LayerKeys.MERGE_MARKS,
-            "@event-sessions",
-            LayerKeys.GLOBAL,
-            "@users",
-            "@usernames",
-            "@channels",
-            "@channels-of-user",
-            "@sessions",
-            "@sessions-of-user",
-            "@all-sessions",
-            "@goals",
-            "@goals-of-session",
-            "@executions-of-goal",
-            "@memories",
-            "@memories-of-user");
+    private static final Set<String> OPERATOR_ONLY = Set.of(ReservedKeys.DECISIONS, ReservedKeys.BUDGETS);
 
     private ReservedAgents() {}
 
     /** Returns whether the agent layer keeps state under this agent id. */
     public static boolean contains(String agentId) {
         return agentId.startsWith("@")
-                && (SharedAgents.IDS.contains(agentId)
-                        || PER_TIMELINE.contains(agentId)
-                        || agentId.startsWith(LayerKeys.SESSION)
-                        || agentId.startsWith(LayerKeys.GUILD));
+                && (ReservedKeys.SHARED_AGENTS.contains(agentId)
+                        || ReservedKeys.TIMELINE_AGENTS.contains(agentId)
+                        || agentId.startsWith(ReservedKeys.SESSION)
+                        || agentId.startsWith(ReservedKeys.GUILD));
     }
 
     /** Returns whether an operation of a transaction with these conditions needs the operator role. */
@@ -49,7 +32,7 @@ public final class ReservedAgents {
         String agentId = operation.key().agent().id();
         boolean isProtected = switch (source) {
             case CLIENT -> contains(agentId);
-            case MERGE -> SharedAgents.IDS.contains(agentId);
+            case MERGE -> ReservedKeys.SHARED_AGENTS.contains(agentId);
             case METHOD -> OPERATOR_ONLY.contains(agentId);
         };
         return isProtected && !usesApproval(operation, conditions);

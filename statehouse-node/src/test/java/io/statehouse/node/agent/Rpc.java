@@ -41,7 +41,7 @@ public final class Rpc implements AutoCloseable {
         this.namespace = namespace;
     }
 
-    String namespace() {
+    public String namespace() {
         return namespace;
     }
 
@@ -110,6 +110,15 @@ public final class Rpc implements AutoCloseable {
         if (answer.statusCode() != 200) {
             throw new AssertionError(answer.body());
         }
+    }
+
+    /** Calls a method of the Connect API, such as {@code HistoryService/Explain}, and returns the body of the response. */
+    public String connect(String path, String json) {
+        return send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/statehouse.v1." + path))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json))
+                        .build())
+                .body();
     }
 
     HttpResponse<String> post(String body) {

@@ -1,20 +1,37 @@
 package io.statehouse.node.agent.approval;
 
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.StoredApproval;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.ApprovalContract;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalFilter;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalInfo;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalPage;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalStatus;
+import io.statehouse.proto.agent.ApprovalContract.DecideApproval;
+import io.statehouse.proto.agent.ApprovalContract.DecisionInfo;
+import io.statehouse.proto.agent.ApprovalContract.GetApproval;
+import io.statehouse.proto.agent.ApprovalContract.GrantKey;
+import io.statehouse.proto.agent.ApprovalContract.ListApprovals;
+import io.statehouse.proto.agent.ApprovalContract.RequestApproval;
+import io.statehouse.proto.agent.ApprovalContract.RequestedApproval;
+import io.statehouse.proto.agent.ApprovalContract.UsableApproval;
+import io.statehouse.proto.agent.ApprovalContract.UseApproval;
+import io.statehouse.proto.agent.ApprovalContract.Verdict;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
-import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
@@ -29,132 +46,139 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** An agent asks for approval of an action with exact arguments; an operator decides; one transaction uses the approval up. */
+/** An agent requests approval for an action with exact arguments, an operator decides, and one transaction consumes it. */
 public final class ApprovalMethods {
-    /** How long a request can be decided and used unless it says otherwise. */
-    static final Duration TTL_USUAL = Duration.ofDays(1);
-
-    static final Duration TTL_MAX = Duration.ofDays(365);
-
-    private static final Duration WAIT_MAX = Duration.ofHours(24);
+    /** How long a request can be decided and used by default. */
+    private static final Duration TTL_DEFAULT = Duration.ofDays(1);
 
     /** Leaves room in the key of a grant. */
     private static final int ID_BYTES_MAX = 512;
 
-    private static final int LIST_USUAL = 100;
-    private static final int LIST_MAX = 1_000;
+    private static final int LIMIT_DEFAULT = 100;
 
-    /** A page ends with the approval that passes it: arguments may be large, and an answer has 4 MiB at most. */
+    /** A page ends with the approval that exceeds this size, because a response is limited to 4 MiB. */
     private static final long LIST_BYTES_MAX = 1 << 20;
-
-    private static final List<String> REQUEST =
-            List.of("id", "action", "arguments", "requester", "reason", "ttl_ms", "session");
-    private static final List<String> DECIDE = List.of("id", "decision", "by", "reason", "digest");
-    private static final List<String> USE = List.of("id", "action", "arguments");
 
     private ApprovalMethods() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "approval.request", new Method(true, REQUEST, ApprovalMethods::request),
-                "approval.decide", Method.ofOperators(DECIDE, ApprovalMethods::decide),
-                "approval.use", new Method(true, USE, ApprovalMethods::use),
-                "approval.check", new Method(false, USE, ApprovalMethods::check),
-                "approval.get", new Method(false, List.of("id", "wait_ms"), ApprovalMethods::get),
-                "approval.list", new Method(false, List.of("status", "limit", "after"), ApprovalMethods::list));
+        return Map.ofEntries(
+                Method.of(ApprovalContract.REQUEST, ApprovalMethods::request),
+                Method.of(ApprovalContract.DECIDE, ApprovalMethods::decide),
+                Method.of(ApprovalContract.USE, ApprovalMethods::use),
+                Method.of(ApprovalContract.CHECK, ApprovalMethods::check),
+                Method.of(ApprovalContract.GET, ApprovalMethods::get),
+                Method.of(ApprovalContract.LIST, ApprovalMethods::list));
     }
 
-    /** Asks for approval, or answers what has become of the request that was made under the same id. */
-    private static JsonNode request(MethodCall ask, Params params) {
-        ApprovedAction action = ApprovedAction.of(params, "action", "arguments");
-        String id = params.has("id") ? params.name("id") : ask.newId();
+    private static RequestedApproval request(MethodCall call, RequestApproval request) {
+        ApprovedAction action = ApprovedAction.of(request.action(), ContractCodec.node(request.arguments()));
+        String id = Objects.requireNonNullElseGet(request.id(), call::newId);
         if (id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
             throw Refusals.invalid("id", "has more than " + ID_BYTES_MAX + " bytes");
         }
-        long ttl = params.ttl(TTL_USUAL, TTL_MAX, "an approval can be decided");
-        DocumentBuilder request = DocumentBuilder.empty()
+        DocumentBuilder stored = DocumentBuilder.empty()
                 .with("id", id)
                 .with("action", action.action())
                 .with("arguments", action.arguments())
                 .with("digest", action.digest())
-                .with("requester", params.optionalText("requester"))
-                .with("reason", params.optionalText("reason"))
-                .with("ttl_ms", ttl)
-                .with("timeline", timelineName(ask))
-                .with("session", params.optionalText("session"));
-        return ask.commit(
-                view -> decideRequest(ask, view, id, request),
-                done -> shown(
-                        StoredApproval.pending(id, new StoredApproval.Written(request.toNode(), done.wallMillis()))),
-                (done, present) -> shown(require(ask, present, id)));
+                .with("requester", request.requester())
+                .with("reason", request.reason())
+                .with("ttl_ms", Defaults.ttl(request.ttlMs(), TTL_DEFAULT))
+                .with("timeline", timelineName(call))
+                .with("session", Recording.sessionOf(request.session(), request.record()));
+        Recording recording = Recording.of(call, request.record());
+        return recording.commit(
+                view -> decideRequest(call, view, stored, recording),
+                (done, recorded) -> new RequestedApproval(
+                        describe(StoredApproval.pending(
+                                id, new StoredApproval.Written(stored.toNode(), done.wallMillis()))),
+                        recorded),
+                (done, present) -> new RequestedApproval(
+                        describe(require(call, present, id)), recording.resultOfRetry(done, present)));
     }
 
     /** All timelines share one queue of approvals, so the person who decides must see where a request was made. */
-    private static String timelineName(MethodCall ask) {
-        return ask.timeline().equals(TimelineId.MAIN)
+    private static String timelineName(MethodCall call) {
+        return call.timeline().equals(TimelineId.MAIN)
                 ? CreateTimeline.MAIN
-                : ask.await(ask.timelineFound(), false).name();
+                : call.await(call.timelineFound(), false).name();
     }
 
-    private static Decisions.Step<JsonNode> decideRequest(
-            MethodCall ask, StateView view, String id, DocumentBuilder request) {
-        StoredApproval known = StoredApproval.find(view, ask.namespace(), id);
+    private static Decisions.Step<RequestedApproval> decideRequest(
+            MethodCall call, StateView view, DocumentBuilder request, Recording recording) {
+        String id = request.text("id");
+        StoredApproval known = StoredApproval.find(view, call.namespace(), id);
         if (known != null && !known.digest().equals(request.text("digest"))) {
             throw MethodCall.broken("approval " + id + " was requested for another action or other arguments");
         }
         if (known != null) {
-            return MethodCall.answer(shown(known));
+            return MethodCall.answer(new RequestedApproval(describe(known), null));
         }
-        Key key = StoredApproval.requestKey(ask.namespace(), id);
-        return MethodCall.propose(
+        Key key = StoredApproval.requestKey(call.namespace(), id);
+        return recording.propose(
+                view,
                 List.of(
                         new KeyOperation.Put(key, request.toJson()),
                         new KeyOperation.Put(
-                                StoredApproval.openKey(ask.namespace(), id),
+                                StoredApproval.openKey(call.namespace(), id),
                                 DocumentBuilder.empty().toJson(),
                                 request.number("ttl_ms"))),
                 List.of(new CommitCondition.Absent(key)));
     }
 
-    static StoredApproval require(MethodCall ask, StateView view, String id) {
-        StoredApproval approval = StoredApproval.find(view, ask.namespace(), id);
+    /** Returns the status of an approval, or null if it was never requested. */
+    public static @Nullable ApprovalStatus status(MethodCall call, StateView view, String id) {
+        StoredApproval approval = StoredApproval.find(view, call.namespace(), id);
+        return approval == null ? null : status(approval);
+    }
+
+    private static ApprovalStatus status(StoredApproval approval) {
+        return ApprovalStatus.valueOf(approval.status().name());
+    }
+
+    static StoredApproval require(MethodCall call, StateView view, String id) {
+        StoredApproval approval = StoredApproval.find(view, call.namespace(), id);
         if (approval == null) {
             throw MethodCall.notFound("approval", id);
         }
         return approval;
     }
 
-    /** @param after what becomes of the approval by the commit */
-    private static JsonNode change(
-            MethodCall ask,
+    /** @param after returns the approval as the commit leaves it */
+    private static ApprovalInfo change(
+            MethodCall call,
             String id,
-            BiFunction<StoredApproval, StateView, Decisions.Step<JsonNode>> decide,
+            BiFunction<StoredApproval, StateView, Decisions.Step<ApprovalInfo>> decide,
             BiFunction<StoredApproval, Decisions.Done, StoredApproval> after) {
         AtomicReference<StoredApproval> seen = new AtomicReference<>();
-        return ask.commit(
+        return call.commit(
                 view -> {
-                    StoredApproval approval = require(ask, view, id);
+                    StoredApproval approval = require(call, view, id);
                     seen.set(approval);
                     return decide.apply(approval, view);
                 },
-                done -> shown(after.apply(Objects.requireNonNull(seen.get()), done)),
-                (done, present) -> shown(require(ask, present, id)));
+                done -> describe(after.apply(Objects.requireNonNull(seen.get()), done)),
+                (done, present) -> describe(require(call, present, id)));
     }
 
     /** Approves or refuses a request that is pending, or withdraws an approval that was not used yet. */
-    private static JsonNode decide(MethodCall ask, Params params) {
-        String id = params.name("id");
-        boolean isApproved =
-                params.word("decision", List.of("approved", "refused"), null).equals("approved");
-        String token = ask.callerName();
+    private static ApprovalInfo decide(MethodCall call, DecideApproval request) {
+        String id = request.id();
+        boolean isApproved = request.decision() == Verdict.APPROVED;
+        String token = call.callerName();
+        if (token.isEmpty() && request.by() == null) {
+            throw Refusals.invalid("by", "missing");
+        }
         DocumentBuilder decision = DocumentBuilder.empty()
-                .with("decision", isApproved ? "approved" : "refused")
-                .with("by", token.isEmpty() || params.has("by") ? params.name("by") : token)
+                .with("decision", request.decision().word())
+                .with("by", Objects.requireNonNullElse(request.by(), token))
                 .with("token", token.isEmpty() ? null : token)
-                .with("reason", params.optionalText("reason"));
-        String digest = params.optionalText("digest");
+                .with("reason", request.reason());
+        String digest = request.digest();
+        boolean mayWithdraw = !isApproved && !Defaults.isTrue(request.ifPending());
         return change(
-                ask,
+                call,
                 id,
                 (approval, view) -> {
                     // A request may have been put directly, with a digest that does not match the arguments it shows.
@@ -162,27 +186,28 @@ public final class ApprovalMethods {
                     if (!isAsShown || (digest != null && !digest.equals(approval.digest()))) {
                         throw approval.changed();
                     }
-                    boolean isWithdrawn = approval.status() == StoredApproval.Status.APPROVED && !isApproved;
+                    boolean isWithdrawn = approval.status() == StoredApproval.Status.APPROVED && mayWithdraw;
                     if (approval.status() != StoredApproval.Status.PENDING && !isWithdrawn) {
                         throw approval.refusal();
                     }
                     decision.with("digest", approval.digest());
-                    return isWithdrawn ? withdraw(ask, approval, decision) : settle(ask, approval, decision);
+                    return isWithdrawn ? withdraw(call, approval, decision) : settle(call, approval, decision);
                 },
                 (approval, done) -> approval.decided(
                         new StoredApproval.Written(decision.toNode(), done.wallMillis()),
                         isApproved ? StoredApproval.Status.APPROVED : StoredApproval.Status.REFUSED));
     }
 
-    private static Decisions.Step<JsonNode> settle(MethodCall ask, StoredApproval approval, DocumentBuilder decision) {
-        Key open = StoredApproval.openKey(ask.namespace(), approval.id());
-        Key decided = StoredApproval.decisionKey(ask.namespace(), approval.id());
+    private static Decisions.Step<ApprovalInfo> settle(
+            MethodCall call, StoredApproval approval, DocumentBuilder decision) {
+        Key open = StoredApproval.openKey(call.namespace(), approval.id());
+        Key decided = StoredApproval.decisionKey(call.namespace(), approval.id());
         List<KeyOperation> operations = new ArrayList<>();
         operations.add(new KeyOperation.Put(decided, decision.toJson()));
         operations.add(new KeyOperation.Delete(open));
-        if (decision.text("decision").equals("approved")) {
+        if (decision.text("decision").equals(Verdict.APPROVED.word())) {
             operations.add(new KeyOperation.Put(
-                    StoredApproval.grantKey(ask.namespace(), approval.id(), approval.digest()),
+                    StoredApproval.grantKey(call.namespace(), approval.id(), approval.digest()),
                     DocumentBuilder.empty().with("by", decision.text("by")).toJson(),
                     new Lifetime.Until(approval.deadlineMillis())));
         }
@@ -190,137 +215,105 @@ public final class ApprovalMethods {
                 operations, List.of(new CommitCondition.Absent(decided), new CommitCondition.Exists(open)));
     }
 
-    private static Decisions.Step<JsonNode> withdraw(
-            MethodCall ask, StoredApproval approval, DocumentBuilder decision) {
-        Key grant = StoredApproval.grantKey(ask.namespace(), approval.id(), approval.digest());
+    private static Decisions.Step<ApprovalInfo> withdraw(
+            MethodCall call, StoredApproval approval, DocumentBuilder decision) {
+        Key grant = StoredApproval.grantKey(call.namespace(), approval.id(), approval.digest());
         return MethodCall.propose(
                 List.of(
                         new KeyOperation.Put(
-                                StoredApproval.decisionKey(ask.namespace(), approval.id()), decision.toJson()),
+                                StoredApproval.decisionKey(call.namespace(), approval.id()), decision.toJson()),
                         new KeyOperation.Delete(grant)),
                 List.of(new CommitCondition.Exists(grant)));
     }
 
-    /** Uses an approval up without doing anything else in the same transaction. */
-    private static JsonNode use(MethodCall ask, Params params) {
-        String id = params.name("id");
-        ApprovedAction action = ApprovedAction.of(params, "action", "arguments");
+    private static ApprovalInfo use(MethodCall call, UseApproval request) {
+        String id = request.id();
+        ApprovedAction action = ApprovedAction.of(request);
         return change(
-                ask,
+                call,
                 id,
                 (approval, view) -> {
-                    Key grant = action.grant(ask, view, id);
+                    Key grant = action.grant(call, view, id);
                     return MethodCall.propose(
                             List.of(new KeyOperation.Delete(grant)), List.of(new CommitCondition.Exists(grant)));
                 },
                 (approval, done) -> approval.used(done.wallMillis()));
     }
 
-    /** Answers an approval that can be used for these arguments, with the key whose delete uses it up; refuses any other. */
-    private static JsonNode check(MethodCall ask, Params params) {
-        String id = params.name("id");
-        ApprovedAction action = ApprovedAction.of(params, "action", "arguments");
-        return ask.read(view -> {
-            StoredApproval approval = action.requireApproved(ask, view, id);
-            Key grant = StoredApproval.grantKey(ask.namespace(), id, action.digest());
-            return DocumentBuilder.of(shown(approval))
-                    .with(
-                            "grant",
-                            DocumentBuilder.empty()
-                                    .with("agent_id", grant.agent().id())
-                                    .with("key", grant.name()))
-                    .toNode();
-        });
+    private static UsableApproval check(MethodCall call, UseApproval request) {
+        ApprovedAction action = ApprovedAction.of(request);
+        Key grant = StoredApproval.grantKey(call.namespace(), request.id(), action.digest());
+        return call.read(view -> new UsableApproval(
+                describe(action.requireApproved(call, view, request.id())),
+                new GrantKey(grant.agent().id(), grant.name())));
     }
 
-    /** Answers an approval; while it is pending, after the wait at the latest. */
-    private static JsonNode get(MethodCall ask, Params params) {
-        String id = params.name("id");
-        long end = ask.endOfWait(params.whole("wait_ms", 0, WAIT_MAX.toMillis()));
-        StoredApproval approval = ask.look(ReadPoint.NOW, view -> require(ask, view, id));
+    private static ApprovalInfo get(MethodCall call, GetApproval request) {
+        String id = request.id();
+        long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
+        StoredApproval approval = call.read(view -> require(call, view, id));
         while (approval.status() == StoredApproval.Status.PENDING && System.nanoTime() - end < 0) {
-            ask.awaitRemoval(StoredApproval.openKey(ask.namespace(), id), end);
-            approval = ask.look(ReadPoint.HERE, view -> require(ask, view, id));
+            call.awaitRemoval(StoredApproval.openKey(call.namespace(), id), end);
+            approval = call.look(ReadPoint.HERE, view -> require(call, view, id));
         }
-        return shown(approval);
+        return describe(approval);
     }
 
-    private static JsonNode list(MethodCall ask, Params params) {
-        boolean isPending =
-                params.word("status", List.of("pending", "all"), "pending").equals("pending");
-        int limit = params.limit(LIST_USUAL, LIST_MAX);
-        String prefix = isPending ? "open/" : "request/";
-        String after = params.optionalText("after");
-        var request = new PageRequest(prefix, after == null ? null : prefix + after, limit, LIST_BYTES_MAX);
-        return ask.read(view -> page(ask, view, request));
+    private static ApprovalPage list(MethodCall call, ListApprovals request) {
+        String prefix = request.status() == ApprovalFilter.ALL ? "request/" : "open/";
+        String after = request.after() == null ? null : prefix + request.after();
+        var scan = new PageRequest(prefix, after, Defaults.limit(request.limit(), LIMIT_DEFAULT), LIST_BYTES_MAX);
+        return call.read(view -> page(call, view, scan));
     }
 
-    private static JsonNode page(MethodCall ask, StateView view, PageRequest request) {
-        ListPage<String> names = view.keys(ask.agent(StoredApproval.REQUESTS), request);
-        List<JsonNode> approvals = new ArrayList<>();
+    private static ApprovalPage page(MethodCall call, StateView view, PageRequest scan) {
+        ListPage<String> names = view.keys(call.agent(ReservedKeys.APPROVALS), scan);
+        int idStart = scan.prefix().length();
+        List<ApprovalInfo> approvals = new ArrayList<>();
         long bytes = 0;
         String last = null;
         for (String name : names.items()) {
             if (bytes > LIST_BYTES_MAX) {
-                return page(approvals, last, request);
+                return new ApprovalPage(approvals, last);
             }
-            last = name;
-            StoredApproval approval = StoredApproval.find(
-                    view, ask.namespace(), name.substring(request.prefix().length()));
+            last = name.substring(idStart);
+            StoredApproval approval = StoredApproval.find(view, call.namespace(), last);
             if (approval != null && approval.isWhole()) {
-                JsonNode shown = shown(approval);
-                approvals.add(shown);
-                bytes += JsonWriter.write(shown).length();
+                approvals.add(describe(approval));
+                bytes += JsonWriter.write(ContractCodec.encode(approvals.getLast()))
+                        .length();
             }
         }
-        return page(approvals, names.next(), request);
+        return new ApprovalPage(
+                approvals, names.next() == null ? null : names.next().substring(idStart));
     }
 
-    /** @param last the name that the next page begins after; null = there is none */
-    private static JsonNode page(List<JsonNode> approvals, @Nullable String last, PageRequest request) {
-        return DocumentBuilder.empty()
-                .with("approvals", DocumentBuilder.list(approvals))
-                .with(
-                        "next",
-                        last == null ? null : last.substring(request.prefix().length()))
-                .toNode();
-    }
-
-    private static JsonNode shown(StoredApproval approval) {
+    private static ApprovalInfo describe(StoredApproval approval) {
         DocumentBuilder request = DocumentBuilder.of(approval.request().document());
-        return DocumentBuilder.empty()
-                .with("id", approval.id())
-                .with("status", approval.status().word())
-                .with("action", request.text("action"))
-                .with("arguments", request.node("arguments"))
-                .with("digest", approval.digest())
-                .with("requester", request.node("requester"))
-                .with("reason", request.node("reason"))
-                .with("timeline", textOrNull(request, "timeline"))
-                .with("session", textOrNull(request, "session"))
-                .with("requested_at", DocumentBuilder.time(approval.request().atMillis()))
-                .with("expires_at", DocumentBuilder.time(approval.deadlineMillis()))
-                .with("decision", shown(approval.decision()))
-                .with("used_at", approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()))
-                .toNode();
+        StoredApproval.Written decision = approval.decision();
+        return new ApprovalInfo(
+                approval.id(),
+                status(approval),
+                request.text("action"),
+                ContractCodec.raw(request.node("arguments")),
+                approval.digest(),
+                request.optionalText("requester"),
+                request.optionalText("reason"),
+                request.optionalText("timeline"),
+                request.text("session").isEmpty() ? null : request.text("session"),
+                DocumentBuilder.time(approval.request().atMillis()),
+                DocumentBuilder.time(approval.deadlineMillis()),
+                decision == null ? null : describe(decision),
+                approval.usedMillis() == 0 ? null : DocumentBuilder.time(approval.usedMillis()));
     }
 
-    /** Requests of earlier releases have no timeline and no session. */
-    private static @Nullable String textOrNull(DocumentBuilder request, String name) {
-        return request.text(name).isEmpty() ? null : request.text(name);
-    }
-
-    private static @Nullable JsonNode shown(StoredApproval.@Nullable Written decision) {
-        if (decision == null) {
-            return null;
-        }
-        DocumentBuilder document = DocumentBuilder.of(decision.document());
-        return DocumentBuilder.empty()
-                .with("decision", document.text("decision"))
-                .with("by", document.text("by"))
-                .with("token", document.node("token"))
-                .with("reason", document.node("reason"))
-                .with("at", DocumentBuilder.time(decision.atMillis()))
-                .toNode();
+    private static DecisionInfo describe(StoredApproval.Written decision) {
+        DocumentBuilder stored = DocumentBuilder.of(decision.document());
+        return new DecisionInfo(
+                stored.text("decision").equals(Verdict.REFUSED.word()) ? Verdict.REFUSED : Verdict.APPROVED,
+                stored.text("by"),
+                stored.optionalText("token"),
+                stored.optionalText("reason"),
+                DocumentBuilder.time(decision.atMillis()));
     }
 }

@@ -6,7 +6,8 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.proto.agent.BudgetContract.BudgetInfo;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -20,17 +21,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a budget in one of its periods, read from a view.
+ * The state of a budget in one period, read from a view.
  *
- * <p>What was spent is a sum. What is reserved is not: each reservation holds a numbered place, a key with a time to live, so an
- * expired one frees its amounts without any call. Places are used again, and the gate says which is the last one
- * held, so reading them costs as much as there are reservations at once.
+ * <p>Spending is a stored sum, but reservations are not. Each holds a numbered place, which is a key with a TTL, so an
+ * expired one frees its amounts without a call. Places are reused and the gate records the highest one, so the cost of
+ * reading them follows the number of concurrent reservations.
  *
- * @param limits a unit that is not named is not bounded
- * @param reservations the ids of those that hold a place
+ * @param limits a unit that is missing is unlimited
+ * @param reservations the ids of the open reservations
  * @param freePlace the lowest free place
- * @param lastPlace the highest place that is held; 0 = none is
- * @param unchanged that the limits and what was spent and reserved have not grown since the look
+ * @param lastPlace the highest place in use, or 0
+ * @param unchanged the conditions that the limits are unchanged and that usage has not grown since the read
  */
 record Account(
         Budget budget,
@@ -42,37 +43,37 @@ record Account(
         int freePlace,
         int lastPlace,
         List<CommitCondition> unchanged) {
-    /** The most reservations of one budget at once. */
+    /** The limit on open reservations per budget. */
     private static final int PLACES_MAX = 10_000;
 
-    /** In the gate: above this place none is held. */
+    /** The member of the gate that holds the highest place in use. */
     private static final String PLACES = "places";
 
-    /** The same budget in a period of its own. */
+    /** The keys of a budget in one period. */
     record Place(String subject, String span) {
-        Key spent(MethodCall ask) {
-            return key(ask, "spent");
+        Key spent(MethodCall call) {
+            return key(call, "spent");
         }
 
         /**
-         * Written by whatever makes more of what is spent and reserved together. A reservation requires that nothing did since it
-         * looked; what makes less of it, or as much, need not be waited for.
+         * Returns the key that every commit writes if it raises the sum of spent and reserved amounts. A reservation requires
+         * it to be unchanged. Commits that do not raise the sum cannot make a reservation exceed the limit.
          */
-        Key gate(MethodCall ask) {
-            return key(ask, "gate");
+        Key gate(MethodCall call) {
+            return key(call, "gate");
         }
 
         /** The span has no slash and the place is a number, so no two budgets share a key whatever their subjects are. */
-        Key place(MethodCall ask, int number) {
-            return ask.agent(SharedAgents.SPENDING).key("held/" + span + "/" + subject + "/" + number);
+        Key place(MethodCall call, int number) {
+            return call.agent(ReservedKeys.SPENDING).key("held/" + span + "/" + subject + "/" + number);
         }
 
-        private Key key(MethodCall ask, String kind) {
-            return ask.agent(SharedAgents.SPENDING).key(kind + "/" + span + "/" + subject);
+        private Key key(MethodCall call, String kind) {
+            return call.agent(ReservedKeys.SPENDING).key(kind + "/" + span + "/" + subject);
         }
     }
 
-    /** The place that the next reservation gets, as its document names it. */
+    /** Returns the entry for the next reservation's document. */
     JsonNode heldPlace() {
         return DocumentBuilder.empty()
                 .with("budget", budget.subject())
@@ -81,29 +82,29 @@ record Account(
                 .toNode();
     }
 
-    static Key limitsKey(MethodCall ask, Budget budget) {
-        return ask.agent(SharedAgents.BUDGETS).key(budget.key());
+    static Key limitsKey(MethodCall call, Budget budget) {
+        return call.agent(ReservedKeys.BUDGETS).key(budget.key());
     }
 
-    /** Null = the budget was not set. */
-    static @Nullable Account find(MethodCall ask, StateView view, Budget budget, String day) {
-        Key limitsKey = limitsKey(ask, budget);
+    /** Returns the account, or null if the budget is not set. */
+    static @Nullable Account find(MethodCall call, StateView view, Budget budget, String day) {
+        Key limitsKey = limitsKey(call, budget);
         StoredEntry limits = view.find(limitsKey);
         DocumentBuilder set = Keys.document(limits);
         if (set == null) {
             return null;
         }
-        Place place = new Place(budget.subject(), budget.period().around(day));
-        StoredEntry gate = view.find(place.gate(ask));
+        Place place = new Place(budget.subject(), budget.span(day));
+        StoredEntry gate = view.find(place.gate(call));
         UnitAmounts reserved = UnitAmounts.NOTHING;
         List<String> reservations = new ArrayList<>();
         long places = placesOf(gate);
         int last = 0;
         int free = 0;
         int number = 1;
-        for (StoredEntry held = view.find(place.place(ask, number));
+        for (StoredEntry held = view.find(place.place(call, number));
                 held != null && number <= places;
-                held = view.find(place.place(ask, ++number))) {
+                held = view.find(place.place(call, ++number))) {
             if (held.value() == null) {
                 free = free == 0 ? number : free;
             } else {
@@ -113,7 +114,7 @@ record Account(
                 reservations.add(reservation.text("reservation"));
             }
         }
-        StoredEntry spent = view.find(place.spent(ask));
+        StoredEntry spent = view.find(place.spent(call));
         return new Account(
                 budget,
                 place,
@@ -125,46 +126,47 @@ record Account(
                 reservations,
                 free == 0 ? number : free,
                 last,
-                List.of(Keys.unchanged(limitsKey, limits), Keys.unchanged(place.gate(ask), gate)));
+                List.of(Keys.unchanged(limitsKey, limits), Keys.unchanged(place.gate(call), gate)));
     }
 
-    /** Up to which place one may be held; where no gate says so, up to the last that ever was. */
+    /** Returns the highest place that may be in use. Without a gate, any place may be. */
     private static long placesOf(@Nullable StoredEntry gate) {
         DocumentBuilder document = Keys.document(gate);
         return document != null && document.has(PLACES) ? document.number(PLACES) : Long.MAX_VALUE;
     }
 
-    /** Tells others that the free place is taken. */
-    KeyOperation passGate(MethodCall ask) {
+    /** Returns the write to the gate that takes the free place. */
+    KeyOperation passGate(MethodCall call) {
         return new KeyOperation.Put(
-                at.gate(ask),
+                at.gate(call),
                 DocumentBuilder.empty()
                         .with(PLACES, Math.max(freePlace, lastPlace))
                         .toJson());
     }
 
-    /** Refuses what does not fit into what is left. */
-    void requireRoom(UnitAmounts asked) {
+    /** Throws if the requested amounts exceed what is left. */
+    void requireRoom(UnitAmounts requested) {
         if (freePlace > PLACES_MAX) {
             throw Refusals.overloaded("budgetReservationsMax", PLACES_MAX, reservations.size());
         }
         limits.amounts().forEach((unit, limit) -> {
-            if (!asked.has(unit)) {
+            if (!requested.has(unit)) {
                 throw Refusals.invalid(unit.word(), "missing; budget " + budget.text() + " limits it");
             }
             BigDecimal left = limit.subtract(spent.get(unit)).subtract(reserved.get(unit));
-            if (asked.get(unit).compareTo(left) > 0) {
-                throw exceeded(unit, asked.get(unit), left);
+            if (requested.get(unit).compareTo(left) > 0) {
+                throw exceeded(unit, requested.get(unit), left);
             }
         });
     }
 
-    private ServiceException exceeded(Unit unit, BigDecimal asked, BigDecimal left) {
+    private ServiceException exceeded(Unit unit, BigDecimal requested, BigDecimal left) {
         String bound = UnitAmounts.text(limits.get(unit));
         return new ServiceException(
                 ErrorKind.QUOTA_EXCEEDED,
                 "budget " + budget.text() + " has " + UnitAmounts.text(left) + " of " + bound + " " + unit.word()
-                        + " left, " + UnitAmounts.text(asked) + " asked for, " + UnitAmounts.text(reserved.get(unit))
+                        + " left, " + UnitAmounts.text(requested) + " asked for, "
+                        + UnitAmounts.text(reserved.get(unit))
                         + " reserved by others; nothing was applied",
                 Map.of(
                         "budget", budget.subject(),
@@ -172,18 +174,18 @@ record Account(
                         "limit", unit.word(),
                         "max", bound,
                         "left", UnitAmounts.text(left),
-                        "actual", UnitAmounts.text(asked)));
+                        "actual", UnitAmounts.text(requested)));
     }
 
-    DocumentBuilder shown() {
-        return DocumentBuilder.empty()
-                .with("budget", budget.subject())
-                .with("period", budget.period().word())
-                .with("span", at.span)
-                .with("limits", limits.toNode())
-                .with("spent", spent.toNode())
-                .with("reserved", reserved.toNode())
-                .with("left", limits.less(spent).less(reserved).toNode())
-                .with("reservations", reservations.size());
+    BudgetInfo describe() {
+        return new BudgetInfo(
+                budget.subject(),
+                budget.period(),
+                at.span,
+                limits.toQuantities(),
+                spent.toQuantities(),
+                reserved.toQuantities(),
+                limits.less(spent).less(reserved).toQuantities(),
+                reservations.size());
     }
 }

@@ -1,17 +1,22 @@
 package io.statehouse.node.agent.budget;
 
-import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
+import io.statehouse.proto.agent.BudgetContract.Reserve;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subject and the period of a budget.
  *
  * @param subject {@code namespace}, {@code agent:NAME}, {@code session:ID} or {@code label:TEXT}
  */
-record Budget(String subject, Period period) {
+record Budget(String subject, BudgetPeriod period) {
     private static final String NAMESPACE = "namespace";
     private static final String AGENT = "agent:";
     private static final String SESSION = "session:";
@@ -19,13 +24,12 @@ record Budget(String subject, Period period) {
 
     private static final int LABELS_MAX = 16;
 
-    /** The budget that a call names. */
-    static Budget of(Params params) {
-        return new Budget(subject(params), Period.of(params.word("period", Period.words(), Period.TOTAL.word())));
+    /** Returns the budget that a request names. The period defaults to {@code total}. */
+    static Budget of(String subject, @Nullable BudgetPeriod period) {
+        return new Budget(requireSubject(subject), Objects.requireNonNullElse(period, BudgetPeriod.TOTAL));
     }
 
-    static String subject(Params params) {
-        String subject = params.name("budget");
+    static String requireSubject(String subject) {
         boolean isKnown = subject.equals(NAMESPACE)
                 || List.of(AGENT, SESSION, LABEL).stream()
                         .anyMatch(kind -> subject.startsWith(kind) && subject.length() > kind.length());
@@ -35,38 +39,49 @@ record Budget(String subject, Period period) {
         return subject;
     }
 
-    /** All budgets that could bound a call, whether they were set or not. */
-    static List<Budget> around(Params params) {
-        List<String> labels = params.texts("labels");
+    /** Returns all budgets that would apply to a reservation, whether or not they are set. */
+    static List<Budget> candidates(Reserve request) {
+        List<String> labels = Defaults.orEmpty(request.labels());
         if (labels.size() > LABELS_MAX) {
             throw Refusals.limitExceeded("budgetLabelsMax", LABELS_MAX, labels.size());
         }
         List<String> subjects = new ArrayList<>(List.of(NAMESPACE));
-        if (params.has("agent")) {
-            subjects.add(AGENT + params.name("agent"));
+        if (request.agent() != null) {
+            subjects.add(AGENT + request.agent());
         }
-        if (params.has("session")) {
-            subjects.add(SESSION + params.name("session"));
+        if (request.session() != null) {
+            subjects.add(SESSION + request.session());
         }
         labels.stream().distinct().forEach(label -> subjects.add(LABEL + label));
         return subjects.stream()
-                .flatMap(subject -> Arrays.stream(Period.values()).map(period -> new Budget(subject, period)))
+                .flatMap(subject -> Arrays.stream(BudgetPeriod.values()).map(period -> new Budget(subject, period)))
                 .toList();
     }
 
-    /** The name of the key that holds its limits. */
+    /** Returns the name of the key that holds the limits. */
     String key() {
         return subject + "/" + period.word();
     }
 
-    /** The budget whose limits a key holds. */
+    /** Inverts {@link #key}. */
     static Budget ofKey(String key) {
         int end = key.lastIndexOf('/');
-        return new Budget(key.substring(0, end), Period.of(key.substring(end + 1)));
+        return new Budget(
+                key.substring(0, end),
+                BudgetPeriod.valueOf(key.substring(end + 1).toUpperCase(Locale.ROOT)));
     }
 
-    /** For people: {@code agent:buyer per day}. */
+    /** Returns the name of the period that contains a day such as 2026-10-07. */
+    String span(String day) {
+        return switch (period) {
+            case TOTAL -> period.word();
+            case DAY -> day;
+            case MONTH -> day.substring(0, "2026-10".length());
+        };
+    }
+
+    /** Returns a name for messages, such as {@code agent:buyer per day}. */
     String text() {
-        return period == Period.TOTAL ? subject + " in total" : subject + " per " + period.word();
+        return period == BudgetPeriod.TOTAL ? subject + " in total" : subject + " per " + period.word();
     }
 }

@@ -5,8 +5,8 @@ import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -34,26 +34,27 @@ record LogDay(String name, List<CommitCondition> conditions) {
     /** In place of a version. */
     private static final long BEGUN = -1;
 
-    private static Key key(MethodCall ask) {
-        return ask.agent(SharedAgents.SPENDING).key("day");
+    private static Key key(MethodCall call) {
+        return call.agent(ReservedKeys.SPENDING).key("day");
     }
 
     /** Null = it has not begun yet. */
-    static @Nullable LogDay find(MethodCall ask, StateView view) {
-        StoredEntry entry = view.find(key(ask));
+    static @Nullable LogDay find(MethodCall call, StateView view) {
+        StoredEntry entry = view.find(key(call));
         if (entry == null
                 || entry.value() == null
                 || !(DocumentBuilder.node(entry.value()) instanceof JsonString name)
                 || start(name.value()) > view.wallMillis()) {
             return null;
         }
-        return new LogDay(name.value(), List.of(Keys.unchanged(key(ask), entry), new CommitCondition.Exists(key(ask))));
+        return new LogDay(
+                name.value(), List.of(Keys.unchanged(key(call), entry), new CommitCondition.Exists(key(call))));
     }
 
     /** For reads: the day that log time has reached, or this node's clock where nothing has been written since. */
-    static String seen(MethodCall ask, StateView view) {
-        LogDay day = find(ask, view);
-        return day == null ? of(ask.nowMillis(view)) : day.name;
+    static String seen(MethodCall call, StateView view) {
+        LogDay day = find(call, view);
+        return day == null ? of(call.nowMillis(view)) : day.name;
     }
 
     private static long start(String day) {
@@ -65,26 +66,27 @@ record LogDay(String name, List<CommitCondition> conditions) {
     }
 
     /** Writes down which day it is. The first commit is only there for its log time. */
-    static void begin(MethodCall ask) {
-        long version = ask.look(ReadPoint.NOW, view -> find(ask, view) != null ? BEGUN : Keys.version(view, key(ask)));
+    static void begin(MethodCall call) {
+        long version =
+                call.look(ReadPoint.NOW, view -> find(call, view) != null ? BEGUN : Keys.version(view, key(call)));
         if (version == BEGUN) {
             return;
         }
         try {
-            var asked = ask.anew()
+            var asked = call.withNewId()
                     .commitBlind(
-                            List.of(new KeyOperation.Delete(key(ask))),
-                            List.of(new CommitCondition.VersionEquals(key(ask), version)));
+                            List.of(new KeyOperation.Delete(key(call))),
+                            List.of(new CommitCondition.VersionEquals(key(call), version)));
             String day = of(asked.wallMillis());
-            var unused = ask.anew()
+            var unused = call.withNewId()
                     .commitBlind(
                             List.of(new KeyOperation.Put(
-                                    key(ask),
+                                    key(call),
                                     JsonWriter.write(DocumentBuilder.string(day)),
                                     new Lifetime.Until(
                                             start(day) + Duration.ofDays(1).toMillis()))),
                             List.of(new CommitCondition.VersionEquals(
-                                    key(ask), asked.versions().get(0))));
+                                    key(call), asked.versions().get(0))));
         } catch (ServiceException e) {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;

@@ -2,7 +2,10 @@ package io.statehouse.node.agent.budget;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.proto.agent.BudgetContract.BudgetSpan;
+import io.statehouse.proto.agent.BudgetContract.ReservationInfo;
+import io.statehouse.proto.agent.BudgetContract.ReservationStatus;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
@@ -13,17 +16,17 @@ import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The amounts reserved for a call, read from a view.
  *
- * @param places where its amounts are held, one in each budget that bounds the call
- * @param isHeld whether they still are; else they were given back when its time was over
+ * @param places one in each budget that applies to the call
+ * @param isHeld false if the reservation has expired, which freed its amounts
  */
 record Reservation(String id, DocumentBuilder document, long version, List<HeldPlace> places, boolean isHeld) {
-    /** How long it can be settled, and is known afterwards. */
+    /** How long a reservation can be settled and read. */
     private static final Duration KEPT = Duration.ofDays(30);
 
     /**
@@ -33,16 +36,16 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
      */
     record HeldPlace(Account.Place at, int number, long version) {}
 
-    static Key key(MethodCall ask, String id) {
-        return ask.agent(SharedAgents.SPENDING).key("reservation/" + id);
+    static Key key(MethodCall call, String id) {
+        return call.agent(ReservedKeys.SPENDING).key("reservation/" + id);
     }
 
-    static KeyOperation put(MethodCall ask, String id, DocumentBuilder document) {
-        return new KeyOperation.Put(key(ask, id), document.toJson(), KEPT.toMillis());
+    static KeyOperation put(MethodCall call, String id, DocumentBuilder document) {
+        return new KeyOperation.Put(key(call, id), document.toJson(), KEPT.toMillis());
     }
 
-    static Reservation require(MethodCall ask, StateView view, String id) {
-        StoredEntry entry = view.find(key(ask, id));
+    static Reservation require(MethodCall call, StateView view, String id) {
+        StoredEntry entry = view.find(key(call, id));
         if (entry == null || entry.value() == null) {
             throw MethodCall.notFound("reservation", id);
         }
@@ -52,7 +55,7 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
             DocumentBuilder held = DocumentBuilder.of(item);
             var at = new Account.Place(held.text("budget"), held.text("span"));
             int number = (int) held.number("place");
-            places.add(new HeldPlace(at, number, version(view.find(at.place(ask, number)), id)));
+            places.add(new HeldPlace(at, number, version(view.find(at.place(call, number)), id)));
         }
         document.with("reserved_ms", reservedMillis(document, entry.wallMillis()));
         return new Reservation(
@@ -66,70 +69,70 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
         return DocumentBuilder.parse(place.value()).text("reservation").equals(id) ? place.version() : 0;
     }
 
-    /** As callers see it; null = it is not known any more. */
-    static @Nullable JsonNode find(MethodCall ask, StateView view, String id) {
-        StoredEntry entry = view.find(key(ask, id));
+    /** Returns a reservation, or null if its record has expired. */
+    static @Nullable ReservationInfo find(MethodCall call, StateView view, String id) {
+        StoredEntry entry = view.find(key(call, id));
         return entry == null || entry.value() == null
                 ? null
-                : shown(DocumentBuilder.parse(entry.value()), entry.wallMillis());
+                : describe(DocumentBuilder.parse(entry.value()), entry.wallMillis());
     }
 
-    /** The first version of the document says by its own time when it was. */
+    /** The first version of the document has no {@code reserved_ms}, because its commit time is the reservation time. */
     private static long reservedMillis(DocumentBuilder document, long writtenMillis) {
         return document.has("reserved_ms") ? document.number("reserved_ms") : writtenMillis;
     }
 
-    /** As callers see it. */
-    static JsonNode shown(DocumentBuilder document, long writtenMillis) {
+    static ReservationInfo describe(DocumentBuilder document, long writtenMillis) {
         long reserved = reservedMillis(document, writtenMillis);
-        DocumentBuilder shown = DocumentBuilder.empty();
-        for (String name : List.of("id", "status", "agent", "session", "model", "tool", "reserved")) {
-            shown.with(name, document.node(name));
-        }
-        Stream<DocumentBuilder> budgets = document.items("held").stream()
+        List<BudgetSpan> budgets = document.items("held").stream()
                 .map(DocumentBuilder::of)
-                .map(held -> DocumentBuilder.empty()
-                        .with("budget", held.node("budget"))
-                        .with("span", held.node("span")));
-        shown.with("budgets", DocumentBuilder.list(budgets))
-                .with("reserved_at", DocumentBuilder.time(reserved))
-                .with("expires_at", DocumentBuilder.time(reserved + document.number("ttl_ms")));
-        if (document.text("status").equals("settled")) {
-            shown.with("spent", document.node("spent"))
-                    .with("over", document.node("over"))
-                    .with("late", document.node("late"));
-        }
-        return shown.toNode();
+                .map(held -> new BudgetSpan(held.text("budget"), held.text("span")))
+                .toList();
+        return new ReservationInfo(
+                document.text("id"),
+                status(document),
+                document.optionalText("agent"),
+                document.optionalText("session"),
+                document.optionalText("model"),
+                document.optionalText("tool"),
+                UnitAmounts.parse(document.node("reserved")).toQuantities(),
+                budgets,
+                DocumentBuilder.time(reserved),
+                DocumentBuilder.time(reserved + document.number("ttl_ms")));
+    }
+
+    static ReservationStatus status(DocumentBuilder document) {
+        return ReservationStatus.valueOf(document.text("status").toUpperCase(Locale.ROOT));
     }
 
     UnitAmounts reserved() {
         return UnitAmounts.parse(document.node("reserved"));
     }
 
-    /** Ends it: gives its places back and adds what was spent to its budgets and to what is known of usage. */
-    void end(MethodCall ask, UnitAmounts spent, List<KeyOperation> operations, List<CommitCondition> conditions) {
-        conditions.add(new CommitCondition.VersionEquals(key(ask, id), version));
+    /** Adds the writes that free the places and charge the budgets and the usage sums. */
+    void end(MethodCall call, UnitAmounts spent, List<KeyOperation> operations, List<CommitCondition> conditions) {
+        conditions.add(new CommitCondition.VersionEquals(key(call, id), version));
         boolean isMore = !isHeld || spent.above(reserved()) != null;
         for (HeldPlace place : places) {
             if (isHeld) {
-                Key key = place.at.place(ask, place.number);
+                Key key = place.at.place(call, place.number);
                 operations.add(new KeyOperation.Delete(key));
                 conditions.add(new CommitCondition.VersionEquals(key, place.version));
                 conditions.add(new CommitCondition.Exists(key));
             }
             if (!spent.isZero()) {
-                operations.add(add(place.at.spent(ask), spent));
+                operations.add(add(place.at.spent(call), spent));
                 if (isMore) {
-                    // A new version of what it says already.
+                    // An empty patch gives the gate a new version.
                     operations.add(new KeyOperation.Edit(
-                            place.at.gate(ask),
+                            place.at.gate(call),
                             KeyOperation.Change.MERGE_PATCH,
                             DocumentBuilder.empty().toJson()));
                 }
             }
         }
         if (!spent.isZero()) {
-            operations.add(add(UsageSums.key(ask, document), spent));
+            operations.add(add(UsageSums.key(call, document), spent));
         }
     }
 

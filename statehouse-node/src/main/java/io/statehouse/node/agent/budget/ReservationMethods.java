@@ -1,16 +1,25 @@
 package io.statehouse.node.agent.budget;
 
-import io.statehouse.node.agent.lease.LeaseMethods;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
+import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.BudgetContract;
+import io.statehouse.proto.agent.BudgetContract.ChangedReservation;
+import io.statehouse.proto.agent.BudgetContract.ReleaseReservation;
+import io.statehouse.proto.agent.BudgetContract.ReservationStatus;
+import io.statehouse.proto.agent.BudgetContract.Reserve;
+import io.statehouse.proto.agent.BudgetContract.SettleReservation;
+import io.statehouse.proto.agent.BudgetContract.SettledReservation;
+import io.statehouse.proto.agent.LeaseContract;
+import io.statehouse.proto.agent.RunContract.Recorded;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
@@ -20,85 +29,86 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reserves from all budgets that bound a call, and settles what the call has really spent.
+ * Reserves from all budgets that apply to a call, and settles its actual cost.
  *
- * <p>All reservations that raise what a budget has spent and reserved are in one order, by the version of its gate, so together
- * they never pass a limit. Only a call that spends more than it reserved does; it is recorded as it was.
+ * <p>The version of a budget's gate serializes its reservations, so together they never exceed a limit. Only a call that
+ * spends more than it reserved can, and it is charged in full.
  */
 public final class ReservationMethods {
-    private static final Duration TTL_USUAL = Duration.ofMinutes(10);
+    private static final Duration TTL_DEFAULT = Duration.ofMinutes(10);
 
     /** How often a new day may begin while one reservation is made. */
     private static final int DAYS_MAX = 8;
 
-    private static final List<String> RESERVE =
-            List.of("agent", "session", "labels", "model", "tool", "tokens", "money", "calls", "ttl_ms");
-    private static final List<String> SETTLE = List.of("id", "tokens", "money", "calls", "model", "tool");
-
     private final Turns turns = new Turns();
 
     public Map<String, Method> all() {
-        return Map.of(
-                "budget.reserve", new Method(true, RESERVE, this::reserve),
-                "budget.settle", new Method(true, SETTLE, ReservationMethods::settle),
-                "budget.release", new Method(true, List.of("id"), ReservationMethods::release));
+        return Map.ofEntries(
+                Method.of(BudgetContract.RESERVE, this::reserve),
+                Method.of(BudgetContract.SETTLE, ReservationMethods::settle),
+                Method.of(BudgetContract.RELEASE, ReservationMethods::release));
     }
 
-    /** @param budgets those that could bound the call */
+    /** @param budgets those that would apply, whether or not they are set */
     private record Wanted(
             String id, List<Budget> budgets, UnitAmounts spend, long ttlMillis, DocumentBuilder document) {
-        static Wanted of(MethodCall ask, Params params) {
-            long ttl = params.ttl(TTL_USUAL, LeaseMethods.TTL_MAX, "a reservation lasts");
-            UnitAmounts spend = UnitAmounts.of(params).orElse(UnitAmounts.ONE_CALL);
-            String id = ask.newId();
+        static Wanted of(MethodCall call, Reserve request) {
+            long ttl = Defaults.ttl(request.ttlMs(), TTL_DEFAULT);
+            UnitAmounts spend = UnitAmounts.of(request.amounts()).orElse(UnitAmounts.ONE_CALL);
+            String id = call.newId();
             DocumentBuilder document = DocumentBuilder.empty()
                     .with("id", id)
-                    .with("status", "reserved")
-                    .with("agent", params.optionalText("agent"))
-                    .with("session", params.optionalText("session"))
-                    .with("model", params.optionalText("model"))
-                    .with("tool", params.optionalText("tool"))
+                    .with("status", ReservationStatus.RESERVED.word())
+                    .with("agent", request.agent())
+                    .with("session", request.session())
+                    .with("model", request.model())
+                    .with("tool", request.tool())
                     .with("reserved", spend.toNode())
                     .with("ttl_ms", ttl);
             UsageSums.requireShort(document);
-            return new Wanted(id, Budget.around(params), spend, ttl, document);
+            return new Wanted(id, Budget.candidates(request), spend, ttl, document);
         }
     }
 
-    private JsonNode reserve(MethodCall ask, Params params) {
-        Wanted wanted = Wanted.of(ask, params);
-        List<String> bounding = ask.look(
+    private ChangedReservation reserve(MethodCall call, Reserve request) {
+        Wanted wanted = Wanted.of(call, request);
+        Recording recording = Recording.of(call, request.record());
+        List<String> bounding = call.look(
                 ReadPoint.HERE,
                 view -> wanted.budgets.stream()
-                        .filter(budget -> Keys.hasValue(view, Account.limitsKey(ask, budget)))
-                        .map(budget -> ask.namespace() + "/" + budget.key())
+                        .filter(budget -> Keys.hasValue(view, Account.limitsKey(call, budget)))
+                        .map(budget -> call.namespace() + "/" + budget.key())
                         .toList());
-        return turns.inTurn(bounding, ask.endOfWait(LeaseMethods.TTL_MAX.toMillis()), () -> reserve(ask, wanted));
+        return turns.inTurn(
+                bounding, call.endOfWait(LeaseContract.DURATION_MAX_MS), () -> reserve(call, wanted, recording));
     }
 
-    private static JsonNode reserve(MethodCall ask, Wanted wanted) {
+    private static ChangedReservation reserve(MethodCall call, Wanted wanted, Recording recording) {
         for (int day = 0; day < DAYS_MAX; day++) {
-            JsonNode answer = ask.commit(
-                    view -> decide(ask, wanted, view),
-                    done -> Reservation.shown(MethodCall.written(done), done.wallMillis()));
-            if (!answer.equals(DocumentBuilder.NULL)) {
-                return answer;
+            Optional<ChangedReservation> reserved = recording.commit(
+                    view -> decide(call, wanted, recording, view),
+                    (done, recorded) -> Optional.of(changed(done, recorded)));
+            if (reserved.isPresent()) {
+                return reserved.get();
             }
-            LogDay.begin(ask);
+            LogDay.begin(call);
         }
         throw Refusals.notReady("the day by log time did not begin");
     }
 
-    private static Decisions.Step<JsonNode> decide(MethodCall ask, Wanted wanted, StateView view) {
-        LogDay day = LogDay.find(ask, view);
+    /** Answers with no reservation if the current day must be started first. */
+    private static Decisions.Step<Optional<ChangedReservation>> decide(
+            MethodCall call, Wanted wanted, Recording recording, StateView view) {
+        LogDay day = LogDay.find(call, view);
         if (day == null) {
-            return MethodCall.answer(DocumentBuilder.NULL);
+            return MethodCall.answer(Optional.empty());
         }
         List<Account> accounts = wanted.budgets.stream()
-                .map(budget -> Account.find(ask, view, budget, day.name()))
+                .map(budget -> Account.find(call, view, budget, day.name()))
                 .filter(Objects::nonNull)
                 .toList();
         if (accounts.isEmpty()) {
@@ -117,59 +127,81 @@ public final class ReservationMethods {
             held.add(account.heldPlace());
             conditions.addAll(account.unchanged());
             operations.add(new KeyOperation.Put(
-                    account.at().place(ask, account.freePlace()), reservation.toJson(), wanted.ttlMillis));
-            operations.add(account.passGate(ask));
+                    account.at().place(call, account.freePlace()), reservation.toJson(), wanted.ttlMillis));
+            operations.add(account.passGate(call));
         }
         wanted.document.with("day", day.name()).with("held", DocumentBuilder.list(held));
-        operations.add(0, Reservation.put(ask, wanted.id, wanted.document));
-        conditions.add(new CommitCondition.Absent(Reservation.key(ask, wanted.id)));
-        return MethodCall.propose(operations, conditions);
+        operations.add(0, Reservation.put(call, wanted.id, wanted.document));
+        conditions.add(new CommitCondition.Absent(Reservation.key(call, wanted.id)));
+        return recording.propose(view, operations, conditions);
     }
 
-    private static JsonNode settle(MethodCall ask, Params params) {
-        UnitAmounts given = UnitAmounts.of(params);
-        return end(ask, params.name("id"), reservation -> {
-            UnitAmounts spent = given.orElse(reservation.reserved());
-            UnitAmounts over = spent.above(reservation.reserved());
-            reservation
-                    .document()
-                    .with("status", "settled")
-                    .with("spent", spent.toNode())
-                    .with("over", over == null ? null : over.toNode())
-                    .with("late", !reservation.isHeld());
-            for (String name : List.of("model", "tool")) {
-                if (params.has(name)) {
-                    reservation.document().with(name, params.text(name));
-                }
-            }
-            UsageSums.requireShort(reservation.document());
-            return spent;
-        });
+    private static ChangedReservation changed(Decisions.Done done, @Nullable Recorded recorded) {
+        return new ChangedReservation(Reservation.describe(MethodCall.written(done), done.wallMillis()), recorded);
     }
 
-    private static JsonNode release(MethodCall ask, Params params) {
-        return end(ask, params.name("id"), reservation -> {
-            reservation.document().with("status", "released");
-            return UnitAmounts.NOTHING;
-        });
-    }
-
-    /** @param spent notes in the document how it ended, and says what was spent */
-    private static JsonNode end(MethodCall ask, String id, Function<Reservation, UnitAmounts> spent) {
-        return ask.commit(
+    private static SettledReservation settle(MethodCall call, SettleReservation request) {
+        UnitAmounts given = UnitAmounts.of(request.spent());
+        Recording recording = Recording.of(call, request.record());
+        return recording.commit(
                 view -> {
-                    Reservation reservation = Reservation.require(ask, view, id);
-                    String status = reservation.document().text("status");
-                    if (!status.equals("reserved")) {
-                        throw MethodCall.broken("reservation " + id + " was " + status + " already");
+                    Reservation reservation = requireOpen(call, view, request.id());
+                    UnitAmounts spent = given.orElse(reservation.reserved());
+                    UnitAmounts over = spent.above(reservation.reserved());
+                    DocumentBuilder document = reservation
+                            .document()
+                            .with("status", ReservationStatus.SETTLED.word())
+                            .with("spent", spent.toNode())
+                            .with("over", over == null ? null : over.toNode())
+                            .with("late", !reservation.isHeld());
+                    if (request.model() != null) {
+                        document.with("model", request.model());
                     }
-                    UnitAmounts real = spent.apply(reservation);
-                    List<KeyOperation> operations = new ArrayList<>();
-                    List<CommitCondition> conditions = new ArrayList<>();
-                    operations.add(Reservation.put(ask, id, reservation.document()));
-                    reservation.end(ask, real, operations, conditions);
-                    return MethodCall.propose(operations, conditions);
+                    if (request.tool() != null) {
+                        document.with("tool", request.tool());
+                    }
+                    UsageSums.requireShort(document);
+                    return end(call, view, reservation, spent, recording);
                 },
-                done -> Reservation.shown(MethodCall.written(done), done.wallMillis()));
+                ReservationMethods::settled);
+    }
+
+    private static SettledReservation settled(Decisions.Done done, @Nullable Recorded recorded) {
+        DocumentBuilder document = MethodCall.written(done);
+        return new SettledReservation(
+                Reservation.describe(document, done.wallMillis()),
+                UnitAmounts.parse(document.node("spent")).toQuantities(),
+                document.has("over") ? UnitAmounts.parse(document.node("over")).toQuantities() : null,
+                document.node("late").equals(new JsonNode.JsonBoolean(true)),
+                recorded);
+    }
+
+    private static ChangedReservation release(MethodCall call, ReleaseReservation request) {
+        Recording recording = Recording.of(call, request.record());
+        return recording.commit(
+                view -> {
+                    Reservation reservation = requireOpen(call, view, request.id());
+                    reservation.document().with("status", ReservationStatus.RELEASED.word());
+                    return end(call, view, reservation, UnitAmounts.NOTHING, recording);
+                },
+                ReservationMethods::changed);
+    }
+
+    private static Reservation requireOpen(MethodCall call, StateView view, String id) {
+        Reservation reservation = Reservation.require(call, view, id);
+        ReservationStatus status = Reservation.status(reservation.document());
+        if (status != ReservationStatus.RESERVED) {
+            throw MethodCall.broken("reservation " + id + " was " + status.word() + " already");
+        }
+        return reservation;
+    }
+
+    private static <T> Decisions.Step<T> end(
+            MethodCall call, StateView view, Reservation reservation, UnitAmounts spent, Recording recording) {
+        List<KeyOperation> operations = new ArrayList<>();
+        List<CommitCondition> conditions = new ArrayList<>();
+        operations.add(Reservation.put(call, reservation.id(), reservation.document()));
+        reservation.end(call, spent, operations, conditions);
+        return recording.propose(view, operations, conditions);
     }
 }

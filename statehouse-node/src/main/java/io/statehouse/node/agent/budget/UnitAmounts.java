@@ -1,8 +1,11 @@
 package io.statehouse.node.agent.budget;
 
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.proto.agent.BudgetContract.GivenAmounts;
+import io.statehouse.proto.agent.BudgetContract.Quantities;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.text.AmbiguousAmountException;
 import io.statehouse.proto.text.Amounts;
 import io.statehouse.statemachine.json.JsonNode;
@@ -22,20 +25,24 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
 
     static final UnitAmounts ONE_CALL = new UnitAmounts(Map.of(Unit.CALLS, BigDecimal.ONE));
 
-    /** Before and behind the point each. */
+    /** The limit on each side of the decimal point. */
     private static final int DIGITS_MAX = 18;
 
     UnitAmounts {
         amounts = amounts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new EnumMap<>(amounts));
     }
 
-    /** The amounts that a call names, each as a number or, for callers without exact numbers, as a string. */
-    static UnitAmounts of(Params params) {
+    /** Validates the amounts of a request, which are numbers or strings. */
+    static UnitAmounts of(GivenAmounts request) {
         Map<Unit, BigDecimal> amounts = new EnumMap<>(Unit.class);
         for (Unit unit : Unit.values()) {
-            JsonNode given = params.any(unit.word());
+            RawJson given = switch (unit) {
+                case TOKENS -> request.tokens();
+                case MONEY -> request.money();
+                case CALLS -> request.calls();
+            };
             if (given != null) {
-                amounts.put(unit, amount(unit, given));
+                amounts.put(unit, amount(unit, ContractCodec.node(given)));
             }
         }
         return new UnitAmounts(amounts);
@@ -74,7 +81,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         }
     }
 
-    /** Amounts as {@link #toNode} wrote them, or as edits made sums of them. */
+    /** Reads stored amounts or sums. */
     static UnitAmounts parse(JsonNode node) {
         Map<Unit, BigDecimal> amounts = new EnumMap<>(Unit.class);
         if (node instanceof JsonObject object) {
@@ -91,7 +98,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         return amounts.containsKey(unit);
     }
 
-    /** Zero where there is none. */
+    /** Returns the amount, or zero if there is none. */
     BigDecimal get(Unit unit) {
         return amounts.getOrDefault(unit, BigDecimal.ZERO);
     }
@@ -107,7 +114,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         return new UnitAmounts(sums);
     }
 
-    /** These, with another's for the units that are not named here. */
+    /** Fills the missing units from {@code other}. */
     UnitAmounts orElse(UnitAmounts other) {
         Map<Unit, BigDecimal> all = new EnumMap<>(Unit.class);
         all.putAll(other.amounts);
@@ -115,7 +122,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         return new UnitAmounts(all);
     }
 
-    /** By how much these are more than another's; null = they are not. */
+    /** Returns the excess over {@code other}, or null if there is none. */
     @Nullable
     UnitAmounts above(UnitAmounts other) {
         Map<Unit, BigDecimal> more = new EnumMap<>(Unit.class);
@@ -127,7 +134,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         return more.isEmpty() ? null : new UnitAmounts(more);
     }
 
-    /** What is left of these limits; below zero when more was spent. */
+    /** Subtracts spending from these limits. The result may be negative. */
     UnitAmounts less(UnitAmounts spent) {
         Map<Unit, BigDecimal> left = new EnumMap<>(Unit.class);
         amounts.forEach((unit, limit) -> left.put(unit, limit.subtract(spent.get(unit))));
@@ -138,6 +145,13 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         DocumentBuilder node = DocumentBuilder.empty();
         amounts.forEach((unit, amount) -> node.with(unit.word(), new JsonNumber(text(amount))));
         return node.toNode();
+    }
+
+    Quantities toQuantities() {
+        return new Quantities(
+                has(Unit.TOKENS) ? get(Unit.TOKENS).toBigInteger() : null,
+                has(Unit.MONEY) ? get(Unit.MONEY).stripTrailingZeros() : null,
+                has(Unit.CALLS) ? get(Unit.CALLS).toBigInteger() : null);
     }
 
     static String text(BigDecimal amount) {

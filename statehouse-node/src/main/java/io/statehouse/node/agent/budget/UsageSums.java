@@ -1,11 +1,14 @@
 package io.statehouse.node.agent.budget;
 
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.proto.agent.BudgetContract.GetUsage;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
@@ -27,14 +30,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums of what was spent, by day, agent, model and tool, over all sessions.
+ * Spending by day, agent, model and tool, across all sessions.
  *
- * <p>Each combination of these has a sum of its own, under a key that names it, and reads add up those that are asked for.
+ * <p>Each combination has its own sum, under a key that names it. A read adds up the sums of each requested group.
  */
 final class UsageSums {
     private static final String PREFIX = "usage/";
 
-    /** Of the names of agent, model and tool together, as JSON. */
+    /** The limit on the names of agent, model and tool together, as JSON. */
     private static final int NAMES_BYTES_MAX = 768;
 
     /** The most sums that one read adds up. */
@@ -48,18 +51,18 @@ final class UsageSums {
 
     private UsageSums() {}
 
-    /** The key of the sum that a reservation is added to. */
-    static Key key(MethodCall ask, DocumentBuilder reservation) {
-        return ask.agent(SharedAgents.SPENDING).key(PREFIX + reservation.text("day") + "/" + names(reservation));
+    /** Returns the key of the sum that a reservation is charged to. */
+    static Key key(MethodCall call, DocumentBuilder reservation) {
+        return call.agent(ReservedKeys.SPENDING).key(PREFIX + reservation.text("day") + "/" + names(reservation));
     }
 
-    /** No name holds all that JSON may, so what names a sum is written as JSON. */
+    /** Names may contain any character, so they are encoded as a JSON array. */
     private static String names(DocumentBuilder reservation) {
         return JsonWriter.text(
                 DocumentBuilder.strings(NAMES.stream().map(reservation::text).toList()));
     }
 
-    /** A reservation that could not be settled for the length of its names is refused at once. */
+    /** Rejects a reservation whose names are too long for the key that settling it would write. */
     static void requireShort(DocumentBuilder reservation) {
         int bytes = names(reservation).getBytes(StandardCharsets.UTF_8).length;
         if (bytes > NAMES_BYTES_MAX) {
@@ -67,24 +70,23 @@ final class UsageSums {
         }
     }
 
-    /** Sums over all that is not asked to be told apart. */
-    static JsonNode read(MethodCall ask, Params params) {
-        List<String> by = params.texts("by");
+    static List<RawJson> read(MethodCall call, GetUsage request) {
+        List<String> by = Defaults.orEmpty(request.by());
         for (String group : by) {
             if (!GROUPS.contains(group)) {
                 throw Refusals.invalid("by", "not among " + String.join(", ", GROUPS) + ": " + group);
             }
         }
-        String from = day(params, "from");
-        String to = day(params, "to");
-        return ask.read(view -> {
+        String from = day("from", request.from());
+        String to = day("to", request.to());
+        return call.read(view -> {
             Map<List<String>, UnitAmounts> sums = new TreeMap<>(
                     (one, other) -> Arrays.compare(one.toArray(String[]::new), other.toArray(String[]::new)));
-            sum(ask, view, from == null ? "" : from, to == null ? "~" : to, (names, spent) -> {
+            sum(call, view, from == null ? "" : from, to == null ? "~" : to, (names, spent) -> {
                 List<String> group = by.stream().map(names::get).toList();
                 sums.merge(group, spent, UnitAmounts::plus);
             });
-            List<JsonNode> rows = new ArrayList<>();
+            List<RawJson> rows = new ArrayList<>();
             sums.forEach((group, spent) -> {
                 DocumentBuilder row = DocumentBuilder.empty();
                 for (int index = 0; index < by.size(); index++) {
@@ -93,14 +95,13 @@ final class UsageSums {
                 for (Unit unit : Unit.values()) {
                     row.with(unit.word(), new JsonNode.JsonNumber(UnitAmounts.text(spent.get(unit))));
                 }
-                rows.add(row.toNode());
+                rows.add(ContractCodec.raw(row.toNode()));
             });
-            return DocumentBuilder.list(rows);
+            return rows;
         });
     }
 
-    private static @Nullable String day(Params params, String name) {
-        String day = params.optionalText(name);
+    private static @Nullable String day(String name, @Nullable String day) {
         if (day != null) {
             long unused = Field.millis(name, day + "T00:00:00Z");
         }
@@ -108,7 +109,7 @@ final class UsageSums {
     }
 
     private static void sum(
-            MethodCall ask,
+            MethodCall call,
             StateView view,
             String from,
             String to,
@@ -117,7 +118,7 @@ final class UsageSums {
         int read = 0;
         do {
             ListPage<NamedEntry> page = view.scan(
-                    ask.agent(SharedAgents.SPENDING), new PageRequest(PREFIX, after, PAGE_ITEMS_MAX, PAGE_BYTES_MAX));
+                    call.agent(ReservedKeys.SPENDING), new PageRequest(PREFIX, after, PAGE_ITEMS_MAX, PAGE_BYTES_MAX));
             for (NamedEntry sum : page.items()) {
                 String name = sum.name().substring(PREFIX.length());
                 int end = name.indexOf('/');

@@ -1,21 +1,30 @@
 package io.statehouse.node.agent.lease;
 
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.LeaseContract;
+import io.statehouse.proto.agent.LeaseContract.AcquireLease;
+import io.statehouse.proto.agent.LeaseContract.Fence;
+import io.statehouse.proto.agent.LeaseContract.GetLease;
+import io.statehouse.proto.agent.LeaseContract.HeldLease;
+import io.statehouse.proto.agent.LeaseContract.LeaseGrant;
+import io.statehouse.proto.agent.LeaseContract.LeaseInfo;
+import io.statehouse.proto.agent.LeaseContract.ReleaseLease;
+import io.statehouse.proto.agent.LeaseContract.RenewLease;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
-import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
@@ -26,120 +35,103 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases on any number of resources at once, all or none, first come first served.
+ * Leases on several resources at once, granted atomically and in order of arrival.
  *
- * <p>A waiting caller joins the queues of all its resources in one commit, so in the same order everywhere, and takes
- * them when it is first in each. A place in a queue expires by log time unless it is renewed, so a dead caller blocks no other.
+ * <p>A waiter joins the queues of all its resources in one commit, so every queue has the same order. It acquires them
+ * when it is first in each. A place in a queue expires unless it is renewed, so a dead waiter cannot block the others.
  */
 public final class LeaseMethods {
     /** The most resources of one lease. */
     static final int RESOURCES_MAX = 64;
 
-    /** The longest time until a lease must be renewed. */
-    public static final Duration TTL_MAX = Duration.ofHours(24);
-
-    /** How long a place in a queue is kept without a sign of life. */
+    /** How long a place in a queue lasts without a heartbeat. */
     static final Duration PLACE_TTL = Duration.ofSeconds(10);
 
-    private static final Duration TTL_USUAL = Duration.ofSeconds(30);
+    private static final Duration TTL_DEFAULT = Duration.ofSeconds(30);
 
-    /** How often who waits shows a sign of life: some may be late or get lost before the place does. */
-    private static final Duration SIGN_INTERVAL = PLACE_TTL.dividedBy(5);
+    /** Short enough that a few late or lost heartbeats do not cost a waiter its place. */
+    private static final Duration HEARTBEAT_INTERVAL = PLACE_TTL.dividedBy(5);
 
-    /** Refusals that say so of the step that was refused. */
+    /** Errors that promise that nothing was applied. */
     private static final Set<ErrorKind> NOT_APPLIED =
             EnumSet.of(ErrorKind.NOT_LEADER, ErrorKind.NOT_READY, ErrorKind.OVERLOADED);
 
-    private static final List<String> ACQUIRE = List.of("resources", "holder", "ttl_ms", "wait_ms", "take_over");
+    private static final LeaseGrant NOT_GRANTED = new LeaseGrant(false, List.of());
 
     private LeaseMethods() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "lease.acquire", new Method(true, ACQUIRE, LeaseMethods::acquire),
-                "lease.renew", new Method(true, List.of("fences", "holder", "ttl_ms"), LeaseMethods::renew),
-                "lease.release", new Method(true, List.of("fences"), LeaseMethods::release),
-                "lease.get", new Method(false, List.of("resource"), LeaseMethods::get));
+        return Map.ofEntries(
+                Method.of(LeaseContract.ACQUIRE, LeaseMethods::acquire),
+                        Method.of(LeaseContract.RENEW, LeaseMethods::renew),
+                Method.of(LeaseContract.RELEASE, LeaseMethods::release),
+                        Method.of(LeaseContract.GET, LeaseMethods::get));
     }
 
-    /** @param isTakeOver whether it is taken from its holder, which is fenced from then on */
+    /** @param isTakeOver whether to fence the current holders instead of waiting for them */
     private record Wanted(List<String> resources, String holder, long ttlMillis, boolean isTakeOver) {
         DocumentBuilder holding() {
             return DocumentBuilder.empty().with("holder", holder);
         }
 
-        List<JsonNode> answer(List<Long> tokens, long wallMillis) {
-            List<JsonNode> leases = new ArrayList<>();
-            for (int index = 0; index < resources.size(); index++) {
-                leases.add(DocumentBuilder.empty()
-                        .with("resource", resources.get(index))
-                        .with("token", tokens.get(index))
-                        .with("holder", holder)
-                        .with("expires_at", DocumentBuilder.time(wallMillis + ttlMillis))
-                        .toNode());
-            }
-            return leases;
+        List<HeldLease> leases(List<Long> tokens, long wallMillis) {
+            String expiresAt = DocumentBuilder.time(wallMillis + ttlMillis);
+            return IntStream.range(0, resources.size())
+                    .mapToObj(index -> new HeldLease(resources.get(index), tokens.get(index), holder, expiresAt))
+                    .toList();
         }
     }
 
-    private static long ttl(Params params) {
-        return params.ttl(TTL_USUAL, TTL_MAX, "a lease lasts");
-    }
-
-    public static JsonNode acquire(MethodCall ask, Params params) {
-        List<String> resources = List.copyOf(new LinkedHashSet<>(params.texts("resources")));
+    public static LeaseGrant acquire(MethodCall call, AcquireLease request) {
+        List<String> resources = List.copyOf(new LinkedHashSet<>(request.resources()));
         if (resources.isEmpty() || resources.contains("")) {
             throw Refusals.invalid("resources", "none, or one without a name");
         }
         if (resources.size() > RESOURCES_MAX) {
             throw Refusals.limitExceeded("leaseResourcesMax", RESOURCES_MAX, resources.size());
         }
-        Wanted wanted = new Wanted(resources, params.name("holder"), ttl(params), params.flag("take_over"));
-        long waitMillis = params.whole("wait_ms", 0, TTL_MAX.toMillis());
-        JsonNode taken = take(ask, wanted, List.of());
-        return taken != null || waitMillis == 0 ? granted(taken) : queue(ask, wanted, waitMillis);
-    }
-
-    private static JsonNode granted(@Nullable JsonNode taken) {
-        return DocumentBuilder.empty()
-                .with("granted", taken != null)
-                .with("leases", taken == null ? DocumentBuilder.list(List.of()) : taken)
-                .toNode();
+        Wanted wanted = new Wanted(
+                resources,
+                request.holder(),
+                Defaults.ttl(request.ttlMs(), TTL_DEFAULT),
+                Defaults.isTrue(request.takeOver()));
+        long waitMillis = Defaults.or(request.waitMs(), 0);
+        LeaseGrant grant = take(call, wanted, List.of());
+        return grant.granted() || waitMillis == 0 ? grant : queue(call, wanted, waitMillis);
     }
 
     /**
-     * Takes all resources, or none and returns null.
+     * Acquires all resources or none.
      *
-     * @param places where the caller stands in their queues; empty = nowhere
+     * @param places the caller's places in their queues; empty if it is not queued
      */
-    private static @Nullable JsonNode take(MethodCall ask, Wanted wanted, List<Key> places) {
-        return taken(ask, wanted, view -> decide(ask, wanted, places, view));
+    private static LeaseGrant take(MethodCall call, Wanted wanted, List<Key> places) {
+        return taken(call, wanted, view -> decide(call, wanted, places, view));
     }
 
-    /** What was taken under the id of the call, or else is by the decision; null = nothing. */
-    private static @Nullable JsonNode taken(
-            MethodCall ask, Wanted wanted, Function<StateView, Decisions.Step<JsonNode>> decide) {
-        JsonNode answer =
-                ask.commit(decide, done -> DocumentBuilder.list(wanted.answer(done.versions(), done.wallMillis())));
-        return answer.equals(DocumentBuilder.NULL) ? null : answer;
+    /** Returns the grant that was committed under the call's id, or else runs the decision. */
+    private static LeaseGrant taken(
+            MethodCall call, Wanted wanted, Function<StateView, Decisions.Step<LeaseGrant>> decide) {
+        return call.commit(decide, done -> new LeaseGrant(true, wanted.leases(done.versions(), done.wallMillis())));
     }
 
-    private static Decisions.Step<JsonNode> decide(MethodCall ask, Wanted wanted, List<Key> places, StateView view) {
+    private static Decisions.Step<LeaseGrant> decide(MethodCall call, Wanted wanted, List<Key> places, StateView view) {
         List<KeyOperation> tokens = new ArrayList<>();
         List<KeyOperation> others = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>();
         for (int index = 0; index < wanted.resources.size(); index++) {
             String resource = wanted.resources.get(index);
             Key place = places.isEmpty() ? null : places.get(index);
-            if (!wanted.isTakeOver && !isOurTurn(ask, view, resource, place)) {
-                return MethodCall.answer(DocumentBuilder.NULL);
+            if (!wanted.isTakeOver && !isOurTurn(call, view, resource, place)) {
+                return MethodCall.answer(NOT_GRANTED);
             }
-            Key held = LeaseConditions.held(ask, resource);
-            Key token = LeaseConditions.token(ask, resource);
-            Key queue = LeaseConditions.queue(ask, resource);
+            Key held = LeaseConditions.held(call, resource);
+            Key token = LeaseConditions.token(call, resource);
+            Key queue = LeaseConditions.queue(call, resource);
             // No caller is ahead of a place that is served, nor in a queue that was found empty.
             long served = wanted.isTakeOver
                     ? served(view, token)
@@ -163,7 +155,7 @@ public final class LeaseMethods {
         return MethodCall.propose(tokens, conditions);
     }
 
-    /** The last place of a resource's queue that is known to be served. */
+    /** Returns the last place in a resource's queue that is known to be served. */
     private static long served(StateView view, Key token) {
         DocumentBuilder last = Keys.document(view, token);
         return last == null ? 0 : last.number("served");
@@ -174,127 +166,128 @@ public final class LeaseMethods {
     }
 
     /** Whether a resource is free and no caller is ahead in its queue; without a place, whether the queue is empty. */
-    private static boolean isOurTurn(MethodCall ask, StateView view, String resource, @Nullable Key place) {
-        if (Keys.hasValue(view, LeaseConditions.held(ask, resource))) {
+    private static boolean isOurTurn(MethodCall call, StateView view, String resource, @Nullable Key place) {
+        if (Keys.hasValue(view, LeaseConditions.held(call, resource))) {
             return false;
         }
         Key first = Queues.first(
-                view, LeaseConditions.queue(ask, resource), served(view, LeaseConditions.token(ask, resource)));
+                view, LeaseConditions.queue(call, resource), served(view, LeaseConditions.token(call, resource)));
         return first == null ? place == null : first.equals(place);
     }
 
     /**
-     * Waits in the queues of all resources until it is our turn in each.
+     * Waits in the queues of all resources until the caller is first in each.
      *
-     * <p>Places expire when no node renews them, as when a caller goes on at another node after the loss of its host. It then
-     * joins the queues again, until its wait is over.
+     * <p>Places expire when no node renews them, such as during a failover. The caller then joins the queues again.
      */
-    private static JsonNode queue(MethodCall ask, Wanted wanted, long waitMillis) {
-        long end = ask.endOfWait(waitMillis);
-        List<Key> places = join(ask.step("queue"), wanted);
+    private static LeaseGrant queue(MethodCall call, Wanted wanted, long waitMillis) {
+        long end = call.endOfWait(waitMillis);
+        List<Key> places = join(call.step("queue"), wanted);
         try {
             for (int lost = 0; ; lost++) {
-                // A repetition goes through the same ids, and so the same places.
+                // A retry uses the same ids, and so finds the same places.
                 String round = lost == 0 ? "" : "." + lost;
-                // Until this call stood in the queues, a repetition of it could find them empty. Now none can.
-                JsonNode taken = takenWithoutPlace(ask, wanted);
-                if (taken != null) {
-                    boolean unusedLeft = hasLeft(ask.step("leave" + round), places);
-                    return granted(taken);
+                // Before this call was queued, a concurrent retry could have found the queues empty.
+                LeaseGrant taken = takenWithoutPlace(call, wanted);
+                if (taken.granted()) {
+                    boolean unusedLeft = hasLeft(call.step("leave" + round), places);
+                    return taken;
                 }
-                taken = serve(ask, wanted, places, end);
-                if (taken != null || hasLeft(ask.step("leave" + round), places)) {
-                    return granted(taken);
+                taken = serve(call, wanted, places, end);
+                if (taken.granted() || hasLeft(call.step("leave" + round), places)) {
+                    return taken;
                 }
-                // The places are gone: a repetition of this call may have been served, or have found the queues empty.
-                taken = take(ask.step("take"), wanted, places);
-                taken = taken == null ? takenWithoutPlace(ask, wanted) : taken;
-                if (taken != null || System.nanoTime() - end >= 0) {
-                    return granted(taken);
+                // The places are gone: a retry of this call may have been served, or have found the queues empty.
+                taken = take(call.step("take"), wanted, places);
+                taken = !taken.granted() ? takenWithoutPlace(call, wanted) : taken;
+                if (taken.granted() || System.nanoTime() - end >= 0) {
+                    return taken;
                 }
-                places = join(ask.step("queue." + (lost + 1)), wanted);
+                places = join(call.step("queue." + (lost + 1)), wanted);
             }
         } catch (ServiceException e) {
-            // A step of this call has been applied: a repetition under its id goes on from there.
+            // A step of this call has been applied: a retry under its id resumes from there.
             throw NOT_APPLIED.contains(e.kind())
                     ? Refusals.outcomeUnknown("the request is queued for the lease, and " + e.getMessage())
                     : e;
         }
     }
 
-    /** What a repetition of this call has taken that stood in no queue; null = nothing. */
-    private static @Nullable JsonNode takenWithoutPlace(MethodCall ask, Wanted wanted) {
-        return taken(ask, wanted, view -> MethodCall.answer(DocumentBuilder.NULL));
+    /** Returns the grant of a concurrent retry of this call that found the queues empty. */
+    private static LeaseGrant takenWithoutPlace(MethodCall call, Wanted wanted) {
+        return taken(call, wanted, view -> MethodCall.answer(NOT_GRANTED));
     }
 
-    /** Joins the queues of all resources; answers the places there. */
-    private static List<Key> join(MethodCall ask, Wanted wanted) {
+    /** Joins the queues of all resources and returns the places. */
+    private static List<Key> join(MethodCall call, Wanted wanted) {
         List<KeyOperation> entering = wanted.resources.stream()
                 .<KeyOperation>map(resource -> new KeyOperation.Append(
-                        LeaseConditions.queue(ask, resource),
+                        LeaseConditions.queue(call, resource),
                         wanted.holding().toJson(),
                         new Lifetime.Lasting(PLACE_TTL.toMillis())))
                 .toList();
-        List<Long> numbers = ask.commitBlind(entering, List.of()).versions();
+        List<Long> numbers = call.commitBlind(entering, List.of()).versions();
         List<Key> places = new ArrayList<>();
         for (int index = 0; index < numbers.size(); index++) {
             places.add(KeyOperation.Append.item(
-                    LeaseConditions.queue(ask, wanted.resources.get(index)), numbers.get(index)));
+                    LeaseConditions.queue(call, wanted.resources.get(index)), numbers.get(index)));
         }
         return places;
     }
 
     /** Leaves the queues; false when a place there is gone. */
-    private static boolean hasLeft(MethodCall ask, List<Key> places) {
+    private static boolean hasLeft(MethodCall call, List<Key> places) {
         return isCommitted(
-                ask, places.stream().<KeyOperation>map(KeyOperation.Delete::new).toList(), places);
+                call,
+                places.stream().<KeyOperation>map(KeyOperation.Delete::new).toList(),
+                places);
     }
 
-    /** Takes the resources when it is our turn; null when that did not come, or a place got lost. */
-    private static @Nullable JsonNode serve(MethodCall ask, Wanted wanted, List<Key> places, long end) {
-        long signed = System.nanoTime();
+    /** Acquires the resources on the caller's turn, unless the wait ends or a place expires first. */
+    private static LeaseGrant serve(MethodCall call, Wanted wanted, List<Key> places, long end) {
+        long lastHeartbeat = System.nanoTime();
         while (System.nanoTime() - end < 0) {
-            // The same id at every look, so that a repetition finds what was taken.
-            JsonNode taken = take(ask.step("take"), wanted, places);
-            if (taken != null) {
+            // Every attempt uses the same id, so that a retry finds the grant.
+            LeaseGrant taken = take(call.step("take"), wanted, places);
+            if (taken.granted()) {
                 return taken;
             }
-            if (System.nanoTime() - signed > SIGN_INTERVAL.toNanos()) {
-                signed = System.nanoTime();
-                if (!signal(ask.anew(), wanted, places)) {
-                    return null;
+            if (System.nanoTime() - lastHeartbeat > HEARTBEAT_INTERVAL.toNanos()) {
+                lastHeartbeat = System.nanoTime();
+                if (!renewPlaces(call.withNewId(), wanted, places)) {
+                    return NOT_GRANTED;
                 }
             }
-            Standing standing = ask.look(ReadPoint.HERE, view -> standing(ask, wanted, places, view));
+            Standing standing = call.look(ReadPoint.HERE, view -> standing(call, wanted, places, view));
             if (!standing.hasPlaces) {
-                return null;
+                return NOT_GRANTED;
             }
             if (standing.before != null) {
-                ask.awaitRemoval(standing.before, Math.min(end, signed + SIGN_INTERVAL.toNanos()));
+                call.awaitRemoval(standing.before, Math.min(end, lastHeartbeat + HEARTBEAT_INTERVAL.toNanos()));
             }
         }
-        return null;
+        return NOT_GRANTED;
     }
 
     /**
-     * Where a caller stands in the queues.
+     * The position of a caller in the queues.
      *
-     * @param hasPlaces whether all its places are still there
-     * @param before what must lose its value before it can be the caller's turn; null = nothing
+     * @param hasPlaces whether all its places still exist
+     * @param before the key whose removal it waits for, or null
      */
     private record Standing(boolean hasPlaces, @Nullable Key before) {}
 
-    private static Standing standing(MethodCall ask, Wanted wanted, List<Key> places, StateView view) {
+    private static Standing standing(MethodCall call, Wanted wanted, List<Key> places, StateView view) {
         if (!places.stream().allMatch(place -> Keys.hasValue(view, place))) {
             return new Standing(false, null);
         }
         for (int index = 0; index < places.size(); index++) {
             String resource = wanted.resources.get(index);
-            Key held = LeaseConditions.held(ask, resource);
+            Key held = LeaseConditions.held(call, resource);
             Key before = Queues.before(
                     view,
-                    LeaseConditions.queue(ask, resource),
-                    served(view, LeaseConditions.token(ask, resource)),
+                    LeaseConditions.queue(call, resource),
+                    served(view, LeaseConditions.token(call, resource)),
                     places.get(index));
             if (before != null || Keys.hasValue(view, held)) {
                 return new Standing(true, before == null ? held : before);
@@ -303,22 +296,22 @@ public final class LeaseMethods {
         return new Standing(true, null);
     }
 
-    /** Keeps the places in the queues; false when one was not renewed in time. */
-    private static boolean signal(MethodCall ask, Wanted wanted, List<Key> places) {
-        List<KeyOperation> signs = places.stream()
+    /** Renews the places in the queues; returns false if one has expired. */
+    private static boolean renewPlaces(MethodCall call, Wanted wanted, List<Key> places) {
+        List<KeyOperation> renewals = places.stream()
                 .<KeyOperation>map(
                         place -> new KeyOperation.Put(place, wanted.holding().toJson(), PLACE_TTL.toMillis()))
                 .toList();
-        return isCommitted(ask, signs, places);
+        return isCommitted(call, renewals, places);
     }
 
     /** Commits if all places are still there. */
-    private static boolean isCommitted(MethodCall ask, List<KeyOperation> operations, List<Key> places) {
+    private static boolean isCommitted(MethodCall call, List<KeyOperation> operations, List<Key> places) {
         List<CommitCondition> conditions = places.stream()
                 .<CommitCondition>map(CommitCondition.Exists::new)
                 .toList();
         try {
-            ask.commitBlind(operations, conditions);
+            call.commitBlind(operations, conditions);
             return true;
         } catch (ServiceException e) {
             if (e.kind() == ErrorKind.FENCED) {
@@ -328,63 +321,56 @@ public final class LeaseMethods {
         }
     }
 
-    private static List<LeaseConditions.Fence> fences(Params params) {
-        List<LeaseConditions.Fence> fences = LeaseConditions.fences(params, "fences");
+    private static List<Fence> requireAny(List<Fence> fences) {
         if (fences.isEmpty()) {
             throw Refusals.invalid("fences", "none");
         }
         return fences;
     }
 
-    private static JsonNode renew(MethodCall ask, Params params) {
-        List<LeaseConditions.Fence> fences = fences(params);
+    private static List<HeldLease> renew(MethodCall call, RenewLease request) {
+        List<Fence> fences = requireAny(request.fences());
         Wanted wanted = new Wanted(
-                fences.stream().map(LeaseConditions.Fence::resource).toList(),
-                params.name("holder"),
-                ttl(params),
+                fences.stream().map(Fence::resource).toList(),
+                request.holder(),
+                Defaults.ttl(request.ttlMs(), TTL_DEFAULT),
                 false);
         List<KeyOperation> operations = fences.stream()
                 .<KeyOperation>map(fence -> new KeyOperation.Put(
-                        LeaseConditions.held(ask, fence.resource()),
+                        LeaseConditions.held(call, fence.resource()),
                         wanted.holding().toJson(),
                         wanted.ttlMillis))
                 .toList();
-        Decisions.Done done = ask.commitBlind(operations, LeaseConditions.conditions(ask, fences));
-        return DocumentBuilder.list(
-                wanted.answer(fences.stream().map(LeaseConditions.Fence::token).toList(), done.wallMillis()));
+        Decisions.Done done = call.commitBlind(operations, LeaseConditions.conditions(call, fences));
+        return wanted.leases(fences.stream().map(Fence::token).toList(), done.wallMillis());
     }
 
-    private static JsonNode release(MethodCall ask, Params params) {
-        List<LeaseConditions.Fence> fences = fences(params);
+    private static None release(MethodCall call, ReleaseLease request) {
+        List<Fence> fences = requireAny(request.fences());
         List<KeyOperation> operations = fences.stream()
-                .<KeyOperation>map(fence -> new KeyOperation.Delete(LeaseConditions.held(ask, fence.resource())))
+                .<KeyOperation>map(fence -> new KeyOperation.Delete(LeaseConditions.held(call, fence.resource())))
                 .toList();
-        ask.commitBlind(operations, LeaseConditions.conditions(ask, fences));
-        return DocumentBuilder.NULL;
+        call.commitBlind(operations, LeaseConditions.conditions(call, fences));
+        return None.NULL;
     }
 
-    private static JsonNode get(MethodCall ask, Params params) {
-        String resource = params.name("resource");
-        return ask.read(view -> {
-            Key token = LeaseConditions.token(ask, resource);
-            Key queue = LeaseConditions.queue(ask, resource);
+    private static LeaseInfo get(MethodCall call, GetLease request) {
+        String resource = request.resource();
+        return call.read(view -> {
+            Key token = LeaseConditions.token(call, resource);
+            Key queue = LeaseConditions.queue(call, resource);
             long served = served(view, token);
-            StoredEntry held = view.find(LeaseConditions.held(ask, resource));
+            StoredEntry held = view.find(LeaseConditions.held(call, resource));
             JsonBytes holder = held == null ? null : held.value();
             String expires = held == null || holder == null ? null : DocumentBuilder.time(held.expiresMillis());
-            return DocumentBuilder.empty()
-                    .with("resource", resource)
-                    .with("held", holder != null)
-                    .with(
-                            "holder",
-                            holder == null
-                                    ? null
-                                    : DocumentBuilder.parse(holder).text("holder"))
-                    .with("token", Keys.version(view, token))
-                    .with("expires_at", expires)
-                    .with("waiting", Queues.length(view, queue, served))
-                    .with("queue", DocumentBuilder.strings(Queues.holders(view, queue, served)))
-                    .toNode();
+            return new LeaseInfo(
+                    resource,
+                    holder != null,
+                    holder == null ? null : DocumentBuilder.parse(holder).text("holder"),
+                    Keys.version(view, token),
+                    expires,
+                    Queues.length(view, queue, served),
+                    Queues.holders(view, queue, served));
         });
     }
 }

@@ -11,6 +11,7 @@ import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.json.ObjectBuilder;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
@@ -74,21 +75,29 @@ public final class DocumentBuilder {
         return !(node(name) instanceof JsonNull);
     }
 
-    /** The text of a member; empty when it holds none. */
+    /** Returns a string member, or an empty string if there is none. */
     public String text(String name) {
         return node(name) instanceof JsonString string ? string.value() : "";
+    }
+
+    public @Nullable String optionalText(String name) {
+        return node(name) instanceof JsonString string ? string.value() : null;
+    }
+
+    public BigDecimal decimal(String name) {
+        return node(name) instanceof JsonNumber number ? new BigDecimal(number.text()) : BigDecimal.ZERO;
     }
 
     public long number(String name) {
         return node(name) instanceof JsonNumber number ? Long.parseLong(number.text()) : 0;
     }
 
-    /** The object of a member; empty when it holds none. */
+    /** Returns an object member, or an empty object if there is none. */
     public DocumentBuilder object(String name) {
         return node(name) instanceof JsonObject object ? of(object) : empty();
     }
 
-    /** The items of a member; none when it holds no array. */
+    /** Returns the items of an array member, or none. */
     public List<JsonNode> items(String name) {
         return node(name) instanceof JsonArray array ? array.items() : List.of();
     }
@@ -121,7 +130,7 @@ public final class DocumentBuilder {
         return list(items.stream().map(DocumentBuilder::string).toList());
     }
 
-    /** RFC 3339, UTC. */
+    /** Formats a time as RFC 3339 in UTC. */
     public static String time(long millis) {
         return DateTimeFormatter.ISO_INSTANT.format(Instant.ofEpochMilli(millis));
     }

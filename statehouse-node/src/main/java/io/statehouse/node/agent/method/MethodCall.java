@@ -7,6 +7,7 @@ import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.SharedAgents;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
@@ -36,12 +37,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a method: its view of the state, its commit, its time. */
+/** The context of one method call: its reads, its commits and its deadline. */
 public final class MethodCall {
-    /** What part of the caller's time is left for the answer. */
+    /** A wait leaves one part in this many of the caller's remaining time for the response. */
     private static final int WAIT_MARGIN = 10;
 
-    /** The most bytes of documents that one call reads. */
+    /** The limit on the bytes of documents in one read. */
     private static final long READ_BYTES_MAX = 32L << 20;
 
     private static final long VERSION_BITS = 0x4000L;
@@ -54,7 +55,7 @@ public final class MethodCall {
     private final Clock clock;
     private final Supplier<TxnId> newIds;
 
-    /** Of documents, in the look that is under way. */
+    /** The bytes of documents that the current read has loaded. */
     private long readBytes;
 
     public MethodCall(Decisions decisions, Decisions.Asked asked, Clock clock, Supplier<TxnId> newIds) {
@@ -64,9 +65,8 @@ public final class MethodCall {
         this.newIds = newIds;
     }
 
-    /** The key of a document on a shelf of the namespace. */
-    public Key key(DocumentAgent shelf, String name) {
-        return agent(shelf.agentId()).key(name);
+    public Key key(DocumentAgent agent, String name) {
+        return agent(agent.agentId()).key(name);
     }
 
     public Agent agent(String agentId) {
@@ -85,12 +85,12 @@ public final class MethodCall {
         return asked.timeline();
     }
 
-    /** Fails where the namespace does not have the timeline of the call, which is not main. */
+    /** Looks up the call's timeline, which must not be main. The future fails if it does not exist. */
     public CompletableFuture<LivingTimeline> timelineFound() {
         return decisions.timeline(asked.caller(), asked.namespace(), asked.timeline());
     }
 
-    /** Whether an effect on the world outside may be granted on the timeline of the call. Waits. */
+    /** Returns whether the call's timeline allows side effects. Blocks. */
     public boolean mayHaveEffects() {
         if (timeline().equals(TimelineId.MAIN)) {
             return true;
@@ -99,12 +99,12 @@ public final class MethodCall {
         return !timeline.isWithoutEffects();
     }
 
-    /** The name of the caller's token; empty = the node asks for none. */
+    /** Returns the name of the caller's token, or an empty string if the node requires none. */
     public String callerName() {
         return asked.caller().authority().name();
     }
 
-    /** An id that a repetition of this call makes too; it looks like a random UUID. */
+    /** Returns a UUID that is derived from the transaction id, so that a retry gets the same one. */
     public String newId() {
         byte[] hash = Sha256.of((asked.namespace() + "\n" + asked.txnId().value()).getBytes(StandardCharsets.UTF_8));
         ByteBuffer bytes = ByteBuffer.wrap(hash);
@@ -113,12 +113,13 @@ public final class MethodCall {
         return new UUID(high, low).toString();
     }
 
-    /** Not before anything that the view holds was done. */
+    /** Returns the current time, but never a time before the last commit in the view. */
     public long nowMillis(StateView view) {
         return Math.max(clock.millis(), view.wallMillis());
     }
 
-    public JsonNode read(Function<StateView, JsonNode> question) {
+    /** Runs a linearizable read. */
+    public <T> T read(Function<StateView, T> question) {
         return look(ReadPoint.NOW, question);
     }
 
@@ -126,17 +127,16 @@ public final class MethodCall {
         return decisions.read(asked, point, looking(question));
     }
 
-    /** Answers a question about a moment without waiting. */
-    public CompletableFuture<MethodResult> begin(ReadPoint point, Function<StateView, JsonNode> question) {
-        return decisions.begin(asked, point, looking(question)).thenApply(tree -> () -> tree);
+    /** Starts a read without blocking. */
+    public <T> CompletableFuture<T> begin(ReadPoint point, Function<StateView, T> question) {
+        return decisions.begin(asked, point, looking(question));
     }
 
-    /** What all members of the cluster know. */
+    /** Returns the feature level that the cluster uses. */
     public int featureLevel() {
         return decisions.featureLevel();
     }
 
-    /** This node's own time. */
     public long clockMillis() {
         return clock.millis();
     }
@@ -148,7 +148,7 @@ public final class MethodCall {
         };
     }
 
-    /** Commits what is proposed and answers the document that the first operation puts. */
+    /** Commits a new document, which the first operation puts, and returns it. */
     public JsonNode commitDoc(Function<StateView, Decisions.Step<JsonNode>> decide) {
         return commit(
                 view -> switch (decide.apply(view)) {
@@ -159,7 +159,7 @@ public final class MethodCall {
                 done -> done.value() == null ? DocumentBuilder.NULL : DocumentBuilder.node(done.value()));
     }
 
-    /** Ids are derived from the call's, so one that is used again long after must not fall on the document of then. */
+    /** Document ids derive from the transaction id, so reusing that id much later must not overwrite the old document. */
     private static List<CommitCondition> withNew(Decisions.Step.Proposed<JsonNode> proposed) {
         List<CommitCondition> conditions = new ArrayList<>(proposed.conditions());
         conditions.add(new CommitCondition.Absent(proposed.operations().get(0).key()));
@@ -170,41 +170,46 @@ public final class MethodCall {
         return commit(decide, done -> DocumentBuilder.NULL);
     }
 
-    public JsonNode commit(
-            Function<StateView, Decisions.Step<JsonNode>> decide, Function<Decisions.Done, JsonNode> answer) {
+    /** Commits for a method without a result. */
+    public None commit(Function<StateView, Decisions.Step<None>> decide) {
+        return commit(decide, done -> None.NULL);
+    }
+
+    public <T> T commit(Function<StateView, Decisions.Step<T>> decide, Function<Decisions.Done, T> answer) {
         return commit(decide, answer, (done, present) -> answer.apply(done));
     }
 
     /**
-     * Commits what is proposed, and answers it.
+     * Reads, decides and commits, starting over after a conflict.
      *
-     * @param repeated the answer to a repetition, by what was done then and by the present
+     * @param answer builds the result from the commit
+     * @param repeated builds the result for a retry, from the original commit and the current state
      */
-    public JsonNode commit(
-            Function<StateView, Decisions.Step<JsonNode>> decide,
-            Function<Decisions.Done, JsonNode> answer,
-            BiFunction<Decisions.Done, StateView, JsonNode> repeated) {
+    public <T> T commit(
+            Function<StateView, Decisions.Step<T>> decide,
+            Function<Decisions.Done, T> answer,
+            BiFunction<Decisions.Done, StateView, T> repeated) {
         return decisions.commit(asked, new Decisions.Decision<>(looking(decide), answer, repeated));
     }
 
-    /** Commits on conditions alone. */
+    /** Commits without reading first. A retry must have the same operations and conditions. */
     public Decisions.Done commitBlind(List<KeyOperation> operations, List<CommitCondition> conditions) {
         return await(beginBlind(operations, conditions), true);
     }
 
-    /** The same without waiting. */
+    /** Like {@link #commitBlind}, without blocking. */
     public CompletableFuture<Decisions.Done> beginBlind(
             List<KeyOperation> operations, List<CommitCondition> conditions) {
         return decisions.beginBlind(asked, operations, conditions);
     }
 
-    /** Looks at the present of an agent unless nothing was written to it since a commit; null = no matter since when. */
+    /** Reads an agent, unless it is unchanged since the given commit. With {@code since} null, always reads. */
     public <T> CompletableFuture<Decisions.News<T>> lookUnlessUnchanged(
             Agent agent, @Nullable Long since, Function<StateView, T> question) {
         return decisions.news(asked, agent, since == null ? null : new CommitTs(since), looking(question));
     }
 
-    /** How the text of a key's value begins, also of one that is too large to be read whole. */
+    /** Returns the first bytes of a value, even of one that is stored in parts. */
     public byte[] start(Key key, JsonBytes value, int bytesMax) {
         return decisions.start(key, value, bytesMax);
     }
@@ -213,13 +218,13 @@ public final class MethodCall {
         return Decisions.await(asked.caller(), begun, isWrite);
     }
 
-    /** An id for a step of this call that is committed by itself. */
+    /** Returns this call under an id for a separate commit, which a retry finds instead of repeating it. */
     public MethodCall step(String name) {
         return under(new TxnId(asked.txnId().value() + "/" + name));
     }
 
-    /** An id for a step that a repetition of this call does again. */
-    public MethodCall anew() {
+    /** Returns this call under a random id, for a separate commit that a retry makes again. */
+    public MethodCall withNewId() {
         return under(newIds.get());
     }
 
@@ -228,38 +233,40 @@ public final class MethodCall {
         return new MethodCall(decisions, asked.asClient(), clock, newIds);
     }
 
+    /** Returns this call with commits that are labeled with a session. */
+    public MethodCall inSession(String sessionId) {
+        return new MethodCall(decisions, asked.inSession(sessionId), clock, newIds);
+    }
+
     private MethodCall under(TxnId id) {
         return new MethodCall(decisions, asked.under(id), clock, newIds);
     }
 
-    /**
-     * Until when to wait, in terms of {@link System#nanoTime}: as long as is asked, and not so long that the caller would have gone
-     * before it is answered.
-     */
+    /** Returns the end of a wait as a {@link System#nanoTime}, shortened so that the response precedes the caller's deadline. */
     public long endOfWait(long waitMillis) {
         long left = asked.caller().timeLeft().toNanos();
         return System.nanoTime() + Math.min(Duration.ofMillis(waitMillis).toNanos(), left - left / WAIT_MARGIN);
     }
 
-    /** Waits until a key has no value, but not beyond a time, and then for some seconds at most: the state must be looked at again. */
+    /** Waits until a key has no value, up to the given time. It may return early, so the caller must read again. */
     public void awaitRemoval(Key key, long endNanos) {
         decisions.awaitRemoval(asked, key, Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
     }
 
-    /** The document that the first operation of a commit put. */
+    /** Returns the document that the first operation of a commit put. */
     public static DocumentBuilder written(Decisions.Done done) {
         return DocumentBuilder.parse(Objects.requireNonNull(done.value()));
     }
 
-    public static Decisions.Step<JsonNode> propose(List<KeyOperation> operations, List<CommitCondition> conditions) {
+    public static <T> Decisions.Step<T> propose(List<KeyOperation> operations, List<CommitCondition> conditions) {
         return new Decisions.Step.Proposed<>(operations, conditions);
     }
 
-    public static Decisions.Step<JsonNode> answer(JsonNode answer) {
+    public static <T> Decisions.Step<T> answer(T answer) {
         return new Decisions.Step.Answered<>(answer);
     }
 
-    /** The document that a key holds, within the bound of what one call reads; null = none. */
+    /** Returns a key's document, or null. It counts toward the limit on bytes read. */
     public @Nullable DocumentBuilder find(StateView view, Key key) {
         return document(view.find(key));
     }
@@ -276,22 +283,21 @@ public final class MethodCall {
         return DocumentBuilder.parse(value);
     }
 
-    public DocumentBuilder require(StateView view, DocumentAgent shelf, String id) {
-        return require(view.find(key(shelf, id)), shelf, id);
+    public DocumentBuilder require(StateView view, DocumentAgent agent, String id) {
+        return require(view.find(key(agent, id)), agent, id);
     }
 
-    /** The same of an entry that was read. */
-    DocumentBuilder require(@Nullable StoredEntry entry, DocumentAgent shelf, String id) {
+    DocumentBuilder require(@Nullable StoredEntry entry, DocumentAgent agent, String id) {
         DocumentBuilder found = document(entry);
         if (found == null) {
-            throw notFound(shelf.thing(), id);
+            throw notFound(agent.thing(), id);
         }
         return found;
     }
 
-    /** The documents of some ids, each read when it is asked for; those that are gone are passed over. */
-    public Stream<DocumentBuilder> documents(StateView view, DocumentAgent shelf, Stream<String> ids) {
-        return ids.map(id -> find(view, key(shelf, id))).filter(Objects::nonNull);
+    /** Lazily loads the documents with these ids, skipping deleted ones. */
+    public Stream<DocumentBuilder> documents(StateView view, DocumentAgent agent, Stream<String> ids) {
+        return ids.map(id -> find(view, key(agent, id))).filter(Objects::nonNull);
     }
 
     public static ServiceException notFound(String thing, String id) {
@@ -299,9 +305,14 @@ public final class MethodCall {
                 ErrorKind.NOT_FOUND, "Not found: " + thing + " " + id + " not found", Map.of("thing", thing));
     }
 
-    /** Refuses an effect on a timeline that was made without effects. */
+    /** Returns the error for a side effect on a timeline that was created without them. */
     public static ServiceException withoutEffects(String tool) {
         return broken("tool " + tool + " has no known outcome, and the timeline was made without effects");
+    }
+
+    /** Returns RULE_BROKEN with a detail {@code reason} that programs can test. */
+    public static ServiceException broken(String rule, String reason) {
+        return new ServiceException(ErrorKind.RULE_BROKEN, rule, Map.of("reason", reason));
     }
 
     public static ServiceException broken(String rule) {

@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.method;
 
 import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.proto.text.Spelling;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
@@ -9,29 +10,37 @@ import io.statehouse.statemachine.json.JsonNode.JsonNull;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a call by name. A missing or malformed one is refused with its name; null is the same as absent. */
+/** The parameters of a call. Accessors throw INVALID_REQUEST for one that is missing or malformed; null means absent. */
 public final class Params {
     private static final Pattern UUID =
             Pattern.compile("[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}");
 
     private final JsonObject given;
 
+    /** The path of this object, which precedes member names in errors. */
+    private final String path;
+
     private Params(JsonObject given) {
+        this(given, "");
+    }
+
+    private Params(JsonObject given, String path) {
         this.given = given;
+        this.path = path;
     }
 
     /**
-     * The parameters of a call.
+     * Wraps parameters that were given by name or by position.
      *
-     * @param names in the order in which an array gives them
+     * @param names the names in positional order
      */
     public static Params of(JsonNode params, List<String> names) {
         return switch (params) {
@@ -59,15 +68,24 @@ public final class Params {
         return given;
     }
 
+    /** Returns the members of a nested object, whose errors name their full path. */
+    Params child(String name, JsonObject object) {
+        return new Params(object, path + name + ".");
+    }
+
+    ServiceException invalid(String name, String problem) {
+        return Refusals.invalid(path + name, problem);
+    }
+
     public boolean has(String name) {
         return any(name) != null;
     }
 
-    /** Refuses a name that is not one of these: one that was misspelled would be passed over. */
+    /** Rejects unknown names, so that a misspelled parameter is not silently ignored. */
     public void requireKnown(List<String> names) {
         for (String name : given.members().keySet()) {
             if (!names.contains(name)) {
-                throw Refusals.invalid(
+                throw invalid(
                         shown(name),
                         names.isEmpty()
                                 ? "unknown; the method takes no parameters"
@@ -77,31 +95,30 @@ public final class Params {
         }
     }
 
-    /** All that was given. */
     public JsonObject toNode() {
         return given;
     }
 
-    /** Whether it was given at all, as null too. */
+    /** Returns whether the parameter is present, even as null. */
     boolean isGiven(String name) {
         return given.members().containsKey(name);
     }
 
-    /** Any JSON; null = absent. */
+    /** Returns any JSON value, or null if it is absent or JSON null. */
     @Nullable
     public JsonNode any(String name) {
         JsonNode value = given.members().get(name);
         return value instanceof JsonNull ? null : value;
     }
 
-    /** Any JSON, null too. */
+    /** Returns any JSON value, including JSON null. */
     public JsonNode requiredAny(String name) {
         return required(name, given.members().get(name));
     }
 
-    private static <T> T required(String name, @Nullable T value) {
+    private <T> T required(String name, @Nullable T value) {
         if (value == null) {
-            throw Refusals.invalid(name, "missing");
+            throw invalid(name, "missing");
         }
         return value;
     }
@@ -112,7 +129,7 @@ public final class Params {
             return null;
         }
         if (!type.isInstance(value)) {
-            throw Refusals.invalid(name, otherwise);
+            throw invalid(name, otherwise);
         }
         return type.cast(value);
     }
@@ -141,11 +158,11 @@ public final class Params {
         return required(name, optionalText(name));
     }
 
-    /** A text that is not empty. */
+    /** Returns a string that is not empty. */
     public String name(String name) {
         String value = text(name);
         if (value.isEmpty()) {
-            throw Refusals.invalid(name, "empty");
+            throw invalid(name, "empty");
         }
         return value;
     }
@@ -160,9 +177,20 @@ public final class Params {
                     if (item instanceof JsonString string) {
                         return string.value();
                     }
-                    throw Refusals.invalid(name, "not an array of strings");
+                    throw invalid(name, "not an array of strings");
                 })
                 .toList();
+    }
+
+    Map<String, String> textsByName(String name) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        object(name).given.members().forEach((key, value) -> {
+            if (!(value instanceof JsonString string)) {
+                throw invalid(name, "not an object of strings");
+            }
+            texts.put(key, string.value());
+        });
+        return texts;
     }
 
     public String uuid(String name) {
@@ -175,28 +203,19 @@ public final class Params {
         return value == null ? null : requireUuid(name, value);
     }
 
-    private static String requireUuid(String name, String value) {
+    private String requireUuid(String name, String value) {
         if (!UUID.matcher(value).matches()) {
-            throw Refusals.invalid(name, "not a hyphenated UUID: " + shown(value));
+            throw invalid(name, "not a hyphenated UUID: " + shown(value));
         }
         return value.toLowerCase(Locale.ROOT);
     }
 
-    /** How many milliseconds something lasts, by {@code ttl_ms}; a message says of what that is true. */
-    public long ttl(Duration usual, Duration max, String what) {
-        long ttl = whole("ttl_ms", usual.toMillis(), max.toMillis());
-        if (ttl == 0) {
-            throw Refusals.invalid("ttl_ms", "0; " + what + " for at least a millisecond");
-        }
-        return ttl;
+    /** Returns the page size {@code limit}, which is at least 1. */
+    public int limit(int fallback, int max) {
+        return (int) Math.max(1, whole("limit", fallback, max));
     }
 
-    /** The most items that an answer is to have, by {@code limit}; at least one. */
-    public int limit(int usual, int max) {
-        return (int) Math.max(1, whole("limit", usual, max));
-    }
-
-    /** A whole number; absent = the fallback. */
+    /** Returns a non-negative integer, or the fallback if it is absent. */
     public long whole(String name, long fallback, long max) {
         JsonNode node = any(name);
         if (node == null) {
@@ -205,39 +224,39 @@ public final class Params {
         if (node instanceof JsonNumber number && number.isWhole()) {
             long value = Long.parseLong(number.text());
             if (value > max) {
-                throw Refusals.invalid(name, value + " is more than " + max);
+                throw invalid(name, value + " is more than " + max);
             }
             return value;
         }
-        throw Refusals.invalid(name, "not a whole number from 0 to " + max);
+        throw invalid(name, "not a whole number from 0 to " + max);
     }
 
-    /** A whole number that must be given. */
+    /** Returns a required non-negative integer. */
     public long number(String name) {
         required(name, any(name));
         return whole(name, 0, Long.MAX_VALUE);
     }
 
-    /** Any number, as it was written; null = absent. */
+    /** Returns a number as it was written, or null if it is absent. */
     @Nullable
     public JsonNumber optionalNumber(String name) {
         return optional(name, JsonNumber.class, "not a number");
     }
 
-    /** Absent = false. */
+    /** Returns a boolean, which defaults to false. */
     public boolean flag(String name) {
         JsonBoolean flag = optional(name, JsonBoolean.class, "neither true nor false");
         return flag != null && flag.value();
     }
 
-    /** One of some words; absent = the fallback, and without one it is missing. */
+    /** Returns one of the given strings. The parameter is required if there is no fallback. */
     public String word(String name, List<String> words, @Nullable String fallback) {
         String value = optionalText(name);
         if (value == null) {
             return required(name, fallback);
         }
         if (!words.contains(value)) {
-            throw Refusals.invalid(name, "not one of " + String.join(", ", words) + ": " + shown(value));
+            throw invalid(name, "not one of " + String.join(", ", words) + ": " + shown(value));
         }
         return value;
     }

@@ -20,8 +20,8 @@ public final class Records {
         return new Method(
                 false,
                 List.of("id"),
-                (ask, params) -> ask.read(
-                        view -> ask.require(view, shelf, params.uuid("id")).toNode()));
+                (call, params) -> call.read(
+                        view -> call.require(view, shelf, params.uuid("id")).toNode()));
     }
 
     /** What the server sets by the old and the new document, and the time. */
@@ -39,16 +39,16 @@ public final class Records {
      * @param fields those that may change; all others stay what they are
      */
     public static Method update(DocumentAgent shelf, String param, List<Field> fields, Settle settle) {
-        return new Method(true, List.of(param), (ask, params) -> {
+        return new Method(true, List.of(param), (call, params) -> {
             Params object = params.object(param);
             String id = object.uuid("id");
-            return ask.commitVoid(view -> {
-                Key key = ask.key(shelf, id);
+            return call.commitVoid(view -> {
+                Key key = call.key(shelf, id);
                 StoredEntry entry = view.find(key);
-                DocumentBuilder before = ask.require(entry, shelf, id);
+                DocumentBuilder before = call.require(entry, shelf, id);
                 DocumentBuilder after = DocumentBuilder.of(before.toNode());
                 Field.copy(fields, object, after);
-                String now = DocumentBuilder.time(ask.nowMillis(view));
+                String now = DocumentBuilder.time(call.nowMillis(view));
                 settle.settle(before, after, now);
                 after.with("updated_at", now);
                 return MethodCall.propose(
@@ -66,10 +66,10 @@ public final class Records {
     }
 
     /** Says that something was done in a session. */
-    public static KeyOperation touch(MethodCall ask, String sessionId, long nowMillis) {
+    public static KeyOperation touch(MethodCall call, String sessionId, long nowMillis) {
         DocumentBuilder patch = DocumentBuilder.empty().with("last_activity_at", DocumentBuilder.time(nowMillis));
         return new KeyOperation.Edit(
-                ask.key(DocumentAgent.SESSIONS, sessionId), KeyOperation.Change.MERGE_PATCH, patch.toJson());
+                call.key(DocumentAgent.SESSIONS, sessionId), KeyOperation.Change.MERGE_PATCH, patch.toJson());
     }
 
     /** Refuses a document that is another owner's. */

@@ -4,16 +4,20 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.DocumentContract;
+import io.statehouse.proto.agent.DocumentContract.CheckpointInfo;
+import io.statehouse.proto.agent.DocumentContract.CheckpointRef;
+import io.statehouse.proto.agent.DocumentContract.GuildRef;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
@@ -25,7 +29,7 @@ import java.util.Set;
 
 /** The methods for a guild as a whole: pause it, name a checkpoint, restore one. */
 public final class GuildMethods {
-    /** The most documents of a guild that is restored, in one transaction. */
+    /** The most documents in a guild, so that a restore fits one transaction. */
     private static final int DOCUMENTS_MAX = 900;
 
     private static final long DOCUMENTS_BYTES_MAX = 4L << 20;
@@ -33,32 +37,28 @@ public final class GuildMethods {
     private GuildMethods() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "guild.pause", new Method(true, List.of("guild_id"), (ask, params) -> pause(ask, params, true)),
-                "guild.resume", new Method(true, List.of("guild_id"), (ask, params) -> pause(ask, params, false)),
-                "guild.documents", new Method(false, List.of("guild_id"), GuildMethods::documents),
-                "guild.checkpoint", new Method(true, List.of("guild_id", "name"), GuildMethods::checkpoint),
-                "guild.restore", new Method(true, List.of("guild_id", "name"), GuildMethods::restore));
+        return Map.ofEntries(
+                Method.of(DocumentContract.PAUSE, (call, request) -> pause(call, request, true)),
+                Method.of(DocumentContract.RESUME, (call, request) -> pause(call, request, false)),
+                Method.of(DocumentContract.NAMES, GuildMethods::names),
+                Method.of(DocumentContract.CHECKPOINT, GuildMethods::checkpoint),
+                Method.of(DocumentContract.RESTORE, GuildMethods::restore));
     }
 
-    private static Agent home(MethodCall ask, Params params) {
-        return Scope.home(ask, params.name("guild_id"));
-    }
-
-    private static JsonNode pause(MethodCall ask, Params params, boolean isPaused) {
-        Key key = Scope.paused(home(ask, params));
+    private static None pause(MethodCall call, GuildRef request, boolean isPaused) {
+        Key key = Scope.paused(Scope.home(call, request.guildId()));
         DocumentBuilder mark = DocumentBuilder.empty().with("paused", true);
-        ask.commitBlind(
+        call.commitBlind(
                 List.of(isPaused ? new KeyOperation.Put(key, mark.toJson()) : new KeyOperation.Delete(key)), List.of());
-        return DocumentBuilder.NULL;
+        return None.NULL;
     }
 
-    /** The names of the guild's documents: {@code guild}, and {@code agent/ID} of each agent. */
-    private static JsonNode documents(MethodCall ask, Params params) {
-        Agent home = home(ask, params);
-        return ask.read(view -> DocumentBuilder.strings(documents(view, home).stream()
+    /** Lists a guild's documents: {@code guild}, and {@code agent/ID} for each agent. */
+    private static List<String> names(MethodCall call, GuildRef request) {
+        Agent home = Scope.home(call, request.guildId());
+        return call.read(view -> documents(view, home).stream()
                 .map(document -> document.name().substring(LayerKeys.DOCUMENTS.length()))
-                .toList()));
+                .toList());
     }
 
     private static List<NamedEntry> documents(StateView view, Agent home) {
@@ -71,11 +71,11 @@ public final class GuildMethods {
         return page.items();
     }
 
-    /** Names the moment before this commit, at which all documents are as they are at it. */
-    private static JsonNode checkpoint(MethodCall ask, Params params) {
-        Agent home = home(ask, params);
-        Key key = home.key(LayerKeys.CHECKPOINTS + params.name("name"));
-        return ask.commit(
+    /** Stores the commit that was read, on the condition that the guild has not changed since. */
+    private static CheckpointInfo checkpoint(MethodCall call, CheckpointRef request) {
+        Agent home = Scope.home(call, request.guildId());
+        Key key = home.key(ReservedKeys.GUILD_CHECKPOINT + request.name());
+        return call.commit(
                 view -> {
                     DocumentBuilder kept =
                             DocumentBuilder.empty().with("commit_ts", view.at().value());
@@ -83,22 +83,19 @@ public final class GuildMethods {
                             List.of(new KeyOperation.Put(key, kept.toJson())),
                             List.of(new CommitCondition.AgentUnchangedSince(home, view.at())));
                 },
-                done -> DocumentBuilder.empty()
-                        .with("name", params.name("name"))
-                        .with("timestamp", done.wallMillis())
-                        .toNode());
+                done -> new CheckpointInfo(request.name(), done.wallMillis()));
     }
 
-    /** Puts all documents back as they were: a change like any other, so that what was in between is history too. */
-    private static JsonNode restore(MethodCall ask, Params params) {
-        Agent home = home(ask, params);
-        String name = params.name("name");
-        CommitTs moment = ask.look(ReadPoint.NOW, view -> moment(view, home, name));
-        List<NamedEntry> then = ask.look(
+    /** Writes the documents of a checkpoint as new versions, so the history since then is kept. */
+    private static None restore(MethodCall call, CheckpointRef request) {
+        Agent home = Scope.home(call, request.guildId());
+        String name = request.name();
+        CommitTs moment = call.look(ReadPoint.NOW, view -> moment(view, home, name));
+        List<NamedEntry> then = call.look(
                 new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtCommit(moment)),
                 view -> documents(view, home));
         DocumentBuilder marker = DocumentBuilder.empty().with("restored", name).with("commit_ts", moment.value());
-        return ask.commitVoid(view -> {
+        return call.commit(view -> {
             List<KeyOperation> operations = new ArrayList<>();
             operations.add(new KeyOperation.Put(home.key("restored"), marker.toJson()));
             Set<String> kept = new HashSet<>();
@@ -119,7 +116,7 @@ public final class GuildMethods {
     }
 
     private static CommitTs moment(StateView view, Agent home, String name) {
-        DocumentBuilder checkpoint = Keys.document(view, home.key(LayerKeys.CHECKPOINTS + name));
+        DocumentBuilder checkpoint = Keys.document(view, home.key(ReservedKeys.GUILD_CHECKPOINT + name));
         if (checkpoint == null) {
             throw MethodCall.notFound("checkpoint", name);
         }

@@ -1,6 +1,8 @@
 package io.statehouse.node.agent.scope;
 
 import io.statehouse.node.agent.lease.LeaseConditions;
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
@@ -10,6 +12,16 @@ import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.DocumentContract;
+import io.statehouse.proto.agent.DocumentContract.DocumentInfo;
+import io.statehouse.proto.agent.DocumentContract.DocumentRef;
+import io.statehouse.proto.agent.DocumentContract.FetchDocument;
+import io.statehouse.proto.agent.DocumentContract.FetchedDocument;
+import io.statehouse.proto.agent.DocumentContract.LoadDocument;
+import io.statehouse.proto.agent.DocumentContract.UpdateDocument;
+import io.statehouse.proto.agent.DocumentContract.UpdateFormat;
+import io.statehouse.proto.agent.LeaseContract.Fence;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.command.CommitCondition;
@@ -29,28 +41,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One JSON document per agent, guild and for all, with a version that each change counts up. */
+/** Shared documents: one versioned JSON object per agent, per guild and per namespace. */
 public final class ScopeMethods {
-    private static final String MERGE = "json-merge-patch";
-    private static final List<String> FORMATS = List.of(MERGE, "json-patch");
-    private static final List<String> FETCH =
-            List.of("state_owner", "guild_id", "agent_id", "state_path", "version", "timestamp");
-    private static final List<String> UPDATE = List.of(
-            "state_owner",
-            "guild_id",
-            "agent_id",
-            "update_format",
-            "state_update",
-            "update_path",
-            "update_version",
-            "update_timestamp",
-            "fences");
-    private static final List<String> LOAD = List.of("state_owner", "guild_id", "agent_id", "state", "version");
-
-    /** How deeply a document nests, and how many bytes the copies of one patch add. */
+    /** Limits the nesting of a document, and the bytes that the copy operations of one patch add. */
     private static final JsonPatch.Bounds BOUNDS = new JsonPatch.Bounds(200, 1 << 20);
 
-    /** The most versions that are looked at for one of the past. */
+    /** The most versions that a search for an earlier one reads. */
     private static final int VERSIONS_READ_MAX = 10_000;
 
     private static final long VERSIONS_BYTES_MAX = 32L << 20;
@@ -58,14 +54,14 @@ public final class ScopeMethods {
     private ScopeMethods() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "state.fetch", new Method(false, FETCH, ScopeMethods::fetch),
-                "state.update", new Method(true, UPDATE, ScopeMethods::update),
-                "state.load", new Method(true, LOAD, ScopeMethods::load),
-                "state.remove", new Method(true, List.of("state_owner", "guild_id", "agent_id"), ScopeMethods::remove));
+        return Map.ofEntries(
+                Method.of(DocumentContract.FETCH, ScopeMethods::fetch),
+                Method.of(DocumentContract.UPDATE, ScopeMethods::update),
+                Method.of(DocumentContract.LOAD, ScopeMethods::load),
+                Method.of(DocumentContract.REMOVE, ScopeMethods::remove));
     }
 
-    /** A document as it stood: nothing yet is an empty one of version 0 and time 0. */
+    /** A version of a document. One that was never written is empty, with version and time 0. */
     record Document(JsonNode state, long version, long wallMillis) {
         static final Document NONE = new Document(JsonObject.EMPTY, 0, 0);
 
@@ -73,8 +69,8 @@ public final class ScopeMethods {
             if (entry == null || entry.value() == null) {
                 return NONE;
             }
-            DocumentBuilder kept = DocumentBuilder.parse(entry.value());
-            return new Document(kept.node("state"), kept.number("version"), entry.wallMillis());
+            DocumentBuilder stored = DocumentBuilder.parse(entry.value());
+            return new Document(stored.node("state"), stored.number("version"), entry.wallMillis());
         }
 
         static KeyOperation put(Key key, JsonNode state, long version) {
@@ -87,37 +83,30 @@ public final class ScopeMethods {
         }
     }
 
-    private static JsonNode fetch(MethodCall ask, Params params) {
-        Scope scope = Scope.of(ask, params);
-        String path = params.optionalText("state_path");
-        JsonPath place = JsonPath.parse("state_path", path);
-        boolean isOfVersion = params.has("version");
-        long version = params.whole("version", 0, Long.MAX_VALUE);
-        ReadPoint point = params.has("timestamp")
-                ? new ReadPoint(
-                        ReadPoint.NOW.freshness(),
-                        new ReadPoint.Moment.AtWall(params.whole("timestamp", 0, Long.MAX_VALUE)))
-                : ReadPoint.NOW;
-        if (isOfVersion && params.has("timestamp")) {
+    private static FetchedDocument fetch(MethodCall call, FetchDocument request) {
+        Scope scope = Scope.of(call, request.document());
+        JsonPath path = JsonPath.parse("state_path", request.statePath());
+        Long version = request.version();
+        Long timestamp = request.timestamp();
+        if (version != null && timestamp != null) {
             throw Refusals.invalid("timestamp", "given together with version");
         }
-        Document found = ask.look(
+        ReadPoint point = timestamp == null
+                ? ReadPoint.NOW
+                : new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtWall(timestamp));
+        Document found = call.look(
                 point,
-                view -> isOfVersion ? ofVersion(view, scope.key(), version) : Document.of(view.find(scope.key())));
-        Document latest = point.equals(ReadPoint.NOW) && !isOfVersion
-                ? found
-                : ask.look(ReadPoint.NOW, view -> Document.of(view.find(scope.key())));
-        return scope.head()
-                .with("state", place.find(found.state))
-                .with("version", found.version)
-                .with("timestamp", found.wallMillis)
-                .with("state_path", path)
-                .with("fetch_timestamp", ask.clockMillis())
-                .with("is_latest", found.version == latest.version && found.wallMillis == latest.wallMillis)
-                .toNode();
+                view -> version == null ? Document.of(view.find(scope.key())) : ofVersion(view, scope.key(), version));
+        Document latest =
+                version == null && timestamp == null ? found : call.read(view -> Document.of(view.find(scope.key())));
+        return new FetchedDocument(
+                scope.describe(path.find(found.state), found.version, found.wallMillis),
+                request.statePath(),
+                call.clockMillis(),
+                found.version == latest.version && found.wallMillis == latest.wallMillis);
     }
 
-    /** The latest whose version is that or a lower one. */
+    /** Returns the latest document with this version or a lower one. */
     private static Document ofVersion(StateView view, Key key, long version) {
         StoredEntry newest = view.find(key);
         if (newest == null) {
@@ -136,16 +125,16 @@ public final class ScopeMethods {
         return Document.NONE;
     }
 
-    private static JsonNode update(MethodCall ask, Params params) {
-        Scope scope = Scope.of(ask, params);
-        boolean isMerge = params.word("update_format", FORMATS, MERGE).equals(MERGE);
-        Params update = params.object("state_update");
-        JsonPath place = JsonPath.parse("update_path", params.optionalText("update_path"));
-        JsonPath.Change change = isMerge ? before -> MergePatch.apply(before, update.toNode()) : patching(update);
-        List<LeaseConditions.Fence> fences = LeaseConditions.fences(params, "fences");
-        return commit(ask, scope, fences, before -> {
-            requireLatest(params, "update_version", before.version, before);
-            requireLatest(params, "update_timestamp", before.wallMillis, before);
+    private static DocumentInfo update(MethodCall call, UpdateDocument request) {
+        Scope scope = Scope.of(call, request.document());
+        JsonObject update = ContractCodec.object(request.stateUpdate());
+        JsonPath place = JsonPath.parse("update_path", request.updatePath());
+        JsonPath.Change change = request.updateFormat() == UpdateFormat.JSON_PATCH
+                ? patching(Params.of(update, List.of()))
+                : before -> MergePatch.apply(before, update);
+        return commit(call, scope, Defaults.orEmpty(request.fences()), before -> {
+            requireLatest("update_version", request.updateVersion(), before.version, before);
+            requireLatest("update_timestamp", request.updateTimestamp(), before.wallMillis, before);
             return new Document(changed(place, before.state, change), before.version + 1, 0);
         });
     }
@@ -181,8 +170,8 @@ public final class ScopeMethods {
         return after;
     }
 
-    private static void requireLatest(Params params, String name, long current, Document before) {
-        if (params.has(name) && params.whole(name, 0, Long.MAX_VALUE) != current) {
+    private static void requireLatest(String name, @Nullable Long expected, long current, Document before) {
+        if (expected != null && expected != current) {
             throw new ServiceException(
                     ErrorKind.CONFLICT,
                     name + " is not the latest; the current version is " + before.version,
@@ -190,32 +179,28 @@ public final class ScopeMethods {
         }
     }
 
-    private static JsonNode load(MethodCall ask, Params params) {
-        Scope scope = Scope.of(ask, params);
-        JsonNode state = params.object("state").toNode();
-        long version = params.whole("version", 0, Long.MAX_VALUE - 1);
-        return commit(ask, scope, List.of(), before -> new Document(state, version, 0));
+    private static DocumentInfo load(MethodCall call, LoadDocument request) {
+        Scope scope = Scope.of(call, request.document());
+        JsonNode state = ContractCodec.object(request.state());
+        long version = Defaults.or(request.version(), 0);
+        return commit(call, scope, List.of(), before -> new Document(state, version, 0));
     }
 
-    private static JsonNode commit(
-            MethodCall ask, Scope scope, List<LeaseConditions.Fence> fences, UnaryOperator<Document> making) {
+    private static DocumentInfo commit(
+            MethodCall call, Scope scope, List<Fence> fences, UnaryOperator<Document> making) {
         Key key = scope.key();
-        return ask.commit(
+        return call.commit(
                 view -> {
                     requireRunning(view, scope);
                     StoredEntry entry = view.find(key);
                     Document next = making.apply(Document.of(entry));
                     return MethodCall.propose(
                             List.of(Document.put(key, next.state, next.version)),
-                            conditions(ask, scope, entry, fences));
+                            conditions(call, scope, entry, fences));
                 },
                 done -> {
-                    DocumentBuilder kept = MethodCall.written(done);
-                    return scope.head()
-                            .with("state", kept.node("state"))
-                            .with("version", kept.number("version"))
-                            .with("timestamp", done.wallMillis())
-                            .toNode();
+                    DocumentBuilder stored = MethodCall.written(done);
+                    return scope.describe(stored.object("state").toNode(), stored.number("version"), done.wallMillis());
                 });
     }
 
@@ -226,24 +211,24 @@ public final class ScopeMethods {
     }
 
     private static List<CommitCondition> conditions(
-            MethodCall ask, Scope scope, @Nullable StoredEntry entry, List<LeaseConditions.Fence> fences) {
+            MethodCall call, Scope scope, @Nullable StoredEntry entry, List<Fence> fences) {
         List<CommitCondition> conditions = new ArrayList<>();
         conditions.add(Keys.unchanged(scope.key(), entry));
         conditions.add(new CommitCondition.Absent(Scope.paused(scope.home())));
-        conditions.addAll(LeaseConditions.conditions(ask, fences));
+        conditions.addAll(LeaseConditions.conditions(call, fences));
         return conditions;
     }
 
-    /** The document is gone; its versions stay in the history, and can be fetched by time. */
-    private static JsonNode remove(MethodCall ask, Params params) {
-        Scope scope = Scope.of(ask, params);
-        return ask.commitVoid(view -> {
+    /** Deletes a document. Its earlier versions can still be fetched. */
+    private static None remove(MethodCall call, DocumentRef request) {
+        Scope scope = Scope.of(call, request);
+        return call.commit(view -> {
             requireRunning(view, scope);
             StoredEntry entry = view.find(scope.key());
             return entry == null || entry.isTombstone()
-                    ? MethodCall.answer(DocumentBuilder.NULL)
+                    ? MethodCall.answer(None.NULL)
                     : MethodCall.propose(
-                            List.of(new KeyOperation.Delete(scope.key())), conditions(ask, scope, entry, List.of()));
+                            List.of(new KeyOperation.Delete(scope.key())), conditions(call, scope, entry, List.of()));
         });
     }
 }

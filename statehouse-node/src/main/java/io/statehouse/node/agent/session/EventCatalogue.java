@@ -1,20 +1,25 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.IdLists;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.ListSessionIds;
+import io.statehouse.proto.agent.SessionContract.ListSessions;
+import io.statehouse.proto.agent.SessionContract.SessionIdPage;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -22,66 +27,84 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Lists event sessions: the newest ones for people, and all of them for exports. */
+/** Lists event sessions: searches for people, and all ids for exports. */
 public final class EventCatalogue {
-    private static final int LISTED = 100;
-    private static final int LISTED_MAX = 1_000;
+    private static final int SESSIONS_DEFAULT = 100;
+    private static final int IDS_DEFAULT = 1_000;
 
     private EventCatalogue() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "events.list_sessions",
-                new Method(false, List.of("limit", "offset", "labels", "from_time", "to_time"), EventCatalogue::list),
-                "events.session_ids",
-                new Method(false, List.of("from", "limit"), EventCatalogue::ids));
+        return Map.ofEntries(
+                Method.of(SessionContract.LIST, EventCatalogue::list),
+                Method.of(SessionContract.IDS, EventCatalogue::ids));
     }
 
     /** Lists the sessions that match, newest first; offset and limit apply to the matches. */
-    private static JsonNode list(MethodCall ask, Params params) {
-        long limit = params.whole("limit", LISTED, LISTED_MAX);
-        long offset = params.whole("offset", 0, Integer.MAX_VALUE);
-        JsonObject labels = params.optionalObject("labels");
+    private static List<SessionInfo> list(MethodCall call, ListSessions request) {
+        long limit = Defaults.or(request.limit(), SESSIONS_DEFAULT);
+        long offset = Defaults.or(request.offset(), 0);
         Filter filter = new Filter(
-                labels == null ? JsonObject.EMPTY : labels,
-                EventReads.time(params, "from_time", Long.MIN_VALUE),
-                EventReads.time(params, "to_time", Long.MAX_VALUE));
-        return ask.read(view -> DocumentBuilder.list(matching(ask, view, filter, offset + limit)
+                request,
+                SessionDocuments.labels(request.labels()),
+                EventReads.millis("from_time", request.fromTime(), Long.MIN_VALUE),
+                EventReads.millis("to_time", request.toTime(), Long.MAX_VALUE));
+        return call.read(view -> matching(call, view, filter, offset + limit)
                 .skip(offset)
                 .limit(limit)
-                .map(match -> EventKeys.of(ask, match.listed().id()))
-                .map(keys -> EventMethods.shown(view, keys, Objects.requireNonNull(ask.find(view, keys.session()))))
-                .toList()));
+                .map(match -> EventKeys.of(call, match.listed().id()))
+                .map(keys -> SessionDocuments.describe(
+                        view,
+                        keys,
+                        Objects.requireNonNull(call.find(view, keys.session())),
+                        Defaults.isTrue(request.summary())))
+                .toList());
     }
 
-    /** Labels that a session must have, and the span in which it was created, both ends included. */
-    private record Filter(JsonObject labels, long fromMillis, long toMillis) {
-        boolean holds(DocumentBuilder session) {
+    /** The parsed filters of a request. The range of creation times includes both ends. */
+    private record Filter(ListSessions request, JsonObject labels, long fromMillis, long toMillis) {
+        boolean matches(StateView view, EventKeys keys, DocumentBuilder session) {
             long created = SessionIndex.createdMillis(session);
+            Map<String, JsonNode> own = session.object("labels").toNode().members();
             return created >= fromMillis
                     && created <= toMillis
-                    && session.object("labels")
-                            .toNode()
-                            .members()
-                            .entrySet()
-                            .containsAll(labels.members().entrySet());
+                    && own.entrySet().containsAll(labels.members().entrySet())
+                    && containsText(session)
+                    && (request.hasErrors() == null
+                            || request.hasErrors()
+                                    == (EventReads.totals(view, keys.totals()).number("errors") > 0))
+                    && (request.status() == null
+                            || request.status()
+                                    == SessionDocuments.summary(view, keys).status());
+        }
+
+        private boolean containsText(DocumentBuilder session) {
+            if (request.search() == null) {
+                return true;
+            }
+            String wanted = request.search().toLowerCase(Locale.ROOT);
+            DocumentBuilder own = session.object("labels");
+            return Stream.concat(
+                            Stream.of(session.text("id"), session.text("name")),
+                            own.toNode().members().keySet().stream().map(own::text))
+                    .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(wanted));
         }
     }
 
     private record Match(SessionIndex.Listed listed, long createdMillis) {}
 
-    /** Returns at least the first {@code wanted} matches, in commit order, or by creation time if that is the only filter. */
-    private static Stream<Match> matching(MethodCall ask, StateView view, Filter filter, long wanted) {
-        SessionIndex index = new SessionIndex(view, EventKeys.catalogue(ask));
+    /** Returns at least the first {@code wanted} matches, in commit order, or by creation time for a range without labels. */
+    private static Stream<Match> matching(MethodCall call, StateView view, Filter filter, long wanted) {
+        SessionIndex index = new SessionIndex(view, EventKeys.catalogue(call));
         // Merges of earlier releases may have listed an id twice.
         Set<String> seen = new HashSet<>();
         Function<SessionIndex.Listed, Stream<Match>> match = listed -> {
-            if (ask.caller().isLate()) {
+            if (call.caller().isLate()) {
                 throw Refusals.notReady("the search for sessions did not end in time; allow a longer timeout");
             }
-            DocumentBuilder session =
-                    Keys.document(view, EventKeys.of(ask, listed.id()).session());
-            return session != null && filter.holds(session) && seen.add(listed.id())
+            EventKeys keys = EventKeys.of(call, listed.id());
+            DocumentBuilder session = Keys.document(view, keys.session());
+            return session != null && filter.matches(view, keys, session) && seen.add(listed.id())
                     ? Stream.of(new Match(listed, SessionIndex.createdMillis(session)))
                     : Stream.empty();
         };
@@ -104,24 +127,18 @@ public final class EventCatalogue {
                         .reversed());
     }
 
-    /**
-     * The ids of sessions that are there, the oldest first. Pages go by a number that a session keeps, so none is left out when
-     * others are begun or deleted meanwhile; one may be empty and not be the last.
-     */
-    private static JsonNode ids(MethodCall ask, Params params) {
-        long first = Math.max(1, params.whole("from", 0, Long.MAX_VALUE));
-        long limit = params.limit(LISTED_MAX, LISTED_MAX);
-        return ask.read(view -> {
-            long newest = Keys.version(view, EventKeys.catalogue(ask));
+    /** Pages by a number that each session keeps, so that none is skipped when others are created or deleted meanwhile. */
+    private static SessionIdPage ids(MethodCall call, ListSessionIds request) {
+        long first = Math.max(1, Defaults.or(request.from(), 1));
+        long limit = Defaults.limit(request.limit(), IDS_DEFAULT);
+        return call.read(view -> {
+            long newest = Keys.version(view, EventKeys.catalogue(call));
             long last = Math.min(newest, first + limit - 1);
-            List<String> ids = IdLists.ids(view, EventKeys.catalogue(ask), LongStream.rangeClosed(first, last))
+            List<String> ids = IdLists.ids(view, EventKeys.catalogue(call), LongStream.rangeClosed(first, last))
                     .distinct()
-                    .filter(id -> Keys.hasValue(view, EventKeys.of(ask, id).session()))
+                    .filter(id -> Keys.hasValue(view, EventKeys.of(call, id).session()))
                     .toList();
-            return DocumentBuilder.empty()
-                    .with("ids", DocumentBuilder.strings(ids))
-                    .with("next", last < newest ? new JsonNumber(Long.toString(last + 1)) : null)
-                    .toNode();
+            return new SessionIdPage(ids, last < newest ? Long.valueOf(last + 1) : null);
         });
     }
 }

@@ -1,49 +1,65 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.proto.agent.EventContract.TotalsBy;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 
-/** The keys of an event session: each session is an agent, so that its history is that of one agent. */
+/** The keys of an event session. Each session is one agent, so it has its own history. */
 record EventKeys(Agent agent) {
-    static EventKeys of(MethodCall ask, String sessionId) {
-        return new EventKeys(ask.agent(LayerKeys.SESSION + sessionId));
+    static EventKeys of(MethodCall call, String sessionId) {
+        return new EventKeys(call.agent(ReservedKeys.SESSION + sessionId));
     }
 
-    /** The list of all event sessions of the namespace. */
-    static Key catalogue(MethodCall ask) {
-        return ask.agent(LayerKeys.SESSION_CATALOGUE).key("all");
+    /** Returns the list of all event sessions of the namespace. */
+    static Key catalogue(MethodCall call) {
+        return call.agent(ReservedKeys.SESSION_CATALOG).key("all");
+    }
+
+    /** Hashes a name that the caller chose, which may be longer than a key. */
+    static String hash(String name) {
+        return SessionIndexKeys.hash(DocumentBuilder.string(name));
     }
 
     Key session() {
         return agent.key(LayerKeys.SESSION_DOCUMENT);
     }
 
-    /** The list of its events. */
     Key events() {
-        return agent.key(LayerKeys.EVENTS);
+        return agent.key(ReservedKeys.SESSION_EVENTS);
     }
 
     Key totals() {
         return agent.key(LayerKeys.TOTALS);
     }
 
-    /** What one model, tool or worker took. */
-    Key totals(String by, String name) {
+    /** Returns the key of the totals of one model, tool or worker. */
+    Key totals(TotalsBy by, String name) {
         return agent.key(totalsPrefix(by) + name);
     }
 
-    static String totalsPrefix(String by) {
-        return LayerKeys.TOTALS + "/" + by + "/";
+    static String totalsPrefix(TotalsBy by) {
+        return LayerKeys.TOTALS + "/" + by.word() + "/";
     }
 
-    /** The latest payload of a type. */
     Key latest(String type) {
         return agent.key(LayerKeys.LATEST + type);
     }
 
-    /** There only where a writer must name its lease. */
+    /** Returns the key that exists once an event with this idempotency key has been recorded. */
+    Key marker(String eventKey) {
+        return agent.key(LayerKeys.RECORDED + hash(eventKey));
+    }
+
+    Key pause(String id) {
+        return agent.key(LayerKeys.PAUSE + hash(id));
+    }
+
+    /** Returns the key that exists if appends must name the writer's lease. */
     Key guarded() {
         return agent.key("guarded");
     }

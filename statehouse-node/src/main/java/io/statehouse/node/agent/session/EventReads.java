@@ -1,18 +1,25 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.MethodResult;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.EventContract;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.EventContract.EventsPage;
+import io.statehouse.proto.agent.EventContract.GetTotals;
+import io.statehouse.proto.agent.EventContract.ReadEvents;
+import io.statehouse.proto.agent.EventContract.TokenTotals;
+import io.statehouse.proto.agent.EventContract.TotalsBy;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
@@ -27,52 +34,47 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads event sessions: pages of events, their state, their totals. */
+/** Reads the events and the totals of a session. */
 final class EventReads {
-    static final List<String> READ = List.of("id", "from_seq", "limit", "types", "from_time", "to_time");
-
-    /** The most events of one page. */
-    private static final int EVENTS_MAX = 10_000;
-
-    /** The most types that are asked for at once. */
+    /** The most types in one filter. */
     private static final int TYPES_MAX = 1_000;
 
-    /** The page ends with the event that passes this. */
+    /** A page ends with the event that exceeds this size. */
     private static final long PAGE_BYTES_MAX = 2L << 20;
 
-    /** The most types, models, tools or workers that are shown of a session. */
+    /** The most types, models, tools or workers in one result. */
     private static final int NAMES_MAX = 10_000;
 
-    /** About how many bytes the names and values of an answer may have. */
-    private static final long ANSWER_BYTES_MAX = 32L << 20;
+    /** The approximate limit on the names and values in one result. */
+    static final long RESULT_BYTES_MAX = 32L << 20;
 
     private EventReads() {}
 
-    /** Events from a number on, itself among them, that are of some types and of a span of time, both ends too. */
-    static CompletableFuture<MethodResult> read(MethodCall ask, Params params) {
-        String id = params.name("id");
-        long from = Math.max(1, params.whole("from_seq", 0, Long.MAX_VALUE));
-        int limit = params.limit(EVENTS_MAX, EVENTS_MAX);
-        Set<String> types = types(params);
-        long fromMillis = time(params, "from_time", Long.MIN_VALUE);
-        long toMillis = time(params, "to_time", Long.MAX_VALUE);
-        EventKeys keys = EventKeys.of(ask, id);
-        return ask.begin(ReadPoint.NOW, view -> {
-            EventMethods.require(view, keys, id);
-            List<JsonNode> events = new ArrayList<>();
+    /** Reads a page from a sequence number on. The range of times includes both ends. */
+    static CompletableFuture<EventsPage> read(MethodCall call, ReadEvents request) {
+        String id = request.id();
+        long from = Math.max(1, Defaults.or(request.fromSeq(), 1));
+        int limit = Defaults.limit(request.limit(), EventContract.PAGE_EVENTS_MAX);
+        Set<String> types = types(Defaults.orEmpty(request.types()));
+        long fromMillis = millis("from_time", request.fromTime(), Long.MIN_VALUE);
+        long toMillis = millis("to_time", request.toTime(), Long.MAX_VALUE);
+        EventKeys keys = EventKeys.of(call, id);
+        return call.begin(ReadPoint.NOW, view -> {
+            SessionDocuments.require(view, keys, id);
+            List<EventInfo> events = new ArrayList<>();
             ListPage<NamedEntry> page = scan(view, keys, from, limit);
             String next = page.next();
             long largeBytes = 0;
             for (NamedEntry item : page.items()) {
                 StoredEntry entry = item.entry();
-                DocumentBuilder kept = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
-                String time = NewEvent.time(kept, entry.wallMillis());
+                DocumentBuilder stored = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
+                String time = NewEvent.time(stored, entry.wallMillis());
                 long millis =
-                        kept.has(NewEvent.TIMESTAMP) ? Field.millis(NewEvent.TIMESTAMP, time) : entry.wallMillis();
+                        stored.has(NewEvent.TIMESTAMP) ? Field.millis(NewEvent.TIMESTAMP, time) : entry.wallMillis();
                 boolean isOfTime = millis >= fromMillis && millis <= toMillis;
-                if (isOfTime && (types.isEmpty() || types.contains(kept.text("type")))) {
-                    JsonBytes large = LargePayloads.find(view, keys, kept);
-                    events.add(NewEvent.shown(kept, large, id, number(item.name()), time));
+                if (isOfTime && (types.isEmpty() || types.contains(stored.text("type")))) {
+                    JsonBytes large = LargePayloads.find(view, keys, stored);
+                    events.add(NewEvent.describe(stored, large, id, number(item.name()), time));
                     largeBytes += large == null ? 0 : large.size();
                 }
                 // Clients fetch all payloads of a page, so those in parts count too.
@@ -81,10 +83,7 @@ final class EventReads {
                     break;
                 }
             }
-            return DocumentBuilder.empty()
-                    .with("events", DocumentBuilder.list(events))
-                    .with("next_seq", next == null ? null : new JsonNumber(Long.toString(number(next) + 1)))
-                    .toNode();
+            return new EventsPage(events, next == null ? null : Long.valueOf(number(next) + 1));
         });
     }
 
@@ -93,25 +92,25 @@ final class EventReads {
         return view.scan(keys.agent(), new PageRequest(keys.events().name() + "/", after, limit, PAGE_BYTES_MAX));
     }
 
-    /** How many events a session has, which is the number of the newest. */
+    /** Returns the number of events in a session, or throws NOT_FOUND. */
     static long count(StateView view, EventKeys keys, String id) {
-        DocumentBuilder unusedSession = EventMethods.require(view, keys, id);
+        DocumentBuilder unusedSession = SessionDocuments.require(view, keys, id);
         return Keys.version(view, keys.events());
     }
 
-    /** Events from a number on, itself among them and none left out; at least one, and fewer than asked for where they are large. */
+    /** Returns consecutive events for a reducer: at least one, and fewer than the limit if they are large. */
     static List<JsonNode> consecutive(StateView view, EventKeys keys, String id, long from, int limit) {
         List<JsonNode> events = new ArrayList<>();
         for (NamedEntry item : scan(view, keys, from, limit).items()) {
             requireNumber(id, from + events.size(), number(item.name()));
             StoredEntry entry = item.entry();
-            DocumentBuilder kept = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
-            events.add(NewEvent.shown(
-                    kept,
-                    LargePayloads.find(view, keys, kept),
+            DocumentBuilder stored = DocumentBuilder.parse(Objects.requireNonNull(entry.value()));
+            events.add(ContractCodec.encode(NewEvent.describe(
+                    stored,
+                    LargePayloads.find(view, keys, stored),
                     id,
                     number(item.name()),
-                    NewEvent.time(kept, entry.wallMillis())));
+                    NewEvent.time(stored, entry.wallMillis()))));
         }
         requireNumber(id, from, events.isEmpty() ? 0 : from);
         return events;
@@ -123,16 +122,14 @@ final class EventReads {
         }
     }
 
-    private static Set<String> types(Params params) {
-        List<String> given = params.texts("types");
+    private static Set<String> types(List<String> given) {
         if (given.size() > TYPES_MAX) {
             throw Refusals.limitExceeded("typesMax", TYPES_MAX, given.size());
         }
         return Set.copyOf(given);
     }
 
-    static long time(Params params, String name, long fallback) {
-        String text = params.optionalText(name);
+    static long millis(String name, @Nullable String text, long fallback) {
         return text == null ? fallback : Field.millis(name, text);
     }
 
@@ -145,22 +142,27 @@ final class EventReads {
         return totals == null ? DocumentBuilder.empty() : totals;
     }
 
-    /**
-     * What a session took: in all, or by each model, tool or worker. As of a
-     * moment that has passed too: what a day took is the difference of its ends.
-     */
-    static CompletableFuture<MethodResult> totals(MethodCall ask, Params params) {
-        String id = params.name("id");
-        String by = params.word("by", List.of("all", "model", "tool", "worker"), "all");
-        EventKeys keys = EventKeys.of(ask, id);
-        String at = params.optionalText("at");
-        return ask.begin(point(at), view -> {
-            EventMethods.require(view, keys, id);
-            return (by.equals("all")
-                            ? totals(view, keys.totals())
-                            : shown(named(view, keys, EventKeys.totalsPrefix(by))))
-                    .toNode();
+    /** Returns the totals of a session, or of each of its models, tools or workers, now or as of a time. */
+    static CompletableFuture<RawJson> totals(MethodCall call, GetTotals request) {
+        TotalsBy by = Objects.requireNonNullElse(request.by(), TotalsBy.ALL);
+        EventKeys keys = EventKeys.of(call, request.id());
+        return call.begin(point(request.at()), view -> {
+            SessionDocuments.require(view, keys, request.id());
+            if (by == TotalsBy.ALL) {
+                return ContractCodec.raw(totals(view, keys.totals()).toNode());
+            }
+            DocumentBuilder byName = DocumentBuilder.empty();
+            named(view, keys, EventKeys.totalsPrefix(by))
+                    .forEach((name, entry) ->
+                            byName.with(name, LargePayloads.valueOrNotice(Objects.requireNonNull(entry.value()))));
+            return ContractCodec.raw(byName.toNode());
         });
+    }
+
+    static TokenTotals tokens(DocumentBuilder totals) {
+        DocumentBuilder tokens = totals.object("tokens");
+        return new TokenTotals(
+                tokens.decimal("in").toBigInteger(), tokens.decimal("out").toBigInteger(), tokens.decimal("cost_usd"));
     }
 
     private static ReadPoint point(@Nullable String at) {
@@ -169,28 +171,19 @@ final class EventReads {
                 : new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtWall(Field.millis("at", at)));
     }
 
-    /** Returns the values of the session's keys with a prefix, by the rest of their names. */
-    static Map<String, JsonBytes> named(StateView view, EventKeys keys, String prefix) {
-        var page = view.scan(keys.agent(), new PageRequest(prefix, null, NAMES_MAX, ANSWER_BYTES_MAX));
+    /** Returns the entries of the session's keys with a prefix, by the rest of their names. */
+    static Map<String, StoredEntry> named(StateView view, EventKeys keys, String prefix) {
+        var page = view.scan(keys.agent(), new PageRequest(prefix, null, NAMES_MAX, RESULT_BYTES_MAX));
         if (page.next() != null) {
-            // A part would look like the whole.
+            // A truncated result would look complete.
             throw page.items().size() == NAMES_MAX
                     ? Refusals.limitExceeded("namesMax", NAMES_MAX, NAMES_MAX + 1L)
-                    : Refusals.limitExceeded("answerBytesMax", ANSWER_BYTES_MAX, ANSWER_BYTES_MAX + 1);
+                    : Refusals.limitExceeded("answerBytesMax", RESULT_BYTES_MAX, RESULT_BYTES_MAX + 1);
         }
-        Map<String, JsonBytes> all = new LinkedHashMap<>();
+        Map<String, StoredEntry> all = new LinkedHashMap<>();
         for (NamedEntry item : page.items()) {
-            all.put(
-                    item.name().substring(prefix.length()),
-                    Objects.requireNonNull(item.entry().value()));
+            all.put(item.name().substring(prefix.length()), item.entry());
         }
-        return all;
-    }
-
-    /** Returns named values as an object for a response. */
-    static DocumentBuilder shown(Map<String, JsonBytes> values) {
-        DocumentBuilder all = DocumentBuilder.empty();
-        values.forEach((name, value) -> all.with(name, LargePayloads.shown(value)));
         return all;
     }
 }

@@ -1,13 +1,17 @@
 package io.statehouse.node.agent.session;
 
-import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.EventContract;
+import io.statehouse.proto.agent.EventContract.FoldEvents;
+import io.statehouse.proto.agent.EventContract.FoldInfo;
+import io.statehouse.proto.agent.EventContract.ListReducers;
+import io.statehouse.proto.agent.EventContract.ReducerInfo;
 import io.statehouse.statemachine.json.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +20,17 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of event sessions by an operator's reducers.
+ * Folds event sessions with the reducers that an operator installed.
  *
- * <p>Reads of pages and runs of the reducer take turns, so that no view of the state is held while code that is not ours runs. What was
- * passed is kept, so a fold that ran out of time is gone on from by the next.
+ * <p>Reading a page alternates with running the reducer, so that no view is held while plug-in code runs. Intermediate
+ * states are cached, so the retry of a fold that timed out resumes from there.
  */
 public final class FoldMethods {
     private static final long PAGE_EVENTS_MAX = 1_000;
     private static final int REASON_CHARS_MAX = 200;
-    private static final long KEPT_BYTES_MAX = 64L << 20;
+    private static final long CACHE_BYTES_MAX = 64L << 20;
 
-    private final StateCache kept = new StateCache(KEPT_BYTES_MAX);
+    private final StateCache cache = new StateCache(CACHE_BYTES_MAX);
     private final Reducers reducers;
 
     public FoldMethods(Reducers reducers) {
@@ -34,45 +38,37 @@ public final class FoldMethods {
     }
 
     public Map<String, Method> all() {
-        return Map.of(
-                "events.fold", new Method(false, List.of("id", "reducer"), this::fold),
-                "events.reducers", new Method(false, List.of(), (ask, params) -> list()));
+        return Map.ofEntries(Method.of(EventContract.FOLD, this::fold), Method.of(EventContract.REDUCERS, this::list));
     }
 
-    private JsonNode list() {
-        return DocumentBuilder.list(reducers.all().stream()
-                .map(reducer ->
-                        DocumentBuilder.empty().with("name", reducer.name()).with("version", reducer.version())));
+    private List<ReducerInfo> list(MethodCall call, ListReducers request) {
+        return reducers.all().stream()
+                .map(reducer -> new ReducerInfo(reducer.name(), reducer.version()))
+                .toList();
     }
 
     /**
      * @param last the number of the event to fold to
      * @param end in terms of {@link System#nanoTime}
      */
-    private record Fold(MethodCall ask, String id, LoadedReducer reducer, long last, long end) {
+    private record Fold(MethodCall call, String id, LoadedReducer reducer, long last, long end) {
         StateCache.Key key() {
-            return new StateCache.Key(EventKeys.of(ask, id).agent(), reducer.name(), reducer.version());
+            return new StateCache.Key(EventKeys.of(call, id).agent(), reducer.name(), reducer.version());
         }
     }
 
-    private JsonNode fold(MethodCall ask, Params params) {
-        String id = params.name("id");
-        LoadedReducer reducer = reducers.require(params.name("reducer"));
-        EventKeys keys = EventKeys.of(ask, id);
-        long end = ask.endOfWait(reducers.config().timeMax().toMillis());
-        long last = ask.look(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
-        Fold fold = new Fold(ask, id, reducer, last, end);
-        FoldedState folded = kept.find(fold.key());
+    private FoldInfo fold(MethodCall call, FoldEvents request) {
+        String id = request.id();
+        LoadedReducer reducer = reducers.require(request.reducer());
+        EventKeys keys = EventKeys.of(call, id);
+        long end = call.endOfWait(reducers.config().timeMax().toMillis());
+        long last = call.look(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
+        Fold fold = new Fold(call, id, reducer, last, end);
+        FoldedState folded = cache.find(fold.key());
         while (folded == null || folded.sequence() < last) {
             folded = page(fold, folded);
         }
-        return DocumentBuilder.empty()
-                .with("session_id", id)
-                .with("version", folded.sequence())
-                .with("reducer", reducer.name())
-                .with("reducer_version", reducer.version())
-                .with("state", folded.tree())
-                .toNode();
+        return new FoldInfo(id, folded.sequence(), reducer.name(), reducer.version(), ContractCodec.raw(folded.tree()));
     }
 
     private FoldedState page(Fold fold, @Nullable FoldedState before) {
@@ -80,7 +76,7 @@ public final class FoldMethods {
         ReducerRun run = new ReducerRun(fold.reducer.code(), reducers.config().snapshotEvents(), from);
         try {
             return fold.reducer.call(
-                    fold.ask.caller().authority().account(), () -> run.fold(before, events(fold, from)), fold.end);
+                    fold.call.caller().authority().account(), () -> run.fold(before, events(fold, from)), fold.end);
         } catch (ExecutionException e) {
             throw failed(fold, run, e.getCause());
         } catch (TimeoutException e) {
@@ -94,7 +90,7 @@ public final class FoldMethods {
         } finally {
             FoldedState mark = run.mark();
             if (mark != null) {
-                kept.keep(fold.key(), mark);
+                cache.keep(fold.key(), mark);
             }
         }
     }
@@ -103,13 +99,13 @@ public final class FoldMethods {
         if (after == fold.last) {
             return List.of();
         }
-        EventKeys keys = EventKeys.of(fold.ask, fold.id);
+        EventKeys keys = EventKeys.of(fold.call, fold.id);
         int limit = (int) Math.min(PAGE_EVENTS_MAX, fold.last - after);
-        return fold.ask.look(ReadPoint.NOW, view -> EventReads.consecutive(view, keys, fold.id, after + 1, limit));
+        return fold.call.look(ReadPoint.NOW, view -> EventReads.consecutive(view, keys, fold.id, after + 1, limit));
     }
 
     private static ServiceException failed(Fold fold, ReducerRun run, @Nullable Throwable cause) {
-        // Of the read between two runs.
+        // The read between two runs failed, not the reducer.
         if (cause instanceof ServiceException ours) {
             return ours;
         }

@@ -2,9 +2,10 @@ package io.statehouse.node.agent.session;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.proto.agent.EventContract.EventContent;
+import io.statehouse.proto.agent.EventContract.PayloadParts;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.LargeValue;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * not fetch them.
  */
 final class LargePayloads {
-    static final String PARTS = "payload_parts";
+    private static final String PARTS = "payload_parts";
 
     /** The field of a stored event that names the key of its payload. */
     static final String KEY = "payload_key";
@@ -34,17 +35,16 @@ final class LargePayloads {
     private LargePayloads() {}
 
     /** Returns the payload that an event's parameters name by its parts; null when they name none. */
-    static @Nullable JsonBytes of(Params event) {
-        if (!event.has(PARTS)) {
+    static @Nullable JsonBytes of(EventContent event) {
+        PayloadParts parts = event.payloadParts();
+        if (parts == null) {
             return null;
         }
-        if (event.has("payload")) {
+        if (event.payload() != null) {
             throw Refusals.invalid(PARTS, "set together with payload");
         }
-        Params parts = event.object(PARTS);
         return JsonBytes.of(new LargeValue(
-                parts.number("bytes"),
-                parts.texts("sha256").stream().map(LargePayloads::part).toList()));
+                parts.bytes(), parts.sha256().stream().map(LargePayloads::part).toList()));
     }
 
     /** Refuses a payload in parts while a member of an earlier release could return the event, which it would do without the payload. */
@@ -76,7 +76,7 @@ final class LargePayloads {
     }
 
     /** Returns a stored value for a response: itself, or a notice if it is in parts. */
-    static JsonNode shown(JsonBytes value) {
+    static JsonNode valueOrNotice(JsonBytes value) {
         if (!value.isInParts()) {
             return DocumentBuilder.node(value);
         }
@@ -86,11 +86,11 @@ final class LargePayloads {
     }
 
     /** Returns the size and the hashes by which a client fetches a value in parts. */
-    static DocumentBuilder parts(JsonBytes value) {
+    static PayloadParts parts(JsonBytes value) {
         List<String> hashes = value.parts().parts().stream()
                 .map(part -> Base64.getEncoder().encodeToString(part.toHash()))
                 .toList();
-        return DocumentBuilder.empty().with("bytes", value.size()).with("sha256", DocumentBuilder.strings(hashes));
+        return new PayloadParts(value.size(), hashes);
     }
 
     private static PartId part(String base64) {

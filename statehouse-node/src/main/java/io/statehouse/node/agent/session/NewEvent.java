@@ -1,16 +1,20 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.ContractCodec;
 import io.statehouse.node.agent.method.DocumentBuilder;
-import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Params;
+import io.statehouse.proto.agent.EventContract.EventContent;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.EventContract.TotalsBy;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonWriter;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,28 +25,26 @@ import org.jspecify.annotations.Nullable;
 record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, DocumentBuilder metadata) {
     static final String TIMESTAMP = "timestamp";
 
+    static final String ERROR = "error";
+
     /** Types whose tokens and cost are counted. */
     private static final List<String> LLM = List.of("llm_request", "llm_response");
 
-    static NewEvent of(Params params, int featureLevel) {
-        DocumentBuilder metadata = params.has("metadata")
-                ? EventMetadata.of(params.object("metadata"), featureLevel)
-                : DocumentBuilder.empty();
-        JsonNode payload = params.any("payload");
-        return new NewEvent(
-                params.name("type"),
-                payload == null ? DocumentBuilder.NULL : payload,
-                LargePayloads.of(params),
-                metadata);
+    static NewEvent of(EventContent content, int featureLevel) {
+        Map<String, RawJson> given = content.metadata();
+        DocumentBuilder metadata = given == null
+                ? DocumentBuilder.empty()
+                : EventMetadata.of(Params.of(ContractCodec.object(given), List.of()), featureLevel);
+        return new NewEvent(content.type(), ContractCodec.node(content.payload()), LargePayloads.of(content), metadata);
     }
 
-    /** As it is kept: its number and its time are those of its commit. */
+    /** Returns the stored form. The number and the time are those of its commit. */
     DocumentBuilder toDoc() {
-        DocumentBuilder kept = DocumentBuilder.empty()
+        DocumentBuilder stored = DocumentBuilder.empty()
                 .with("type", type)
                 .with("payload", payload)
                 .with("metadata", metadata);
-        return large == null ? kept : kept.with(LargePayloads.KEY, LargePayloads.keyName(large));
+        return large == null ? stored : stored.with(LargePayloads.KEY, LargePayloads.keyName(large));
     }
 
     /**
@@ -50,54 +52,48 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
      *
      * @param large its payload if that has a key of its own
      */
-    static JsonNode shown(DocumentBuilder kept, @Nullable JsonBytes large, String sessionId, long number, String time) {
-        DocumentBuilder event = DocumentBuilder.empty()
-                .with("session_id", sessionId)
-                .with("sequence_number", number)
-                .with("type", kept.text("type"))
-                .with("payload", large == null ? kept.node("payload") : LargePayloads.shown(large))
-                .with(TIMESTAMP, time)
-                .with("metadata", kept.node("metadata"));
-        if (large != null && large.isInParts()) {
-            event.with(LargePayloads.PARTS, LargePayloads.parts(large));
-        }
-        return event.toNode();
+    static EventInfo describe(
+            DocumentBuilder stored, @Nullable JsonBytes large, String sessionId, long number, String time) {
+        return new EventInfo(
+                sessionId,
+                number,
+                stored.text("type"),
+                ContractCodec.raw(large == null ? stored.node("payload") : LargePayloads.valueOrNotice(large)),
+                time,
+                ContractCodec.raw(stored.node("metadata")),
+                large != null && large.isInParts() ? LargePayloads.parts(large) : null);
     }
 
-    /** When a kept event was: its commit, unless it was imported with a time of its own. */
-    static String time(DocumentBuilder kept, long wallMillis) {
-        return kept.has(TIMESTAMP) ? kept.text(TIMESTAMP) : DocumentBuilder.time(wallMillis);
+    /** Returns the time of a stored event: that of its commit, unless it was imported with its own. */
+    static String time(DocumentBuilder stored, long wallMillis) {
+        return stored.has(TIMESTAMP) ? stored.text(TIMESTAMP) : DocumentBuilder.time(wallMillis);
     }
 
-    /** Returns a time of an import in UTC. One that is written in that form already stays as it is. */
-    static String time(Params given, String name) {
-        String text = given.text(name);
-        // RFC 3339 allows a space, which Python and PostgreSQL write.
-        String time = text.replace(' ', 'T');
-        Field.millis(name, time);
-        return text.equals(time) && time.endsWith("Z")
-                ? time
-                : Instant.parse(time).toString();
-    }
-
-    /** Returns the writes beside the append: the totals, the latest payload of its type, and a large payload. */
-    List<KeyOperation> totals(EventKeys keys) {
+    /**
+     * Returns the writes that accompany the append: the totals, the latest payload of the type, and a large payload.
+     *
+     * @param latest the value for {@link LatestPayloads}, or null to leave it unchanged
+     */
+    List<KeyOperation> companions(EventKeys keys, @Nullable JsonBytes latest) {
         JsonBytes amounts = JsonWriter.write(amounts());
         List<KeyOperation> operations = new ArrayList<>();
         operations.add(new KeyOperation.Edit(keys.totals(), KeyOperation.Change.ADD, amounts));
-        by("model", metadata.text("model"), keys, amounts, operations);
-        by("tool", metadata.text("tool_name"), keys, amounts, operations);
-        by("worker", metadata.text("worker_id"), keys, amounts, operations);
-        operations.add(new KeyOperation.Put(keys.latest(type), large == null ? JsonWriter.write(payload) : large));
+        addTo(TotalsBy.MODEL, metadata.text("model"), keys, amounts, operations);
+        addTo(TotalsBy.TOOL, metadata.text("tool_name"), keys, amounts, operations);
+        addTo(TotalsBy.WORKER, metadata.text("worker_id"), keys, amounts, operations);
+        if (latest != null) {
+            operations.add(new KeyOperation.Put(keys.latest(type), latest));
+        }
         if (large != null) {
             operations.add(new KeyOperation.Put(keys.agent().key(LargePayloads.keyName(large)), large));
         }
         return operations;
     }
 
-    private static void by(String what, String name, EventKeys keys, JsonBytes amounts, List<KeyOperation> operations) {
+    private static void addTo(
+            TotalsBy by, String name, EventKeys keys, JsonBytes amounts, List<KeyOperation> operations) {
         if (!name.isEmpty()) {
-            operations.add(new KeyOperation.Edit(keys.totals(what, name), KeyOperation.Change.ADD, amounts));
+            operations.add(new KeyOperation.Edit(keys.totals(by, name), KeyOperation.Change.ADD, amounts));
         }
     }
 
@@ -115,7 +111,7 @@ record NewEvent(String type, JsonNode payload, @Nullable JsonBytes large, Docume
         if (type.equals("tool_called")) {
             amounts.with("tool_calls", 1);
         }
-        if (type.equals("error")) {
+        if (type.equals(ERROR)) {
             amounts.with("errors", 1);
         }
         if (metadata.number("duration_ms") != 0) {

@@ -1,16 +1,15 @@
 package io.statehouse.node.agent.session;
 
-import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Extends the {@link SessionIndex} by one bounded commit when a new session finds enough others unindexed. */
 final class SessionIndexer {
-    /** How many unindexed sessions are worth a commit; a lookup reads about so many beside its results. */
+    /** How many unindexed sessions are worth a commit; a lookup reads about this many in addition to its results. */
     static final int BACKLOG_MIN = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionIndexer.class);
@@ -35,23 +34,25 @@ final class SessionIndexer {
 
     private static final int SESSIONS_MAX = 256;
 
-    /** The catalogues that a call on this node is indexing; concurrent calls would only repeat its work. */
-    private final Set<Key> busy = ConcurrentHashMap.newKeySet();
+    /** The catalogues that a call in this process is indexing; concurrent calls would only repeat its work. */
+    private static final Set<Key> BUSY = ConcurrentHashMap.newKeySet();
+
+    private SessionIndexer() {}
 
     /** Runs after a session was committed. A failure is not the caller's: lookups stay correct, and the next session tries again. */
-    void catchUp(MethodCall ask) {
-        Key catalogue = EventKeys.catalogue(ask);
-        if (!ask.timeline().equals(TimelineId.MAIN) || !busy.add(catalogue)) {
+    static void catchUp(MethodCall call) {
+        Key catalogue = EventKeys.catalogue(call);
+        if (!call.timeline().equals(TimelineId.MAIN) || !BUSY.add(catalogue)) {
             return;
         }
         try {
-            if (ask.look(ReadPoint.HERE, view -> isBehind(new SessionIndex(view, catalogue)))) {
-                JsonNode unused = ask.anew().commitVoid(view -> step(ask, new SessionIndex(view, catalogue)));
+            if (call.look(ReadPoint.HERE, view -> isBehind(new SessionIndex(view, catalogue)))) {
+                call.withNewId().commit(view -> step(call, new SessionIndex(view, catalogue)));
             }
         } catch (ServiceException e) {
-            LOG.debug("sessions were not indexed namespace={}", ask.namespace(), e);
+            LOG.debug("sessions were not indexed namespace={}", call.namespace(), e);
         } finally {
-            busy.remove(catalogue);
+            BUSY.remove(catalogue);
         }
     }
 
@@ -59,9 +60,9 @@ final class SessionIndexer {
         return index.newest() - index.indexed() >= BACKLOG_MIN;
     }
 
-    private static Decisions.Step<JsonNode> step(MethodCall ask, SessionIndex index) {
+    private static Decisions.Step<None> step(MethodCall call, SessionIndex index) {
         if (!isBehind(index)) {
-            return MethodCall.answer(DocumentBuilder.NULL);
+            return MethodCall.answer(None.NULL);
         }
         StateView view = index.view();
         List<KeyOperation> operations = new ArrayList<>();
@@ -76,7 +77,7 @@ final class SessionIndexer {
                 .toList();
         long reached = newest;
         for (SessionIndex.Listed listed : batch) {
-            EventKeys keys = EventKeys.of(ask, listed.id());
+            EventKeys keys = EventKeys.of(call, listed.id());
             StoredEntry session = view.find(keys.session());
             boolean isRepeated = !seen.add(listed.id()) || index.has(listed.id());
             if (isRepeated || SessionRemoval.isEmpty(view, keys)) {

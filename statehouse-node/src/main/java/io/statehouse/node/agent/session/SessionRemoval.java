@@ -1,22 +1,29 @@
 package io.statehouse.node.agent.session;
 
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.DocumentBuilder;
 import io.statehouse.node.agent.method.Field;
 import io.statehouse.node.agent.method.Keys;
 import io.statehouse.node.agent.method.Method;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.node.service.ReadPoint;
+import io.statehouse.proto.agent.AgentMethod.None;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.DeleteSession;
+import io.statehouse.proto.agent.SessionContract.PruneSessions;
+import io.statehouse.proto.agent.SessionContract.Purge;
+import io.statehouse.proto.agent.SessionContract.SessionIdPage;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
-import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.json.JsonNode.JsonNumber;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
@@ -39,7 +46,7 @@ public final class SessionRemoval {
     /** Leaves room for the index entries within one transaction. */
     private static final int PAGE_KEYS = 900;
 
-    /** One call of a prune looks at so many sessions, for about so long, and then returns a cursor. */
+    /** One call of a prune examines this many sessions, for about this long, and then returns a cursor. */
     private static final int PRUNE_SESSIONS_MAX = 1_000;
 
     private static final Duration PRUNE_TIME = Duration.ofSeconds(1);
@@ -50,11 +57,9 @@ public final class SessionRemoval {
     private SessionRemoval() {}
 
     public static Map<String, Method> all() {
-        return Map.of(
-                "events.delete_session",
-                new Method(true, List.of("id", "purge"), SessionRemoval::delete),
-                "events.prune_sessions",
-                new Method(true, List.of("older_than_ms", "from", "dry_run"), SessionRemoval::prune));
+        return Map.ofEntries(
+                Method.of(SessionContract.DELETE, SessionRemoval::delete),
+                Method.of(SessionContract.PRUNE, SessionRemoval::prune));
     }
 
     /** Returns whether no key of a session holds a value. */
@@ -62,55 +67,55 @@ public final class SessionRemoval {
         return liveKeys(view, keys, 1).isEmpty();
     }
 
-    private static JsonNode delete(MethodCall ask, Params params) {
-        String id = params.name("id");
-        boolean isPurge = params.flag("purge");
-        EventKeys keys = EventKeys.of(ask, id);
+    private static RawJson delete(MethodCall call, DeleteSession request) {
+        String id = request.id();
+        boolean isPurge = Defaults.isTrue(request.purge());
+        EventKeys keys = EventKeys.of(call, id);
         try {
-            ask.commitBlind(
+            call.commitBlind(
                     List.of(new KeyOperation.Delete(keys.session())),
                     List.of(new CommitCondition.Exists(keys.session())));
         } catch (ServiceException e) {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;
             }
-            if (!isPurge || ask.look(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
-                throw EventMethods.unknown(id);
+            if (!isPurge || call.look(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
+                throw SessionDocuments.notFound(id);
             }
         }
         if (!isPurge) {
-            return DocumentBuilder.NULL;
+            return ContractCodec.raw(DocumentBuilder.NULL);
         }
-        Outcome outcome = purge(ask, id, 0, view -> true, ask.endOfWait(PURGE_TIME.toMillis()));
-        return DocumentBuilder.empty().with("purged", outcome == Outcome.PURGED).toNode();
+        Outcome outcome = purge(call, id, 0, view -> true, call.endOfWait(PURGE_TIME.toMillis()));
+        return ContractCodec.raw(ContractCodec.encode(new Purge(outcome == Outcome.PURGED)));
     }
 
     /** Purges the sessions without activity for some time, oldest first; {@code next} is null after the last. */
-    private static JsonNode prune(MethodCall ask, Params params) {
-        long age = params.whole("older_than_ms", 0, Long.MAX_VALUE);
+    private static SessionIdPage prune(MethodCall call, PruneSessions request) {
+        long age = request.olderThanMs();
         if (age == 0) {
             throw Refusals.invalid("older_than_ms", "must be 1 or more");
         }
-        long from = Math.max(1, params.whole("from", 0, Long.MAX_VALUE));
-        boolean isDryRun = params.flag("dry_run");
-        long end = ask.endOfWait(PRUNE_TIME.toMillis());
-        long cutoff = ask.look(ReadPoint.NOW, ask::nowMillis) - age;
-        List<SessionIndex.Listed> page = ask.look(
+        long from = Math.max(1, Defaults.or(request.from(), 1));
+        boolean isDryRun = Defaults.isTrue(request.dryRun());
+        long end = call.endOfWait(PRUNE_TIME.toMillis());
+        long cutoff = call.look(ReadPoint.NOW, call::nowMillis) - age;
+        List<SessionIndex.Listed> page = call.look(
                 ReadPoint.HERE,
-                view -> new SessionIndex(view, EventKeys.catalogue(ask))
+                view -> new SessionIndex(view, EventKeys.catalogue(call))
                         .from(from)
                         .limit(PRUNE_SESSIONS_MAX)
                         .toList());
         List<String> pruned = new ArrayList<>();
         long next = page.size() < PRUNE_SESSIONS_MAX ? 0 : page.getLast().number() + 1;
         for (SessionIndex.Listed listed : page) {
-            EventKeys keys = EventKeys.of(ask, listed.id());
+            EventKeys keys = EventKeys.of(call, listed.id());
             Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff;
-            if (!ask.look(ReadPoint.HERE, isOld::test)) {
+            if (!call.look(ReadPoint.HERE, isOld::test)) {
                 continue;
             }
-            boolean wasEmpty = ask.look(ReadPoint.HERE, view -> isEmpty(view, keys));
-            Outcome outcome = isDryRun ? Outcome.PURGED : purge(ask, listed.id(), listed.number(), isOld, end);
+            boolean wasEmpty = call.look(ReadPoint.HERE, view -> isEmpty(view, keys));
+            Outcome outcome = isDryRun ? Outcome.PURGED : purge(call, listed.id(), listed.number(), isOld, end);
             if (outcome == Outcome.PURGED && !wasEmpty) {
                 pruned.add(listed.id());
             }
@@ -119,10 +124,7 @@ public final class SessionRemoval {
                 break;
             }
         }
-        return DocumentBuilder.empty()
-                .with("ids", DocumentBuilder.strings(pruned))
-                .with("next", next == 0 ? null : new JsonNumber(Long.toString(next)))
-                .toNode();
+        return new SessionIdPage(pruned, next == 0 ? null : Long.valueOf(next));
     }
 
     /** Returns the time of a session's newest event, or of its creation; the earliest time once a purge has begun. */
@@ -151,14 +153,14 @@ public final class SessionRemoval {
      * @param number of the session in the catalogue; 0 = unknown, in which case the index finds it
      * @param isWanted checked against the state that the first commit depends on
      */
-    private static Outcome purge(MethodCall ask, String id, long number, Predicate<StateView> isWanted, long endNanos) {
-        EventKeys keys = EventKeys.of(ask, id);
+    private static Outcome purge(
+            MethodCall call, String id, long number, Predicate<StateView> isWanted, long endNanos) {
+        EventKeys keys = EventKeys.of(call, id);
         while (true) {
-            JsonNode unused = ask.anew()
-                    .commitVoid(view -> isWanted.test(view)
-                            ? deletePage(ask, view, id, number)
-                            : MethodCall.answer(DocumentBuilder.NULL));
-            Outcome outcome = ask.look(ReadPoint.NOW, view -> {
+            call.withNewId()
+                    .commit(view ->
+                            isWanted.test(view) ? deletePage(call, view, id, number) : MethodCall.answer(None.NULL));
+            Outcome outcome = call.look(ReadPoint.NOW, view -> {
                 if (Keys.hasValue(view, keys.session())) {
                     return Outcome.SPARED;
                 }
@@ -170,8 +172,8 @@ public final class SessionRemoval {
         }
     }
 
-    private static Decisions.Step<JsonNode> deletePage(MethodCall ask, StateView view, String id, long number) {
-        EventKeys keys = EventKeys.of(ask, id);
+    private static Decisions.Step<None> deletePage(MethodCall call, StateView view, String id, long number) {
+        EventKeys keys = EventKeys.of(call, id);
         // One more than a page tells whether this is the last.
         List<Key> page = liveKeys(view, keys, PAGE_KEYS + 1);
         Set<KeyOperation> deletes = new LinkedHashSet<>();
@@ -180,16 +182,24 @@ public final class SessionRemoval {
                 deletes.add(new KeyOperation.Delete(first));
             }
         }
-        page.stream().limit(PAGE_KEYS).forEach(key -> deletes.add(new KeyOperation.Delete(key)));
-        if (page.size() <= PAGE_KEYS && ask.timeline().equals(TimelineId.MAIN)) {
-            SessionIndex index = new SessionIndex(view, EventKeys.catalogue(ask));
+        // A pause takes two deletes, so a page with pauses ends early.
+        int taken = 0;
+        while (taken < page.size() && deletes.size() < PAGE_KEYS) {
+            Key key = page.get(taken++);
+            deletes.add(new KeyOperation.Delete(key));
+            if (key.name().startsWith(LayerKeys.PAUSE)) {
+                deletes.add(new KeyOperation.Delete(Pauses.indexKey(call, id, key)));
+            }
+        }
+        if (taken == page.size() && call.timeline().equals(TimelineId.MAIN)) {
+            SessionIndex index = new SessionIndex(view, EventKeys.catalogue(call));
             deletes.addAll(index.remove(id));
             if (number > 0 && Keys.hasValue(view, index.item(number))) {
                 deletes.add(new KeyOperation.Delete(index.item(number)));
             }
         }
         return deletes.isEmpty()
-                ? MethodCall.answer(DocumentBuilder.NULL)
+                ? MethodCall.answer(None.NULL)
                 : MethodCall.propose(
                         List.copyOf(deletes), List.of(Keys.unchanged(keys.events(), view.find(keys.events()))));
     }

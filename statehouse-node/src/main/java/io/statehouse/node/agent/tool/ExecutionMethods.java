@@ -38,8 +38,8 @@ public final class ExecutionMethods {
     /** In strict mode a status never goes back. */
     public static Map<String, Method> all(boolean isStrict) {
         return Map.of(
-                "create_tool_execution", new Method(true, CREATE, (ask, params) -> create(ask, params, false)),
-                "execute_tool_idempotent", new Method(true, CREATE_ONCE, (ask, params) -> create(ask, params, true)),
+                "create_tool_execution", new Method(true, CREATE, (call, params) -> create(call, params, false)),
+                "execute_tool_idempotent", new Method(true, CREATE_ONCE, (call, params) -> create(call, params, true)),
                 "get_tool_execution", Records.get(DocumentAgent.EXECUTIONS),
                 "find_by_idempotency_key", new Method(false, List.of("key"), ExecutionMethods::findByKey),
                 "update_tool_execution",
@@ -48,33 +48,33 @@ public final class ExecutionMethods {
                 "list_tool_executions", new Method(false, List.of("goal_id"), ExecutionMethods::list));
     }
 
-    private static JsonNode create(MethodCall ask, Params params, boolean isOnce) {
+    private static JsonNode create(MethodCall call, Params params, boolean isOnce) {
         Wanted wanted = new Wanted(
                 params.uuid("user_id"),
                 params.uuid("session_id"),
                 params.uuid("goal_id"),
                 params.name("tool_name"),
                 params.requiredAny("tool_input"),
-                ask.mayHaveEffects());
+                call.mayHaveEffects());
         String given = isOnce && params.has("idempotency_key") ? params.name("idempotency_key") : null;
-        return ask.commitDoc(view -> {
-            DocumentBuilder goal = requireOwners(ask, view, wanted);
+        return call.commitDoc(view -> {
+            DocumentBuilder goal = requireOwners(call, view, wanted);
             String key = isOnce && given == null ? keyOf(wanted, goal) : given;
             if (key == null) {
-                return MethodCall.propose(operations(ask, view, wanted, null), conditions(ask, wanted));
+                return MethodCall.propose(operations(call, view, wanted, null), conditions(call, wanted));
             }
-            Key claim = ask.key(DocumentAgent.IDEMPOTENCY, wanted.userId + "/" + IdempotencyKey.hash(key));
-            DocumentBuilder known = ask.find(view, claim);
+            Key claim = call.key(DocumentAgent.IDEMPOTENCY, wanted.userId + "/" + IdempotencyKey.hash(key));
+            DocumentBuilder known = call.find(view, claim);
             if (known != null) {
-                return MethodCall.answer(ask.require(view, DocumentAgent.EXECUTIONS, known.text("id"))
+                return MethodCall.answer(call.require(view, DocumentAgent.EXECUTIONS, known.text("id"))
                         .toNode());
             }
-            List<KeyOperation> operations = new ArrayList<>(operations(ask, view, wanted, key));
+            List<KeyOperation> operations = new ArrayList<>(operations(call, view, wanted, key));
             operations.add(new KeyOperation.Put(
-                    claim, DocumentBuilder.empty().with("id", ask.newId()).toJson()));
+                    claim, DocumentBuilder.empty().with("id", call.newId()).toJson()));
             operations.add(
-                    IdLists.append(ask.key(DocumentAgent.IDEMPOTENCY_KEYS, IdempotencyKey.hash(key)), ask.newId()));
-            List<CommitCondition> conditions = new ArrayList<>(conditions(ask, wanted));
+                    IdLists.append(call.key(DocumentAgent.IDEMPOTENCY_KEYS, IdempotencyKey.hash(key)), call.newId()));
+            List<CommitCondition> conditions = new ArrayList<>(conditions(call, wanted));
             conditions.add(new CommitCondition.Absent(claim));
             return MethodCall.propose(operations, conditions);
         });
@@ -98,27 +98,27 @@ public final class ExecutionMethods {
     }
 
     /** Returns the goal, which must be the session's and the user's. */
-    private static DocumentBuilder requireOwners(MethodCall ask, StateView view, Wanted wanted) {
-        ask.require(view, DocumentAgent.USERS, wanted.userId);
-        ask.require(view, DocumentAgent.SESSIONS, wanted.sessionId);
-        DocumentBuilder goal = ask.require(view, DocumentAgent.GOALS, wanted.goalId);
+    private static DocumentBuilder requireOwners(MethodCall call, StateView view, Wanted wanted) {
+        call.require(view, DocumentAgent.USERS, wanted.userId);
+        call.require(view, DocumentAgent.SESSIONS, wanted.sessionId);
+        DocumentBuilder goal = call.require(view, DocumentAgent.GOALS, wanted.goalId);
         Records.requireOwner(goal, "session_id", wanted.sessionId, "Goal");
         Records.requireOwner(goal, "user_id", wanted.userId, "Goal");
         return goal;
     }
 
-    private static List<CommitCondition> conditions(MethodCall ask, Wanted wanted) {
+    private static List<CommitCondition> conditions(MethodCall call, Wanted wanted) {
         return List.of(
-                new CommitCondition.Exists(ask.key(DocumentAgent.GOALS, wanted.goalId)),
-                new CommitCondition.Exists(ask.key(DocumentAgent.SESSIONS, wanted.sessionId)));
+                new CommitCondition.Exists(call.key(DocumentAgent.GOALS, wanted.goalId)),
+                new CommitCondition.Exists(call.key(DocumentAgent.SESSIONS, wanted.sessionId)));
     }
 
-    private static List<KeyOperation> operations(MethodCall ask, StateView view, Wanted wanted, @Nullable String key) {
+    private static List<KeyOperation> operations(MethodCall call, StateView view, Wanted wanted, @Nullable String key) {
         if (!wanted.isGrantable) {
             throw MethodCall.withoutEffects(wanted.toolName);
         }
-        String id = ask.newId();
-        long now = ask.nowMillis(view);
+        String id = call.newId();
+        long now = call.nowMillis(view);
         DocumentBuilder execution = Records.begin(id, now)
                 .with("goal_id", wanted.goalId)
                 .with("session_id", wanted.sessionId)
@@ -132,17 +132,17 @@ public final class ExecutionMethods {
                 .with("started_at", DocumentBuilder.NULL)
                 .with("completed_at", DocumentBuilder.NULL);
         return List.of(
-                new KeyOperation.Put(ask.key(DocumentAgent.EXECUTIONS, id), execution.toJson()),
-                IdLists.append(ask.key(DocumentAgent.EXECUTIONS_OF_GOAL, wanted.goalId), id),
-                Records.touch(ask, wanted.sessionId, now));
+                new KeyOperation.Put(call.key(DocumentAgent.EXECUTIONS, id), execution.toJson()),
+                IdLists.append(call.key(DocumentAgent.EXECUTIONS_OF_GOAL, wanted.goalId), id),
+                Records.touch(call, wanted.sessionId, now));
     }
 
     /** The newest execution under a key, of any caller. */
-    private static JsonNode findByKey(MethodCall ask, Params params) {
+    private static JsonNode findByKey(MethodCall call, Params params) {
         String key = params.text("key");
-        return ask.read(view -> {
-            var ids = IdLists.newestFirst(view, ask.key(DocumentAgent.IDEMPOTENCY_KEYS, IdempotencyKey.hash(key)));
-            return ask.documents(view, DocumentAgent.EXECUTIONS, ids)
+        return call.read(view -> {
+            var ids = IdLists.newestFirst(view, call.key(DocumentAgent.IDEMPOTENCY_KEYS, IdempotencyKey.hash(key)));
+            return call.documents(view, DocumentAgent.EXECUTIONS, ids)
                     .findFirst()
                     .<JsonNode>map(DocumentBuilder::toNode)
                     .orElse(DocumentBuilder.NULL);
@@ -150,16 +150,16 @@ public final class ExecutionMethods {
     }
 
     /** All executions of a goal, the oldest first. */
-    public static JsonNode executions(MethodCall ask, StateView view, String goalId) {
-        var ids = IdLists.oldestFirst(view, ask.key(DocumentAgent.EXECUTIONS_OF_GOAL, goalId));
-        return DocumentBuilder.list(ask.documents(view, DocumentAgent.EXECUTIONS, ids));
+    public static JsonNode executions(MethodCall call, StateView view, String goalId) {
+        var ids = IdLists.oldestFirst(view, call.key(DocumentAgent.EXECUTIONS_OF_GOAL, goalId));
+        return DocumentBuilder.list(call.documents(view, DocumentAgent.EXECUTIONS, ids));
     }
 
-    private static JsonNode list(MethodCall ask, Params params) {
+    private static JsonNode list(MethodCall call, Params params) {
         String goalId = params.uuid("goal_id");
-        return ask.read(view -> {
-            ask.require(view, DocumentAgent.GOALS, goalId);
-            return executions(ask, view, goalId);
+        return call.read(view -> {
+            call.require(view, DocumentAgent.GOALS, goalId);
+            return executions(call, view, goalId);
         });
     }
 }

@@ -1,18 +1,20 @@
 package io.statehouse.node.agent.tool;
 
-import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.MethodCall;
-import io.statehouse.node.agent.method.Params;
-import io.statehouse.node.reserved.SharedAgents;
-import io.statehouse.statemachine.JsonBytes;
-import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.ToolContract.ListTools;
+import io.statehouse.proto.agent.ToolContract.ToolFilter;
+import io.statehouse.proto.agent.ToolContract.ToolPage;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.proto.agent.ToolContract.ToolSummary;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.NamedEntry;
 import io.statehouse.statemachine.view.PageRequest;
 import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,66 +23,44 @@ import org.jspecify.annotations.Nullable;
  * <p>There is no index by status. A page examines a bounded number of records, so it may be empty before the end.
  */
 final class ToolListing {
-    static final List<String> PARAMS = List.of("status", "limit", "after");
-
-    private static final List<String> STATUSES =
-            List.of("all", "running", "succeeded", "failed", ToolMethods.AMBIGUOUS, ToolMethods.UNKNOWN);
-
     private static final int LIMIT_DEFAULT = 100;
-    private static final int LIMIT_MAX = 1_000;
     private static final int EXAMINED_MAX = 2_000;
     private static final long EXAMINED_BYTES_MAX = 2 << 20;
 
     private ToolListing() {}
 
-    static JsonNode list(MethodCall ask, Params params) {
-        String asked = params.word("status", STATUSES, "all");
-        String status = asked.equals(ToolMethods.UNKNOWN) ? ToolMethods.AMBIGUOUS : asked;
-        int limit = params.limit(LIMIT_DEFAULT, LIMIT_MAX);
-        int examined = status.equals("all") ? limit : EXAMINED_MAX;
-        var request = new PageRequest("", params.optionalText("after"), examined, EXAMINED_BYTES_MAX);
-        return ask.read(view -> page(ask, view, request, status, limit));
+    static ToolPage list(MethodCall call, ListTools request) {
+        ToolStatus status = switch (Objects.requireNonNullElse(request.status(), ToolFilter.ALL)) {
+            case ALL -> null;
+            case RUNNING -> ToolStatus.RUNNING;
+            case SUCCEEDED -> ToolStatus.SUCCEEDED;
+            case FAILED -> ToolStatus.FAILED;
+            case AMBIGUOUS, UNKNOWN -> ToolStatus.AMBIGUOUS;
+        };
+        int limit = Defaults.limit(request.limit(), LIMIT_DEFAULT);
+        var scan = new PageRequest("", request.after(), status == null ? limit : EXAMINED_MAX, EXAMINED_BYTES_MAX);
+        return call.read(view -> page(call, view, scan, status, limit));
     }
 
-    private static JsonNode page(MethodCall ask, StateView view, PageRequest request, String status, int limit) {
-        ListPage<NamedEntry> records = view.scan(ask.agent(SharedAgents.TOOLS), request);
-        List<JsonNode> calls = new ArrayList<>();
+    private static ToolPage page(
+            MethodCall call, StateView view, PageRequest scan, @Nullable ToolStatus status, int limit) {
+        ListPage<NamedEntry> entries = view.scan(call.agent(ReservedKeys.TOOLS), scan);
+        // Only settled calls expire, so a search for unsettled ones need not parse those that do.
+        boolean isUnsettled = status == ToolStatus.RUNNING || status == ToolStatus.AMBIGUOUS;
+        List<ToolSummary> calls = new ArrayList<>();
         String last = null;
-        for (NamedEntry record : records.items()) {
+        for (NamedEntry entry : entries.items()) {
             if (calls.size() == limit) {
-                return page(calls, last);
+                return new ToolPage(calls, last);
             }
-            last = record.name();
-            DocumentBuilder stored = mayMatch(record.entry(), status) ? call(record.entry()) : null;
-            DocumentBuilder call = stored == null ? null : ToolMethods.seen(ask, stored, view);
-            if (call != null && (status.equals("all") || status.equals(call.text("status")))) {
-                calls.add(ToolMethods.summary(call).toNode());
+            last = entry.name();
+            ToolRecord record = isUnsettled && entry.entry().expiresMillis() != 0 ? null : ToolRecord.of(entry.entry());
+            ToolSummary summary =
+                    record == null ? null : record.current(call, view).summary();
+            if (summary != null && (status == null || status == summary.status())) {
+                calls.add(summary);
             }
         }
-        return page(calls, records.next());
-    }
-
-    /** Only settled calls expire, so a search for unsettled ones need not parse those that do. */
-    private static boolean mayMatch(StoredEntry entry, String status) {
-        return !ToolMethods.UNSETTLED.contains(status) || entry.expiresMillis() == 0;
-    }
-
-    /** Returns null for a value that is not the record of a call; an operator can put anything. */
-    private static @Nullable DocumentBuilder call(StoredEntry entry) {
-        JsonBytes value = entry.value();
-        if (value == null
-                || value.isInParts()
-                || !(DocumentBuilder.node(value) instanceof JsonNode.JsonObject object)) {
-            return null;
-        }
-        DocumentBuilder call = DocumentBuilder.of(object);
-        return call.text("key").isEmpty() ? null : call;
-    }
-
-    private static JsonNode page(List<JsonNode> calls, @Nullable String next) {
-        return DocumentBuilder.empty()
-                .with("calls", DocumentBuilder.list(calls))
-                .with("next", next)
-                .toNode();
+        return new ToolPage(calls, entries.next());
     }
 }

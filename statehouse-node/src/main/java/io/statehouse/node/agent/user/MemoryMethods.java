@@ -43,15 +43,15 @@ public final class MemoryMethods {
                 new Method(false, List.of("user_id", "limit"), MemoryMethods::list));
     }
 
-    private static JsonNode create(MethodCall ask, Params params) {
+    private static JsonNode create(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         String content = params.text("content");
         String importance = params.optionalText("importance");
         JsonNode tags = DocumentBuilder.strings(params.texts("tags"));
-        return ask.commitDoc(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            String id = ask.newId();
-            DocumentBuilder memory = Records.begin(id, ask.nowMillis(view))
+        return call.commitDoc(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            String id = call.newId();
+            DocumentBuilder memory = Records.begin(id, call.nowMillis(view))
                     .with("user_id", userId)
                     .with("memory_type", "short_term")
                     .with("importance", importance != null && IMPORTANCES.contains(importance) ? importance : "medium")
@@ -63,20 +63,20 @@ public final class MemoryMethods {
                     .with("expires_at", DocumentBuilder.NULL);
             return MethodCall.propose(
                     List.of(
-                            new KeyOperation.Put(ask.key(DocumentAgent.MEMORIES, id), memory.toJson()),
-                            IdLists.append(ask.key(DocumentAgent.MEMORIES_OF_USER, userId), id)),
-                    List.of(new CommitCondition.Exists(ask.key(DocumentAgent.USERS, userId))));
+                            new KeyOperation.Put(call.key(DocumentAgent.MEMORIES, id), memory.toJson()),
+                            IdLists.append(call.key(DocumentAgent.MEMORIES_OF_USER, userId), id)),
+                    List.of(new CommitCondition.Exists(call.key(DocumentAgent.USERS, userId))));
         });
     }
 
-    private static JsonNode list(MethodCall ask, Params params) {
+    private static JsonNode list(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         long limit = params.whole("limit", LISTED, LISTED_MAX);
-        return ask.read(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            var ids = IdLists.newestFirst(view, ask.key(DocumentAgent.MEMORIES_OF_USER, userId));
+        return call.read(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            var ids = IdLists.newestFirst(view, call.key(DocumentAgent.MEMORIES_OF_USER, userId));
             return DocumentBuilder.list(
-                    ask.documents(view, DocumentAgent.MEMORIES, ids).limit(limit));
+                    call.documents(view, DocumentAgent.MEMORIES, ids).limit(limit));
         });
     }
 }

@@ -38,7 +38,7 @@ public final class UserMethods {
                 new Method(
                         true,
                         List.of("username", "display_name", "email"),
-                        (ask, params) -> createUser(ask, params, isStrict)),
+                        (call, params) -> createUser(call, params, isStrict)),
                 "get_user",
                 Records.get(DocumentAgent.USERS),
                 "create_channel",
@@ -54,22 +54,22 @@ public final class UserMethods {
                 new Method(false, List.of("user_id"), UserMethods::listChannels));
     }
 
-    private static JsonNode createUser(MethodCall ask, Params params, boolean isStrict) {
+    private static JsonNode createUser(MethodCall call, Params params, boolean isStrict) {
         String username = params.name("username");
         String displayName = params.optionalText("display_name");
         String email = params.optionalText("email");
-        return ask.commitDoc(view -> {
-            Key name = ask.key(DocumentAgent.USERNAMES, username);
-            DocumentBuilder taken = ask.find(view, name);
+        return call.commitDoc(view -> {
+            Key name = call.key(DocumentAgent.USERNAMES, username);
+            DocumentBuilder taken = call.find(view, name);
             if (taken != null && isStrict) {
                 throw MethodCall.broken("UNIQUE constraint failed: users.username");
             }
             if (taken != null) {
-                return MethodCall.answer(
-                        ask.require(view, DocumentAgent.USERS, taken.text("id")).toNode());
+                return MethodCall.answer(call.require(view, DocumentAgent.USERS, taken.text("id"))
+                        .toNode());
             }
-            String id = ask.newId();
-            DocumentBuilder user = Records.begin(id, ask.nowMillis(view))
+            String id = call.newId();
+            DocumentBuilder user = Records.begin(id, call.nowMillis(view))
                     .with("username", username)
                     .with("display_name", displayName)
                     .with("email", email)
@@ -77,22 +77,22 @@ public final class UserMethods {
                     .with("active", true);
             return MethodCall.propose(
                     List.of(
-                            new KeyOperation.Put(ask.key(DocumentAgent.USERS, id), user.toJson()),
+                            new KeyOperation.Put(call.key(DocumentAgent.USERS, id), user.toJson()),
                             new KeyOperation.Put(
                                     name, DocumentBuilder.empty().with("id", id).toJson())),
                     List.of(new CommitCondition.Absent(name)));
         });
     }
 
-    private static JsonNode createChannel(MethodCall ask, Params params) {
+    private static JsonNode createChannel(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         String type = params.word("channel_type", CHANNEL_TYPES, null);
         String name = params.text("channel_name");
         String identifier = params.text("channel_identifier");
-        return ask.commitDoc(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            String id = ask.newId();
-            DocumentBuilder channel = Records.begin(id, ask.nowMillis(view))
+        return call.commitDoc(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            String id = call.newId();
+            DocumentBuilder channel = Records.begin(id, call.nowMillis(view))
                     .with("user_id", userId)
                     .with("channel_type", type)
                     .with("channel_name", name)
@@ -103,18 +103,18 @@ public final class UserMethods {
                     .with("last_message_at", DocumentBuilder.NULL);
             return MethodCall.propose(
                     List.of(
-                            new KeyOperation.Put(ask.key(DocumentAgent.CHANNELS, id), channel.toJson()),
-                            IdLists.append(ask.key(DocumentAgent.CHANNELS_OF_USER, userId), id)),
-                    List.of(new CommitCondition.Exists(ask.key(DocumentAgent.USERS, userId))));
+                            new KeyOperation.Put(call.key(DocumentAgent.CHANNELS, id), channel.toJson()),
+                            IdLists.append(call.key(DocumentAgent.CHANNELS_OF_USER, userId), id)),
+                    List.of(new CommitCondition.Exists(call.key(DocumentAgent.USERS, userId))));
         });
     }
 
-    private static JsonNode listChannels(MethodCall ask, Params params) {
+    private static JsonNode listChannels(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
-        return ask.read(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            var ids = IdLists.newestFirst(view, ask.key(DocumentAgent.CHANNELS_OF_USER, userId));
-            return DocumentBuilder.list(ask.documents(view, DocumentAgent.CHANNELS, ids));
+        return call.read(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            var ids = IdLists.newestFirst(view, call.key(DocumentAgent.CHANNELS_OF_USER, userId));
+            return DocumentBuilder.list(call.documents(view, DocumentAgent.CHANNELS, ids));
         });
     }
 }

@@ -6,6 +6,7 @@ import io.statehouse.proto.v1.DownstreamRead;
 import io.statehouse.proto.v1.ExplainRequest;
 import io.statehouse.proto.v1.ExplainResponse;
 import io.statehouse.proto.v1.ExplainedRead;
+import io.statehouse.proto.v1.Label;
 import io.statehouse.proto.v1.VersionRef;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
@@ -98,11 +99,18 @@ public final class ProvenanceMapper {
         return message.build();
     }
 
-    private static DownstreamRead reader(Provenance.Reader reader) {
+    private static DownstreamRead reader(ProvenanceService.Reader labeled) {
+        Provenance.Reader reader = labeled.read();
         return DownstreamRead.newBuilder()
                 .setTxnId(reader.txnId().value())
                 .setCommitTs(reader.commitTs().value())
                 .setRef(ref(reader.key(), reader.version()))
+                .addAllLabels(labeled.labels().stream()
+                        .map(label -> Label.newBuilder()
+                                .setName(label.name())
+                                .setValue(label.value())
+                                .build())
+                        .toList())
                 .build();
     }
 

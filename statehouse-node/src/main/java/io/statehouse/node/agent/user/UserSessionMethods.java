@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of users and the goals that are pursued in them. */
-public final class SessionMethods {
+public final class UserSessionMethods {
     /** The most sessions that a list without a user shows. */
     static final int SESSIONS_LISTED_MAX = 1_000;
 
@@ -44,17 +44,19 @@ public final class SessionMethods {
             Field.of("context", Field.Kind.OBJECT),
             Field.of("result", Field.Kind.ANY));
 
-    private SessionMethods() {}
+    private UserSessionMethods() {}
 
     /** In strict mode a status never goes back. */
     public static Map<String, Method> all(boolean isStrict) {
         return Map.of(
-                "create_session", new Method(true, List.of("user_id", "channel_id"), SessionMethods::createSession),
+                "create_session", new Method(true, List.of("user_id", "channel_id"), UserSessionMethods::createSession),
                 "get_session", Records.get(DocumentAgent.SESSIONS),
-                "get_active_session", new Method(false, List.of("user_id"), SessionMethods::activeSession),
+                "get_active_session", new Method(false, List.of("user_id"), UserSessionMethods::activeSession),
                 "list_sessions",
                         new Method(
-                                false, List.of("user_id", "status", "limit", "offset"), SessionMethods::listSessions),
+                                false,
+                                List.of("user_id", "status", "limit", "offset"),
+                                UserSessionMethods::listSessions),
                 "update_session",
                         Records.update(DocumentAgent.SESSIONS, "session", SESSION_FIELDS, (before, after, now) -> {
                             Lifecycle.SESSION.check(before, after, isStrict);
@@ -64,25 +66,25 @@ public final class SessionMethods {
                         new Method(
                                 true,
                                 List.of("user_id", "session_id", "title", "description"),
-                                SessionMethods::createGoal),
+                                UserSessionMethods::createGoal),
                 "get_goal", Records.get(DocumentAgent.GOALS),
                 "update_goal",
                         Records.update(DocumentAgent.GOALS, "goal", GOAL_FIELDS, Lifecycle.GOAL.settle(isStrict)),
-                "session.audit", new Method(false, List.of("id"), SessionMethods::audit),
-                "list_pending_goals", new Method(false, List.of("session_id"), SessionMethods::pendingGoals));
+                "session.audit", new Method(false, List.of("id"), UserSessionMethods::audit),
+                "list_pending_goals", new Method(false, List.of("session_id"), UserSessionMethods::pendingGoals));
     }
 
-    private static JsonNode createSession(MethodCall ask, Params params) {
+    private static JsonNode createSession(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         String channelId = params.optionalUuid("channel_id");
-        return ask.commitDoc(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
+        return call.commitDoc(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
             if (channelId != null) {
-                DocumentBuilder channel = ask.require(view, DocumentAgent.CHANNELS, channelId);
+                DocumentBuilder channel = call.require(view, DocumentAgent.CHANNELS, channelId);
                 Records.requireOwner(channel, "user_id", userId, "Channel");
             }
-            String id = ask.newId();
-            long now = ask.nowMillis(view);
+            String id = call.newId();
+            long now = call.nowMillis(view);
             DocumentBuilder session = Records.begin(id, now)
                     .with("user_id", userId)
                     .with("channel_id", channelId)
@@ -92,20 +94,20 @@ public final class SessionMethods {
                     .with("last_activity_at", DocumentBuilder.time(now));
             return MethodCall.propose(
                     List.of(
-                            new KeyOperation.Put(ask.key(DocumentAgent.SESSIONS, id), session.toJson()),
-                            IdLists.append(ask.key(DocumentAgent.SESSIONS_OF_USER, userId), id),
-                            IdLists.append(ask.key(DocumentAgent.ALL_SESSIONS, EVERY), id)),
-                    List.of(new CommitCondition.Exists(ask.key(DocumentAgent.USERS, userId))));
+                            new KeyOperation.Put(call.key(DocumentAgent.SESSIONS, id), session.toJson()),
+                            IdLists.append(call.key(DocumentAgent.SESSIONS_OF_USER, userId), id),
+                            IdLists.append(call.key(DocumentAgent.ALL_SESSIONS, EVERY), id)),
+                    List.of(new CommitCondition.Exists(call.key(DocumentAgent.USERS, userId))));
         });
     }
 
     /** The active session in which something was done last. */
-    private static JsonNode activeSession(MethodCall ask, Params params) {
+    private static JsonNode activeSession(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
-        return ask.read(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            Key list = ask.key(DocumentAgent.SESSIONS_OF_USER, userId);
-            return sessions(ask, view, list, "active")
+        return call.read(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            Key list = call.key(DocumentAgent.SESSIONS_OF_USER, userId);
+            return sessions(call, view, list, "active")
                     .max(Comparator.comparingLong(
                             session -> Field.millis("last_activity_at", session.text("last_activity_at"))))
                     .<JsonNode>map(DocumentBuilder::toNode)
@@ -114,40 +116,41 @@ public final class SessionMethods {
     }
 
     /** The newest first; the status is looked at before pages are cut. */
-    private static JsonNode listSessions(MethodCall ask, Params params) {
+    private static JsonNode listSessions(MethodCall call, Params params) {
         String userId = params.optionalUuid("user_id");
         String status = params.has("status") ? params.word("status", Lifecycle.SESSION.words(), null) : null;
         long limit = params.whole("limit", SESSIONS_LISTED_MAX, SESSIONS_LISTED_MAX);
         long offset = params.whole("offset", 0, IdLists.ITEMS_READ_MAX);
-        return ask.read(view -> {
+        return call.read(view -> {
             if (userId != null) {
-                ask.require(view, DocumentAgent.USERS, userId);
+                call.require(view, DocumentAgent.USERS, userId);
             }
             Key list = userId == null
-                    ? ask.key(DocumentAgent.ALL_SESSIONS, EVERY)
-                    : ask.key(DocumentAgent.SESSIONS_OF_USER, userId);
+                    ? call.key(DocumentAgent.ALL_SESSIONS, EVERY)
+                    : call.key(DocumentAgent.SESSIONS_OF_USER, userId);
             return DocumentBuilder.list(
-                    sessions(ask, view, list, status).skip(offset).limit(limit));
+                    sessions(call, view, list, status).skip(offset).limit(limit));
         });
     }
 
     /** @param status null = any */
-    private static Stream<DocumentBuilder> sessions(MethodCall ask, StateView view, Key list, @Nullable String status) {
-        return ask.documents(view, DocumentAgent.SESSIONS, IdLists.newestFirst(view, list))
+    private static Stream<DocumentBuilder> sessions(
+            MethodCall call, StateView view, Key list, @Nullable String status) {
+        return call.documents(view, DocumentAgent.SESSIONS, IdLists.newestFirst(view, list))
                 .filter(session -> status == null || status.equals(session.text("status")));
     }
 
-    private static JsonNode createGoal(MethodCall ask, Params params) {
+    private static JsonNode createGoal(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         String sessionId = params.uuid("session_id");
         String title = params.text("title");
         String description = params.optionalText("description");
-        return ask.commitDoc(view -> {
-            ask.require(view, DocumentAgent.USERS, userId);
-            DocumentBuilder session = ask.require(view, DocumentAgent.SESSIONS, sessionId);
+        return call.commitDoc(view -> {
+            call.require(view, DocumentAgent.USERS, userId);
+            DocumentBuilder session = call.require(view, DocumentAgent.SESSIONS, sessionId);
             Records.requireOwner(session, "user_id", userId, "Session");
-            String id = ask.newId();
-            long now = ask.nowMillis(view);
+            String id = call.newId();
+            long now = call.nowMillis(view);
             DocumentBuilder goal = Records.begin(id, now)
                     .with("user_id", userId)
                     .with("session_id", sessionId)
@@ -162,29 +165,29 @@ public final class SessionMethods {
                     .with("completed_at", DocumentBuilder.NULL);
             return MethodCall.propose(
                     List.of(
-                            new KeyOperation.Put(ask.key(DocumentAgent.GOALS, id), goal.toJson()),
-                            IdLists.append(ask.key(DocumentAgent.GOALS_OF_SESSION, sessionId), id),
-                            Records.touch(ask, sessionId, now)),
-                    List.of(new CommitCondition.Exists(ask.key(DocumentAgent.SESSIONS, sessionId))));
+                            new KeyOperation.Put(call.key(DocumentAgent.GOALS, id), goal.toJson()),
+                            IdLists.append(call.key(DocumentAgent.GOALS_OF_SESSION, sessionId), id),
+                            Records.touch(call, sessionId, now)),
+                    List.of(new CommitCondition.Exists(call.key(DocumentAgent.SESSIONS, sessionId))));
         });
     }
 
     /** All goals of a session, the oldest first. */
-    private static Stream<DocumentBuilder> goals(MethodCall ask, StateView view, String sessionId) {
-        var ids = IdLists.oldestFirst(view, ask.key(DocumentAgent.GOALS_OF_SESSION, sessionId));
-        return ask.documents(view, DocumentAgent.GOALS, ids);
+    private static Stream<DocumentBuilder> goals(MethodCall call, StateView view, String sessionId) {
+        var ids = IdLists.oldestFirst(view, call.key(DocumentAgent.GOALS_OF_SESSION, sessionId));
+        return call.documents(view, DocumentAgent.GOALS, ids);
     }
 
     /** A session with its user, its goals and what was executed for each, all as of one moment. */
-    private static JsonNode audit(MethodCall ask, Params params) {
+    private static JsonNode audit(MethodCall call, Params params) {
         String id = params.uuid("id");
-        return ask.read(view -> {
-            DocumentBuilder session = ask.require(view, DocumentAgent.SESSIONS, id);
-            DocumentBuilder user = ask.require(view, DocumentAgent.USERS, session.text("user_id"));
-            Stream<DocumentBuilder> goals = goals(ask, view, id)
+        return call.read(view -> {
+            DocumentBuilder session = call.require(view, DocumentAgent.SESSIONS, id);
+            DocumentBuilder user = call.require(view, DocumentAgent.USERS, session.text("user_id"));
+            Stream<DocumentBuilder> goals = goals(call, view, id)
                     .map(goal -> DocumentBuilder.empty()
                             .with("goal", goal)
-                            .with("executions", ExecutionMethods.executions(ask, view, goal.text("id"))));
+                            .with("executions", ExecutionMethods.executions(call, view, goal.text("id"))));
             return DocumentBuilder.empty()
                     .with("user", user)
                     .with("session", session)
@@ -193,12 +196,12 @@ public final class SessionMethods {
         });
     }
 
-    private static JsonNode pendingGoals(MethodCall ask, Params params) {
+    private static JsonNode pendingGoals(MethodCall call, Params params) {
         String sessionId = params.uuid("session_id");
-        return ask.read(view -> {
-            ask.require(view, DocumentAgent.SESSIONS, sessionId);
+        return call.read(view -> {
+            call.require(view, DocumentAgent.SESSIONS, sessionId);
             // The sort is stable: within a priority the oldest come first.
-            return DocumentBuilder.list(goals(ask, view, sessionId)
+            return DocumentBuilder.list(goals(call, view, sessionId)
                     .filter(goal -> PENDING.contains(goal.text("status")))
                     .sorted(Comparator.comparingInt(goal -> PRIORITIES.indexOf(goal.text("priority")))));
         });

@@ -1,0 +1,174 @@
+package io.statehouse.node.agent.tool;
+
+import io.statehouse.node.agent.approval.ApprovedAction;
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.Defaults;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.IdempotencyKey;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.node.agent.session.Recording;
+import io.statehouse.node.decision.Decisions;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.proto.agent.ToolContract.ClaimTool;
+import io.statehouse.proto.agent.ToolContract.ToolClaim;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonWriter;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@code tools.claim}: grants the tool call to the caller, or reports its state. */
+final class ToolClaims {
+    private static final Duration KEEP_DEFAULT = Duration.ofDays(30);
+    private static final Duration CLAIM_DEFAULT = Duration.ofSeconds(30);
+
+    /** How often a repeatable call is granted again after its outcome became unknown. */
+    private static final long REPEATS_MAX = 1;
+
+    private final MethodCall call;
+    private final ClaimTool request;
+    private final Recording recording;
+    private final String inputHash;
+    private final String key;
+
+    /** False on a timeline that was created without side effects. */
+    private final boolean isGrantable;
+
+    ToolClaims(MethodCall call, ClaimTool request) {
+        this.call = call;
+        this.request = request;
+        this.recording = Recording.of(call, request.record());
+        this.inputHash = IdempotencyKey.hash(
+                JsonWriter.text(IdempotencyKey.canonical("input", ContractCodec.node(request.input()))));
+        String given = request.key();
+        this.key = given == null || given.isEmpty() ? "auto:" + request.tool() + ":" + inputHash : given;
+        this.isGrantable = call.mayHaveEffects();
+    }
+
+    static KeyOperation heartbeat(MethodCall call, String key, String holder, @Nullable Long ttlMs) {
+        return new KeyOperation.Put(
+                ToolRecord.heartbeatKey(call, key),
+                DocumentBuilder.empty().with("holder", holder).toJson(),
+                Math.max(1, Defaults.or(ttlMs, CLAIM_DEFAULT.toMillis())));
+    }
+
+    /** Every attempt uses the same transaction id. It stays free until one commits, which a retry then finds. */
+    ToolClaim claim() {
+        long end = call.endOfWait(Defaults.or(request.waitMs(), 0));
+        ToolClaim claim = attempt();
+        while (claim.call().status() == ToolStatus.RUNNING && claim.token() == null && System.nanoTime() - end < 0) {
+            call.awaitRemoval(ToolRecord.heartbeatKey(call, key), end);
+            claim = attempt();
+        }
+        return claim;
+    }
+
+    private ToolClaim attempt() {
+        return recording.commit(this::decide, this::committed, this::retried);
+    }
+
+    /** The commit either granted the call, or stored that it is ambiguous. */
+    private ToolClaim committed(Decisions.Done done, @Nullable Recorded recorded) {
+        ToolRecord written = new ToolRecord(MethodCall.written(done));
+        return written.status() == ToolStatus.RUNNING
+                ? new ToolClaim(written.describe(null), written.token(), recorded)
+                : new ToolClaim(call.read(view -> written.describe(call, view)), null, null);
+    }
+
+    /** A retry gets the current state, and the token only if the claim is still the one that it was granted. */
+    private ToolClaim retried(Decisions.Done done, StateView present) {
+        StoredEntry entry = present.find(ToolRecord.ledgerKey(call, key));
+        ToolRecord record = ToolMethods.require(entry, key).current(call, present);
+        boolean isOurs =
+                entry != null && entry.version() == done.versions().get(0) && record.status() == ToolStatus.RUNNING;
+        return isOurs
+                ? new ToolClaim(record.describe(null), record.token(), recording.resultOfRetry(done, present))
+                : new ToolClaim(record.describe(call, present), null, null);
+    }
+
+    private Decisions.Step<ToolClaim> decide(StateView view) {
+        StoredEntry entry = view.find(ToolRecord.ledgerKey(call, key));
+        if (entry == null || entry.isTombstone()) {
+            // Every earlier claim was a version of the key, and versions keep growing after the record expires.
+            return grantFirst(entry == null ? 0 : entry.version(), entry, view);
+        }
+        ToolRecord record = ToolRecord.of(entry);
+        if (record == null || !record.tool().equals(request.tool())) {
+            throw otherInput();
+        }
+        if (!record.inputHash().equals(inputHash)) {
+            if (record.status() != ToolStatus.FAILED || !Defaults.isTrue(request.replaceFailed())) {
+                throw otherInput();
+            }
+            return grantFirst(record.token(), entry, view);
+        }
+        boolean isAbandoned = record.isAbandoned(call, view);
+        if (isAbandoned || (record.status() == ToolStatus.AMBIGUOUS && record.wasReportedUnknown())) {
+            if (isGrantable && Defaults.isTrue(request.isRepeatable()) && record.repeats() < REPEATS_MAX) {
+                record.countRepeat();
+                return grant(record, entry, view);
+            }
+        }
+        if (isAbandoned) {
+            return MethodCall.propose(List.of(record.current(call, view).put(call)), unchanged(entry));
+        }
+        return mayRetry(record, view)
+                ? grant(record, entry, view)
+                : MethodCall.answer(new ToolClaim(record.describe(call, view), null, null));
+    }
+
+    private ServiceException otherInput() {
+        return MethodCall.broken("key " + key + " was used for another tool or another input", "other_input");
+    }
+
+    private boolean mayRetry(ToolRecord record, StateView view) {
+        return record.status() == ToolStatus.FAILED
+                && isGrantable
+                && record.attempt() < Defaults.or(request.attemptsMax(), 1)
+                && record.notBeforeMillis() <= call.nowMillis(view);
+    }
+
+    private Decisions.Step<ToolClaim> grantFirst(long lastToken, @Nullable StoredEntry entry, StateView view) {
+        if (!isGrantable) {
+            throw MethodCall.withoutEffects(request.tool());
+        }
+        return grant(ToolRecord.unclaimed(key, request.tool(), inputHash, lastToken), entry, view);
+    }
+
+    private Decisions.Step<ToolClaim> grant(ToolRecord record, @Nullable StoredEntry entry, StateView view) {
+        long keepMillis = Math.max(1, Defaults.or(request.keepMs(), KEEP_DEFAULT.toMillis()));
+        record.start(
+                request.holder(),
+                call.nowMillis(view),
+                keepMillis,
+                Recording.sessionOf(request.session(), request.record()));
+        List<KeyOperation> operations = new ArrayList<>();
+        List<CommitCondition> conditions = new ArrayList<>(unchanged(entry));
+        String approval = request.approval();
+        // One approval covers all attempts with the same input.
+        if (approval != null && !approval.equals(record.approval())) {
+            Key grant = ApprovedAction.of(request.tool(), ContractCodec.node(request.input()))
+                    .grant(call, view, approval);
+            record.setApproval(approval);
+            operations.add(new KeyOperation.Delete(grant));
+            conditions.add(new CommitCondition.Exists(grant));
+        }
+        operations.addFirst(record.put(call));
+        operations.add(heartbeat(call, key, request.holder(), request.ttlMs()));
+        return recording.propose(view, operations, conditions);
+    }
+
+    private List<CommitCondition> unchanged(@Nullable StoredEntry entry) {
+        return List.of(
+                Keys.unchanged(ToolRecord.ledgerKey(call, key), entry),
+                new CommitCondition.Absent(ToolRecord.heartbeatKey(call, key)));
+    }
+}

@@ -1,0 +1,231 @@
+package io.statehouse.node.agent.tool;
+
+import io.statehouse.node.agent.method.ContractCodec;
+import io.statehouse.node.agent.method.DocumentBuilder;
+import io.statehouse.node.agent.method.IdempotencyKey;
+import io.statehouse.node.agent.method.Keys;
+import io.statehouse.node.agent.method.MethodCall;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.ToolContract.ToolInfo;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.proto.agent.ToolContract.ToolSummary;
+import io.statehouse.proto.agent.Word;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.StateView;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored record of a tool call.
+ *
+ * <p>It edits the stored document in place, so members that a newer release wrote survive a rolling upgrade.
+ */
+final class ToolRecord {
+    /** Set when the holder itself reported the outcome as unknown. */
+    private static final String REPORTED_UNKNOWN = "reported_unknown";
+
+    private static final String RECONCILED_BY = "reconciled_by";
+
+    private final DocumentBuilder document;
+
+    ToolRecord(DocumentBuilder document) {
+        this.document = document;
+    }
+
+    /** Returns a record that has not been claimed yet; its first claim gets a token above {@code lastToken}. */
+    static ToolRecord unclaimed(String key, String tool, String inputHash, long lastToken) {
+        return new ToolRecord(DocumentBuilder.empty()
+                .with("key", key)
+                .with("tool", tool)
+                .with("input_sha256", inputHash)
+                .with("attempt", 0)
+                .with("token", lastToken)
+                .with("granted_again", 0));
+    }
+
+    /** Returns the record in an entry, or null if it holds none. An operator can put anything there. */
+    static @Nullable ToolRecord of(@Nullable StoredEntry entry) {
+        JsonBytes value = entry == null ? null : entry.value();
+        if (value == null || value.isInParts() || !(DocumentBuilder.node(value) instanceof JsonObject object)) {
+            return null;
+        }
+        ToolRecord record = new ToolRecord(DocumentBuilder.of(object));
+        return record.key().isEmpty() ? null : record;
+    }
+
+    static Key ledgerKey(MethodCall call, String key) {
+        return call.agent(ReservedKeys.TOOLS).key(IdempotencyKey.hash(key));
+    }
+
+    /** Returns the key that exists for as long as the holder of the claim sends heartbeats. */
+    static Key heartbeatKey(MethodCall call, String key) {
+        return call.agent(ReservedKeys.TOOL_CLAIMS).key(IdempotencyKey.hash(key));
+    }
+
+    String key() {
+        return document.text("key");
+    }
+
+    String tool() {
+        return document.text("tool");
+    }
+
+    String inputHash() {
+        return document.text("input_sha256");
+    }
+
+    /** An unrecognized status counts as ambiguous, so the tool does not run again. */
+    ToolStatus status() {
+        return Objects.requireNonNullElse(Word.find(ToolStatus.class, document.text("status")), ToolStatus.AMBIGUOUS);
+    }
+
+    boolean isSettled() {
+        return status() == ToolStatus.SUCCEEDED || status() == ToolStatus.FAILED;
+    }
+
+    long attempt() {
+        return document.number("attempt");
+    }
+
+    long token() {
+        return document.number("token");
+    }
+
+    String holder() {
+        return document.text("holder");
+    }
+
+    /** Returns the id of the approval that a claim consumed, or an empty string. */
+    String approval() {
+        return document.text("approval");
+    }
+
+    long notBeforeMillis() {
+        return document.number("not_before");
+    }
+
+    /** Returns how often the call was granted again after its outcome had become unknown. */
+    long repeats() {
+        return document.number("granted_again");
+    }
+
+    boolean wasReportedUnknown() {
+        return document.has(REPORTED_UNKNOWN);
+    }
+
+    boolean lacksResult() {
+        return status() == ToolStatus.SUCCEEDED && document.text("error").startsWith(ReservedKeys.RESULT_NOT_STORED);
+    }
+
+    /** Returns whether the record says running although its heartbeats have stopped. */
+    boolean isAbandoned(MethodCall call, StateView view) {
+        return status() == ToolStatus.RUNNING && !Keys.hasValue(view, heartbeatKey(call, key()));
+    }
+
+    /** Makes an abandoned call ambiguous, as readers see it even before that is stored. */
+    ToolRecord current(MethodCall call, StateView view) {
+        if (isAbandoned(call, view)) {
+            document.with("status", ToolStatus.AMBIGUOUS.word())
+                    .with("error", "the claimer ended without saying whether the effect happened");
+        }
+        return this;
+    }
+
+    /** Starts the next attempt. */
+    void start(String holder, long nowMillis, long keepMillis, @Nullable String session) {
+        document.with("status", ToolStatus.RUNNING.word())
+                .with("attempt", attempt() + 1)
+                .with("token", token() + 1)
+                .with("holder", holder)
+                .with("claimed_at", DocumentBuilder.time(nowMillis))
+                .with("keep_ms", keepMillis)
+                .with("not_before", 0)
+                .with("output", DocumentBuilder.NULL)
+                .with("error", DocumentBuilder.NULL);
+        Stream.of(REPORTED_UNKNOWN, RECONCILED_BY)
+                .filter(document::has)
+                .forEach(name -> document.with(name, DocumentBuilder.NULL));
+        if (session != null) {
+            document.with("session", session);
+        }
+    }
+
+    void countRepeat() {
+        document.with("granted_again", repeats() + 1);
+    }
+
+    void setApproval(String id) {
+        document.with("approval", id);
+    }
+
+    void setNotBefore(long millis) {
+        document.with("not_before", millis);
+    }
+
+    void markReportedUnknown() {
+        document.with(REPORTED_UNKNOWN, true);
+    }
+
+    /** @param by who reconciled the call; empty if unknown */
+    void markReconciled(String by) {
+        document.with("reconciled", true);
+        if (!by.isEmpty()) {
+            document.with(RECONCILED_BY, by);
+        }
+    }
+
+    void setOutcome(ToolStatus status, @Nullable RawJson output, @Nullable String error) {
+        document.with("status", status.word())
+                .with("output", ContractCodec.node(output))
+                .with("error", error);
+    }
+
+    /** Returns the write that stores the record. Only a settled call expires. */
+    KeyOperation put(MethodCall call) {
+        return new KeyOperation.Put(
+                ledgerKey(call, key()), document.toJson(), isSettled() ? document.number("keep_ms") : 0);
+    }
+
+    ToolInfo describe(@Nullable Long ambiguousMillis) {
+        return new ToolInfo(
+                key(),
+                tool(),
+                status(),
+                attempt(),
+                holder(),
+                ContractCodec.raw(document.node("output")),
+                document.optionalText("error"),
+                notBeforeMillis() == 0 ? null : DocumentBuilder.time(notBeforeMillis()),
+                ambiguousMillis,
+                document.optionalText("session"),
+                document.optionalText(RECONCILED_BY));
+    }
+
+    /** Describes the call as of a view. It became ambiguous when its heartbeat key expired or was deleted. */
+    ToolInfo describe(MethodCall call, StateView view) {
+        if (status() != ToolStatus.AMBIGUOUS) {
+            return describe(null);
+        }
+        StoredEntry heartbeat = view.find(heartbeatKey(call, key()));
+        StoredEntry since = heartbeat == null ? view.find(ledgerKey(call, key())) : heartbeat;
+        return describe(since == null ? 0 : Math.max(0, call.nowMillis(view) - since.wallMillis()));
+    }
+
+    ToolSummary summary() {
+        return new ToolSummary(
+                key(),
+                tool(),
+                status(),
+                attempt(),
+                holder(),
+                document.text("claimed_at"),
+                document.optionalText("error"),
+                document.optionalText("session"));
+    }
+}
