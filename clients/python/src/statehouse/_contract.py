@@ -1,0 +1,905 @@
+# Generated from io.statehouse.proto.agent by GeneratedContractTest. Do not edit.
+# ruff: noqa
+# fmt: off
+"""The methods of the agent layer with their parameters and results, and its reserved keys."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, Final, Literal, TypedDict
+
+from ._methods import Method
+
+if TYPE_CHECKING:
+    from typing_extensions import NotRequired
+
+APPROVALS: Final = "@approvals"
+BUDGETS: Final = "@budgets"
+DECISIONS: Final = "@decisions"
+GLOBAL_DOCUMENT: Final = "@global"
+GRANT: Final = "grant/"
+GUILD: Final = "@guild:"
+GUILD_CHECKPOINT: Final = "checkpoint/"
+LEASES: Final = "@leases"
+LEASE_HELD: Final = "held/"
+LEASE_QUEUE: Final = "queue/"
+LEASE_TOKEN: Final = "token/"
+PAUSES: Final = "@pauses"
+RESULT_NOT_STORED: Final = "result not stored: "
+RESULT_REFERENCE: Final = "@result"
+SESSION: Final = "@events:"
+SESSION_CATALOG: Final = "@event-sessions"
+SESSION_EVENTS: Final = "events"
+SPENDING: Final = "@spending"
+TIMELINE_MARKS: Final = "@timeline"
+TOOLS: Final = "@tools"
+TOOL_CLAIMS: Final = "@tool-claims"
+TOOL_RESULTS: Final = "tool-results"
+
+class UseApproval(TypedDict):
+    """Names an approval together with the action and the arguments that it must be for."""
+    id: str
+    action: str
+    arguments: Any
+
+ApprovalStatus = Literal["pending", "approved", "refused", "used", "expired"]
+"""The state of an approval. A pending one can be decided, and an approved one can be used."""
+
+Verdict = Literal["approved", "refused"]
+"""A decision on a request."""
+
+class DecisionInfo(TypedDict):
+    """Who decided a request, and when. `token` is the name of the decider's access token."""
+    decision: Verdict
+    by: str
+    token: str | None
+    reason: str | None
+    at: str
+
+class GrantKey(TypedDict):
+    """The key that exists while an approval can be used."""
+    agent_id: str
+    key: str
+
+class UsableApproval(TypedDict):
+    """An approval that can be used. A transaction uses it by deleting `grant` on the condition that it exists."""
+    id: str
+    status: ApprovalStatus
+    action: str
+    arguments: Any
+    digest: str
+    requester: str | None
+    reason: str | None
+    timeline: str | None
+    session: str | None
+    requested_at: str
+    expires_at: str
+    decision: DecisionInfo | None
+    used_at: str | None
+    grant: GrantKey
+
+class DecideApproval(TypedDict):
+    """Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token."""
+    id: str
+    decision: Verdict
+    by: NotRequired[str | None]
+    reason: NotRequired[str | None]
+    digest: NotRequired[str | None]
+    if_pending: NotRequired[bool | None]
+
+class ApprovalInfo(TypedDict):
+    """An approval. `digest` is a hash of the action and its arguments."""
+    id: str
+    status: ApprovalStatus
+    action: str
+    arguments: Any
+    digest: str
+    requester: str | None
+    reason: str | None
+    timeline: str | None
+    session: str | None
+    requested_at: str
+    expires_at: str
+    decision: DecisionInfo | None
+    used_at: str | None
+
+class GetApproval(TypedDict):
+    """Reads an approval, waiting up to `wait_ms` while it is pending."""
+    id: str
+    wait_ms: NotRequired[int | None]
+
+ApprovalFilter = Literal["pending", "all"]
+"""The approvals to list."""
+
+class ListApprovals(TypedDict):
+    """Lists approvals by id; by default the pending ones."""
+    status: NotRequired[ApprovalFilter | None]
+    limit: NotRequired[int | None]
+    after: NotRequired[str | None]
+
+class ApprovalPage(TypedDict):
+    """A page of approvals."""
+    approvals: list[ApprovalInfo]
+    next: str | None
+
+class PayloadParts(TypedDict):
+    """A payload above 1 MiB, as its size and the base64 hashes of its uploaded parts."""
+    bytes: int
+    sha256: Sequence[str]
+
+class KeyedEvent(TypedDict):
+    """An event with its idempotency key. `after` and `after_keys` name the events that caused it, by sequence number and by key; they join the read set."""
+    key: str
+    type: str
+    payload: NotRequired[Any | None]
+    metadata: NotRequired[Mapping[str, Any] | None]
+    payload_parts: NotRequired[PayloadParts | None]
+    after: NotRequired[Sequence[int] | None]
+    after_keys: NotRequired[Sequence[str] | None]
+
+class ReadRef(TypedDict):
+    """A version of a key that was read. The timeline defaults to the call's in its namespace, and to main in others."""
+    namespace: NotRequired[str | None]
+    agent_id: str
+    key: str
+    version: int
+    timeline: NotRequired[int | None]
+
+class SessionSeed(TypedDict):
+    """The name and labels of a session, used only if it does not exist yet."""
+    name: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+
+PauseKind = Literal["approval", "tool"]
+"""What a paused run waits for: a decision, or the outcome of a tool call."""
+
+class NewPause(TypedDict):
+    """A pause of a run. `ref` is the id of the approval or the key of the tool call."""
+    id: str
+    agent: NotRequired[str | None]
+    kind: PauseKind
+    ref: str
+
+class Fence(TypedDict):
+    """A resource and the fencing token with which the caller holds it."""
+    resource: str
+    token: int
+
+class RecordEvents(TypedDict):
+    """Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses."""
+    session_id: str
+    events: NotRequired[Sequence[KeyedEvent] | None]
+    reads: NotRequired[Sequence[ReadRef] | None]
+    create: NotRequired[SessionSeed | None]
+    pause: NotRequired[NewPause | None]
+    unpause: NotRequired[Sequence[str] | None]
+    expected_sequence: NotRequired[int | None]
+    fences: NotRequired[Sequence[Fence] | None]
+
+class RequestApproval(TypedDict):
+    """Requests an approval, or returns the existing request with this id."""
+    id: NotRequired[str | None]
+    action: str
+    arguments: Any
+    requester: NotRequired[str | None]
+    reason: NotRequired[str | None]
+    ttl_ms: NotRequired[int | None]
+    session: NotRequired[str | None]
+    record: NotRequired[RecordEvents | None]
+
+class Recorded(TypedDict):
+    """The sequence number of each event, or null if its key was known, and the length of the session."""
+    sequences: list[int | None]
+    event_count: int
+
+class RequestedApproval(TypedDict):
+    """The response to a request."""
+    id: str
+    status: ApprovalStatus
+    action: str
+    arguments: Any
+    digest: str
+    requester: str | None
+    reason: str | None
+    timeline: str | None
+    session: str | None
+    requested_at: str
+    expires_at: str
+    decision: DecisionInfo | None
+    used_at: str | None
+    recorded: NotRequired[Recorded]
+
+class GetBudget(TypedDict):
+    """Reads a budget for each period that has limits."""
+    budget: str
+
+BudgetPeriod = Literal["total", "day", "month"]
+"""The period over which spending accumulates. Days and months are in UTC."""
+
+class Quantities(TypedDict):
+    """Exact amounts. A unit that is left out has no amount, which differs from zero."""
+    tokens: NotRequired[int]
+    money: NotRequired[Decimal | float]
+    calls: NotRequired[int]
+
+ReservationStatus = Literal["reserved", "settled", "released"]
+"""The state of a reservation."""
+
+class BudgetSpan(TypedDict):
+    """A budget and the period of it that a reservation counts toward."""
+    budget: str
+    span: str
+
+class ReservationInfo(TypedDict):
+    """Amounts that are held for one call."""
+    id: str
+    status: ReservationStatus
+    agent: str | None
+    session: str | None
+    model: str | None
+    tool: str | None
+    reserved: Quantities
+    budgets: list[BudgetSpan]
+    reserved_at: str
+    expires_at: str
+
+class BudgetDetail(TypedDict):
+    """A budget with up to 100 of its open reservations."""
+    budget: str
+    period: BudgetPeriod
+    span: str
+    limits: Quantities
+    spent: Quantities
+    reserved: Quantities
+    left: Quantities
+    reservations: int
+    held_by: list[ReservationInfo]
+
+class ListBudgets(TypedDict):
+    """Lists budgets by name."""
+    limit: NotRequired[int | None]
+    after: NotRequired[str | None]
+
+class BudgetInfo(TypedDict):
+    """A budget in its current period, which `span` names."""
+    budget: str
+    period: BudgetPeriod
+    span: str
+    limits: Quantities
+    spent: Quantities
+    reserved: Quantities
+    left: Quantities
+    reservations: int
+
+class BudgetPage(TypedDict):
+    """A page of budgets."""
+    budgets: list[BudgetInfo]
+    next: str | None
+
+class ReleaseReservation(TypedDict):
+    """Frees a reservation without charging it."""
+    id: str
+    record: NotRequired[RecordEvents | None]
+
+class ChangedReservation(TypedDict):
+    """A reservation that was just made or released."""
+    id: str
+    status: ReservationStatus
+    agent: str | None
+    session: str | None
+    model: str | None
+    tool: str | None
+    reserved: Quantities
+    budgets: list[BudgetSpan]
+    reserved_at: str
+    expires_at: str
+    recorded: NotRequired[Recorded]
+
+class RemoveBudget(TypedDict):
+    """Removes the limits of a budget for one period."""
+    budget: str
+    period: NotRequired[BudgetPeriod | None]
+
+class Reserve(TypedDict):
+    """Reserves amounts from every budget that applies, or from none."""
+    agent: NotRequired[str | None]
+    session: NotRequired[str | None]
+    labels: NotRequired[Sequence[str] | None]
+    model: NotRequired[str | None]
+    tool: NotRequired[str | None]
+    tokens: NotRequired[int | str | None]
+    money: NotRequired[Decimal | float | str | None]
+    calls: NotRequired[int | str | None]
+    ttl_ms: NotRequired[int | None]
+    record: NotRequired[RecordEvents | None]
+
+class SetBudget(TypedDict):
+    """Replaces all limits of a budget. A unit that is left out is unlimited."""
+    budget: str
+    period: NotRequired[BudgetPeriod | None]
+    tokens: NotRequired[int | str | None]
+    money: NotRequired[Decimal | float | str | None]
+    calls: NotRequired[int | str | None]
+
+class BudgetLimits(TypedDict):
+    """The limits of a budget."""
+    budget: str
+    period: BudgetPeriod
+    limits: Quantities
+
+class SettleReservation(TypedDict):
+    """Charges the actual amounts. A unit that is left out is charged as reserved."""
+    id: str
+    tokens: NotRequired[int | str | None]
+    money: NotRequired[Decimal | float | str | None]
+    calls: NotRequired[int | str | None]
+    model: NotRequired[str | None]
+    tool: NotRequired[str | None]
+    record: NotRequired[RecordEvents | None]
+
+class SettledReservation(TypedDict):
+    """A settled reservation. `over` is the excess, and `late` says that it had expired."""
+    id: str
+    status: ReservationStatus
+    agent: str | None
+    session: str | None
+    model: str | None
+    tool: str | None
+    reserved: Quantities
+    budgets: list[BudgetSpan]
+    reserved_at: str
+    expires_at: str
+    spent: Quantities
+    over: Quantities | None
+    late: bool
+    recorded: NotRequired[Recorded]
+
+GetUsage = TypedDict("GetUsage", {
+    "by": "NotRequired[Sequence[str] | None]",
+    "from": "NotRequired[str | None]",
+    "to": "NotRequired[str | None]",
+})
+"""Sums spending between two dates, grouped by any of `day`, `agent`, `model` and `tool`."""
+
+class UsageRow(TypedDict):
+    """The spending of one group. It has the members that `by` names."""
+    day: NotRequired[str]
+    agent: NotRequired[str]
+    model: NotRequired[str]
+    tool: NotRequired[str]
+    tokens: int
+    money: Decimal | float
+    calls: int
+
+class AppendEvent(TypedDict):
+    """Appends one event. Metadata members that the server does not know are kept as text in `extra`."""
+    session_id: str
+    type: str
+    payload: NotRequired[Any | None]
+    metadata: NotRequired[Mapping[str, Any] | None]
+    expected_sequence: NotRequired[int | None]
+    fences: NotRequired[Sequence[Fence] | None]
+    payload_parts: NotRequired[PayloadParts | None]
+
+class MetadataInfo(TypedDict):
+    """The usage and attribution of an event. Empty and zero members are left out."""
+    worker_id: NotRequired[str]
+    model: NotRequired[str]
+    tool_name: NotRequired[str]
+    tokens_in: NotRequired[int]
+    tokens_out: NotRequired[int]
+    duration_ms: NotRequired[int]
+    cost_usd: NotRequired[Decimal | float]
+    extra: NotRequired[dict[str, str]]
+
+class EventInfo(TypedDict):
+    """An event. With `payload_parts`, the payload is only a notice, and the client fetches the parts."""
+    session_id: str
+    sequence_number: int
+    type: str
+    payload: Any
+    timestamp: str
+    metadata: MetadataInfo
+    payload_parts: NotRequired[PayloadParts]
+
+WriterPolicy = Literal["append", "reject", "fenced"]
+"""What happens to a second writer: both may append, it is rejected, or it takes over and fences the first."""
+
+class CreateSession(TypedDict):
+    """Creates a session. Without an id, the server chooses one."""
+    id: NotRequired[str | None]
+    name: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    writers: NotRequired[WriterPolicy | None]
+
+SessionStatus = Literal["paused", "failed", "ok"]
+"""Whether a session has an open pause, ends with an `error` event, or neither."""
+
+TokenTotals = TypedDict("TokenTotals", {
+    "in": "int",
+    "out": "int",
+    "cost_usd": "Decimal | float",
+})
+"""The sums over `llm_request` and `llm_response` events."""
+
+class SessionSummary(TypedDict):
+    """The status and totals of a session."""
+    status: SessionStatus
+    last_event_type: str | None
+    pauses: int
+    tokens: TokenTotals
+    tool_calls: int
+    errors: int
+
+class SessionInfo(TypedDict):
+    """An event session. It has a `summary` only on request."""
+    id: str
+    name: NotRequired[str]
+    created_at: str
+    updated_at: str
+    event_count: int
+    labels: NotRequired[dict[str, str]]
+    writers: WriterPolicy
+    summary: NotRequired[SessionSummary]
+
+class DeleteSession(TypedDict):
+    """Hides a session, or with `purge` deletes its events too."""
+    id: str
+    purge: NotRequired[bool | None]
+
+class Purge(TypedDict):
+    """The progress of a purge. Repeat the call until `purged` is true."""
+    purged: bool
+
+class FoldEvents(TypedDict):
+    """Runs a reducer that is installed on the server."""
+    id: str
+    reducer: str
+
+class FoldInfo(TypedDict):
+    """The state that a reducer computed from the first `version` events."""
+    session_id: str
+    version: int
+    reducer: str
+    reducer_version: str
+    state: Any
+
+class GetSession(TypedDict):
+    """Reads a session without its events."""
+    id: str
+    summary: NotRequired[bool | None]
+
+class ImportedSession(TypedDict):
+    """A session to import."""
+    id: str
+    name: NotRequired[str | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    created_at: str
+
+class ImportedEvent(TypedDict):
+    """An event to import."""
+    sequence_number: int
+    timestamp: str
+    type: str
+    payload: NotRequired[Any | None]
+    metadata: NotRequired[Mapping[str, Any] | None]
+    payload_parts: NotRequired[PayloadParts | None]
+
+class ImportEvents(TypedDict):
+    """Adds events with their own numbers and times to a session, which the first call creates."""
+    session: ImportedSession
+    events: NotRequired[Sequence[ImportedEvent] | None]
+    writers: NotRequired[WriterPolicy | None]
+
+class ListPauses(TypedDict):
+    """Lists open pauses in no particular order. A page may be empty before `next` is null."""
+    agent: NotRequired[str | None]
+    session_id: NotRequired[str | None]
+    ready: NotRequired[bool | None]
+    limit: NotRequired[int | None]
+    after: NotRequired[str | None]
+
+class PauseInfo(TypedDict):
+    """An open pause. `status` is that of its approval or tool call, or `missing`."""
+    session_id: str
+    id: str
+    agent: str | None
+    kind: PauseKind
+    ref: str
+    paused_at: str
+    status: str
+    ready: bool
+
+class PausePage(TypedDict):
+    """A page of pauses."""
+    pauses: list[PauseInfo]
+    next: str | None
+
+class ListSessions(TypedDict):
+    """Lists the matching sessions, newest first. Labels and creation times are indexed, and the other filters scan. `search` looks for text in ids, names and label values, ignoring case."""
+    limit: NotRequired[int | None]
+    offset: NotRequired[int | None]
+    labels: NotRequired[Mapping[str, str] | None]
+    from_time: NotRequired[str | None]
+    to_time: NotRequired[str | None]
+    summary: NotRequired[bool | None]
+    status: NotRequired[SessionStatus | None]
+    has_errors: NotRequired[bool | None]
+    search: NotRequired[str | None]
+
+class OpenWriter(TypedDict):
+    """Acquires the lease that makes the caller the session's only writer."""
+    id: str
+    writer: str
+    ttl_ms: NotRequired[int | None]
+    wait_ms: NotRequired[int | None]
+
+class HeldLease(TypedDict):
+    """The lease on one resource."""
+    resource: str
+    token: int
+    holder: str
+    expires_at: str
+
+class LeaseGrant(TypedDict):
+    """The outcome of an acquisition. `leases` is empty unless it was granted."""
+    granted: bool
+    leases: list[HeldLease]
+
+PruneSessions = TypedDict("PruneSessions", {
+    "older_than_ms": "int",
+    "from": "NotRequired[int | None]",
+    "dry_run": "NotRequired[bool | None]",
+})
+"""Purges idle sessions, oldest first. Repeat with `from` until `next` is null."""
+
+class SessionIdPage(TypedDict):
+    """A page of session ids."""
+    ids: list[str]
+    next: int | None
+
+class ReadEvents(TypedDict):
+    """Reads a page of events. A filtered page may be empty before `next_seq` is null."""
+    id: str
+    from_seq: NotRequired[int | None]
+    limit: NotRequired[int | None]
+    types: NotRequired[Sequence[str] | None]
+    from_time: NotRequired[str | None]
+    to_time: NotRequired[str | None]
+
+class EventsPage(TypedDict):
+    """A page of events."""
+    events: list[EventInfo]
+    next_seq: int | None
+
+class ListReducers(TypedDict):
+    """Lists the reducers that are installed on the server."""
+
+class ReducerInfo(TypedDict):
+    """An installed reducer."""
+    name: str
+    version: str
+
+ListSessionIds = TypedDict("ListSessionIds", {
+    "from": "NotRequired[int | None]",
+    "limit": "NotRequired[int | None]",
+})
+"""Lists all session ids, oldest first. A page may be empty before `next` is null."""
+
+class GetState(TypedDict):
+    """Reads the totals and the latest payloads of a session."""
+    id: str
+
+class StateInfo(TypedDict):
+    """The state of a session. `data` has the latest appended payload of each event type."""
+    session_id: str
+    version: int
+    data: dict[str, Any]
+    last_event_at: str | None
+    event_count: int
+    tokens: TokenTotals
+    tool_calls: int
+    errors: int
+    data_parts: NotRequired[dict[str, PayloadParts]]
+
+TotalsBy = Literal["all", "model", "tool", "worker"]
+"""The grouping of a session's totals."""
+
+class GetTotals(TypedDict):
+    """Reads the totals of a session, now or as of the time `at`."""
+    id: str
+    by: NotRequired[TotalsBy | None]
+    at: NotRequired[str | None]
+
+class EventTotals(TypedDict):
+    """The sums over events. `types` counts them by type."""
+    events: NotRequired[int]
+    tokens: NotRequired[TokenTotals]
+    tool_calls: NotRequired[int]
+    errors: NotRequired[int]
+    duration_ms: NotRequired[int]
+    types: NotRequired[dict[str, int]]
+
+class CheckpointRef(TypedDict):
+    """Names a checkpoint of all documents of a guild."""
+    guild_id: str
+    name: str
+
+class CheckpointInfo(TypedDict):
+    """A checkpoint of a guild."""
+    name: str
+    timestamp: int
+
+class GuildRef(TypedDict):
+    """Names a guild."""
+    guild_id: str
+
+class AcquireLease(TypedDict):
+    """Acquires all the resources or none. With `take_over`, fences their current holders."""
+    resources: Sequence[str]
+    holder: str
+    ttl_ms: NotRequired[int | None]
+    wait_ms: NotRequired[int | None]
+    take_over: NotRequired[bool | None]
+
+class GetLease(TypedDict):
+    """Reads the state of one resource."""
+    resource: str
+
+class LeaseInfo(TypedDict):
+    """The state of a resource. `queue` names the first ten waiters."""
+    resource: str
+    held: bool
+    holder: str | None
+    token: int
+    expires_at: str | None
+    waiting: int
+    queue: list[str]
+
+class ReleaseLease(TypedDict):
+    """Releases leases that the caller still holds."""
+    fences: Sequence[Fence]
+
+class RenewLease(TypedDict):
+    """Extends leases that the caller still holds."""
+    fences: Sequence[Fence]
+    holder: str
+    ttl_ms: NotRequired[int | None]
+
+StateOwner = Literal["agent", "guild", "global"]
+"""The kind of owner of a document."""
+
+class FetchDocument(TypedDict):
+    """Reads a document or a path in it: now, at a version, or at a time."""
+    state_owner: NotRequired[StateOwner | None]
+    guild_id: NotRequired[str | None]
+    agent_id: NotRequired[str | None]
+    state_path: NotRequired[str | None]
+    version: NotRequired[int | None]
+    timestamp: NotRequired[int | None]
+
+class FetchedDocument(TypedDict):
+    """A document as it was read."""
+    state_owner: StateOwner
+    guild_id: str | None
+    agent_id: str | None
+    state: dict[str, Any]
+    version: int
+    timestamp: int
+    state_path: str | None
+    fetch_timestamp: int
+    is_latest: bool
+
+class LoadDocument(TypedDict):
+    """Replaces a document and sets its version."""
+    state_owner: NotRequired[StateOwner | None]
+    guild_id: NotRequired[str | None]
+    agent_id: NotRequired[str | None]
+    state: Mapping[str, Any]
+    version: NotRequired[int | None]
+
+class DocumentInfo(TypedDict):
+    """A version of a document. One that was never written is empty, with version and timestamp 0."""
+    state_owner: StateOwner
+    guild_id: str | None
+    agent_id: str | None
+    state: dict[str, Any]
+    version: int
+    timestamp: int
+
+class DocumentRef(TypedDict):
+    """Names a document; by default that of a guild."""
+    state_owner: NotRequired[StateOwner | None]
+    guild_id: NotRequired[str | None]
+    agent_id: NotRequired[str | None]
+
+UpdateFormat = Literal["json-merge-patch", "json-patch"]
+"""The format of an update: RFC 7396 or RFC 6902."""
+
+class UpdateDocument(TypedDict):
+    """Patches a document. A JSON Patch goes in the member `operations` of `state_update`."""
+    state_owner: NotRequired[StateOwner | None]
+    guild_id: NotRequired[str | None]
+    agent_id: NotRequired[str | None]
+    update_format: NotRequired[UpdateFormat | None]
+    state_update: Mapping[str, Any]
+    update_path: NotRequired[str | None]
+    update_version: NotRequired[int | None]
+    update_timestamp: NotRequired[int | None]
+    fences: NotRequired[Sequence[Fence] | None]
+
+class ClaimTool(TypedDict):
+    """Claims a call, or returns its state. Without a key, one is derived from the tool and the input. With `replace_failed`, a key whose last attempt failed accepts different input."""
+    key: NotRequired[str | None]
+    tool: str
+    input: Any
+    holder: str
+    ttl_ms: NotRequired[int | None]
+    wait_ms: NotRequired[int | None]
+    keep_ms: NotRequired[int | None]
+    is_repeatable: NotRequired[bool | None]
+    attempts_max: NotRequired[int | None]
+    approval: NotRequired[str | None]
+    replace_failed: NotRequired[bool | None]
+    session: NotRequired[str | None]
+    record: NotRequired[RecordEvents | None]
+
+ToolStatus = Literal["running", "succeeded", "failed", "ambiguous"]
+"""The state of a tool call. An ambiguous call may or may not have had its side effect."""
+
+class ToolClaim(TypedDict):
+    """The response to a claim. It has a `token` only if the caller must now run the tool."""
+    key: str
+    tool: str
+    status: ToolStatus
+    attempt: int
+    holder: str
+    output: Any
+    error: str | None
+    retry_at: str | None
+    ambiguous_ms: NotRequired[int]
+    session: NotRequired[str]
+    reconciled_by: NotRequired[str]
+    token: NotRequired[int]
+    recorded: NotRequired[Recorded]
+
+ToolOutcome = Literal["succeeded", "failed", "unknown"]
+"""The outcome that the holder of a claim reports. `unknown` makes the call ambiguous."""
+
+class FinishTool(TypedDict):
+    """Records the outcome of a claimed call."""
+    key: str
+    token: int
+    outcome: ToolOutcome
+    output: NotRequired[Any | None]
+    error: NotRequired[str | None]
+    retry_after_ms: NotRequired[int | None]
+    record: NotRequired[RecordEvents | None]
+
+class SettledTool(TypedDict):
+    """A tool call whose outcome was just recorded."""
+    key: str
+    tool: str
+    status: ToolStatus
+    attempt: int
+    holder: str
+    output: Any
+    error: str | None
+    retry_at: str | None
+    ambiguous_ms: NotRequired[int]
+    session: NotRequired[str]
+    reconciled_by: NotRequired[str]
+    recorded: NotRequired[Recorded]
+
+class GetTool(TypedDict):
+    """Reads one call."""
+    key: str
+
+class ToolInfo(TypedDict):
+    """A tool call. A failed one can be retried from `retry_at`; an ambiguous one has been so for `ambiguous_ms`."""
+    key: str
+    tool: str
+    status: ToolStatus
+    attempt: int
+    holder: str
+    output: Any
+    error: str | None
+    retry_at: str | None
+    ambiguous_ms: NotRequired[int]
+    session: NotRequired[str]
+    reconciled_by: NotRequired[str]
+
+ToolFilter = Literal["all", "running", "succeeded", "failed", "ambiguous", "unknown"]
+"""The calls to list. `unknown` is the same as `ambiguous`."""
+
+class ListTools(TypedDict):
+    """Lists calls in no particular order. A page may be empty before `next` is null."""
+    status: NotRequired[ToolFilter | None]
+    limit: NotRequired[int | None]
+    after: NotRequired[str | None]
+
+class ToolSummary(TypedDict):
+    """A tool call without its output. `session` is the one that its latest claim named."""
+    key: str
+    tool: str
+    status: ToolStatus
+    attempt: int
+    holder: str
+    claimed_at: str
+    error: str | None
+    session: str | None
+
+class ToolPage(TypedDict):
+    """A page of tool calls."""
+    calls: list[ToolSummary]
+    next: str | None
+
+KnownOutcome = Literal["succeeded", "failed"]
+"""The outcome that settles an ambiguous call."""
+
+class ReconcileTool(TypedDict):
+    """Records the outcome of an ambiguous call. With `attempt`, only if that is still its latest attempt."""
+    key: str
+    outcome: KnownOutcome
+    output: NotRequired[Any | None]
+    error: NotRequired[str | None]
+    attempt: NotRequired[int | None]
+    by: NotRequired[str | None]
+    record: NotRequired[RecordEvents | None]
+
+class RenewClaim(TypedDict):
+    """Sends a heartbeat for a claim."""
+    key: str
+    token: int
+    ttl_ms: NotRequired[int | None]
+
+APPROVAL_CHECK: Method[UseApproval, UsableApproval] = Method("approval.check")
+APPROVAL_DECIDE: Method[DecideApproval, ApprovalInfo] = Method("approval.decide")
+APPROVAL_GET: Method[GetApproval, ApprovalInfo] = Method("approval.get")
+APPROVAL_LIST: Method[ListApprovals, ApprovalPage] = Method("approval.list")
+APPROVAL_REQUEST: Method[RequestApproval, RequestedApproval] = Method("approval.request")
+APPROVAL_USE: Method[UseApproval, ApprovalInfo] = Method("approval.use")
+BUDGET_GET: Method[GetBudget, list[BudgetDetail]] = Method("budget.get")
+BUDGET_LIST: Method[ListBudgets, BudgetPage] = Method("budget.list")
+BUDGET_RELEASE: Method[ReleaseReservation, ChangedReservation] = Method("budget.release")
+BUDGET_REMOVE: Method[RemoveBudget, None] = Method("budget.remove")
+BUDGET_RESERVE: Method[Reserve, ChangedReservation] = Method("budget.reserve")
+BUDGET_SET: Method[SetBudget, BudgetLimits] = Method("budget.set")
+BUDGET_SETTLE: Method[SettleReservation, SettledReservation] = Method("budget.settle")
+BUDGET_USAGE: Method[GetUsage, list[UsageRow]] = Method("budget.usage")
+EVENTS_APPEND: Method[AppendEvent, EventInfo] = Method("events.append")
+EVENTS_CREATE_SESSION: Method[CreateSession, SessionInfo] = Method("events.create_session")
+EVENTS_DELETE_SESSION: Method[DeleteSession, Purge | None] = Method("events.delete_session")
+EVENTS_FOLD: Method[FoldEvents, FoldInfo] = Method("events.fold")
+EVENTS_GET_SESSION: Method[GetSession, SessionInfo] = Method("events.get_session")
+EVENTS_IMPORT: Method[ImportEvents, None] = Method("events.import")
+EVENTS_LIST_PAUSES: Method[ListPauses, PausePage] = Method("events.list_pauses")
+EVENTS_LIST_SESSIONS: Method[ListSessions, list[SessionInfo]] = Method("events.list_sessions")
+EVENTS_OPEN_WRITER: Method[OpenWriter, LeaseGrant] = Method("events.open_writer")
+EVENTS_PRUNE_SESSIONS: Method[PruneSessions, SessionIdPage] = Method("events.prune_sessions")
+EVENTS_READ: Method[ReadEvents, EventsPage] = Method("events.read")
+EVENTS_RECORD: Method[RecordEvents, Recorded] = Method("events.record")
+EVENTS_REDUCERS: Method[ListReducers, list[ReducerInfo]] = Method("events.reducers")
+EVENTS_SESSION_IDS: Method[ListSessionIds, SessionIdPage] = Method("events.session_ids")
+EVENTS_STATE: Method[GetState, StateInfo] = Method("events.state")
+EVENTS_TOTALS: Method[GetTotals, EventTotals | dict[str, EventTotals]] = Method("events.totals")
+GUILD_CHECKPOINT: Method[CheckpointRef, CheckpointInfo] = Method("guild.checkpoint")
+GUILD_DOCUMENTS: Method[GuildRef, list[str]] = Method("guild.documents")
+GUILD_PAUSE: Method[GuildRef, None] = Method("guild.pause")
+GUILD_RESTORE: Method[CheckpointRef, None] = Method("guild.restore")
+GUILD_RESUME: Method[GuildRef, None] = Method("guild.resume")
+LEASE_ACQUIRE: Method[AcquireLease, LeaseGrant] = Method("lease.acquire")
+LEASE_GET: Method[GetLease, LeaseInfo] = Method("lease.get")
+LEASE_RELEASE: Method[ReleaseLease, None] = Method("lease.release")
+LEASE_RENEW: Method[RenewLease, list[HeldLease]] = Method("lease.renew")
+STATE_FETCH: Method[FetchDocument, FetchedDocument] = Method("state.fetch")
+STATE_LOAD: Method[LoadDocument, DocumentInfo] = Method("state.load")
+STATE_REMOVE: Method[DocumentRef, None] = Method("state.remove")
+STATE_UPDATE: Method[UpdateDocument, DocumentInfo] = Method("state.update")
+TOOLS_CLAIM: Method[ClaimTool, ToolClaim] = Method("tools.claim")
+TOOLS_FINISH: Method[FinishTool, SettledTool] = Method("tools.finish")
+TOOLS_GET: Method[GetTool, ToolInfo] = Method("tools.get")
+TOOLS_LIST: Method[ListTools, ToolPage] = Method("tools.list")
+TOOLS_RECONCILE: Method[ReconcileTool, SettledTool] = Method("tools.reconcile")
+TOOLS_RENEW: Method[RenewClaim, None] = Method("tools.renew")

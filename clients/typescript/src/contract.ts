@@ -1,0 +1,992 @@
+// Generated from io.statehouse.proto.agent by GeneratedContractTest. Do not edit.
+// biome-ignore-all format: generated
+// biome-ignore-all lint: generated
+import type { Json, JsonText } from "./json.js";
+
+export const APPROVALS = "@approvals";
+export const BUDGETS = "@budgets";
+export const DECISIONS = "@decisions";
+export const GLOBAL_DOCUMENT = "@global";
+export const GRANT = "grant/";
+export const GUILD = "@guild:";
+export const GUILD_CHECKPOINT = "checkpoint/";
+export const LEASES = "@leases";
+export const LEASE_HELD = "held/";
+export const LEASE_QUEUE = "queue/";
+export const LEASE_TOKEN = "token/";
+export const PAUSES = "@pauses";
+export const RESULT_NOT_STORED = "result not stored: ";
+export const RESULT_REFERENCE = "@result";
+export const SESSION = "@events:";
+export const SESSION_CATALOG = "@event-sessions";
+export const SESSION_EVENTS = "events";
+export const SPENDING = "@spending";
+export const TIMELINE_MARKS = "@timeline";
+export const TOOLS = "@tools";
+export const TOOL_CLAIMS = "@tool-claims";
+export const TOOL_RESULTS = "tool-results";
+
+/** Names an approval together with the action and the arguments that it must be for. */
+export type UseApproval = {
+  readonly id: string;
+  readonly action: string;
+  readonly arguments: unknown;
+};
+
+/** The state of an approval. A pending one can be decided, and an approved one can be used. */
+export type ApprovalStatus = "pending" | "approved" | "refused" | "used" | "expired";
+
+/** A decision on a request. */
+export type Verdict = "approved" | "refused";
+
+/** Who decided a request, and when. `token` is the name of the decider's access token. */
+export type DecisionInfo = {
+  readonly decision: Verdict;
+  readonly by: string;
+  readonly token: string | null;
+  readonly reason: string | null;
+  readonly at: string;
+};
+
+/** The key that exists while an approval can be used. */
+export type GrantKey = {
+  readonly agent_id: string;
+  readonly key: string;
+};
+
+/** An approval that can be used. A transaction uses it by deleting `grant` on the condition that it exists. */
+export type UsableApproval = {
+  readonly id: string;
+  readonly status: ApprovalStatus;
+  readonly action: string;
+  readonly arguments: Json;
+  readonly digest: string;
+  readonly requester: string | null;
+  readonly reason: string | null;
+  readonly timeline: string | null;
+  readonly session: string | null;
+  readonly requested_at: string;
+  readonly expires_at: string;
+  readonly decision: DecisionInfo | null;
+  readonly used_at: string | null;
+  readonly grant: GrantKey;
+};
+
+/** Decides a request. Without `if_pending`, a refusal also withdraws an unused approval. `by` defaults to the name of the caller's token. */
+export type DecideApproval = {
+  readonly id: string;
+  readonly decision: Verdict;
+  readonly by?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly digest?: string | undefined;
+  readonly if_pending?: boolean | undefined;
+};
+
+/** An approval. `digest` is a hash of the action and its arguments. */
+export type ApprovalInfo = {
+  readonly id: string;
+  readonly status: ApprovalStatus;
+  readonly action: string;
+  readonly arguments: Json;
+  readonly digest: string;
+  readonly requester: string | null;
+  readonly reason: string | null;
+  readonly timeline: string | null;
+  readonly session: string | null;
+  readonly requested_at: string;
+  readonly expires_at: string;
+  readonly decision: DecisionInfo | null;
+  readonly used_at: string | null;
+};
+
+/** Reads an approval, waiting up to `wait_ms` while it is pending. */
+export type GetApproval = {
+  readonly id: string;
+  readonly wait_ms?: number | undefined;
+};
+
+/** The approvals to list. */
+export type ApprovalFilter = "pending" | "all";
+
+/** Lists approvals by id; by default the pending ones. */
+export type ListApprovals = {
+  readonly status?: ApprovalFilter | undefined;
+  readonly limit?: number | undefined;
+  readonly after?: string | undefined;
+};
+
+/** A page of approvals. */
+export type ApprovalPage = {
+  readonly approvals: Array<ApprovalInfo>;
+  readonly next: string | null;
+};
+
+/** A payload above 1 MiB, as its size and the base64 hashes of its uploaded parts. */
+export type PayloadParts = {
+  readonly bytes: number;
+  readonly sha256: ReadonlyArray<string>;
+};
+
+/** An event with its idempotency key. `after` and `after_keys` name the events that caused it, by sequence number and by key; they join the read set. */
+export type KeyedEvent = {
+  readonly key: string;
+  readonly type: string;
+  readonly payload?: unknown | undefined;
+  readonly metadata?: Record<string, unknown> | undefined;
+  readonly payload_parts?: PayloadParts | undefined;
+  readonly after?: ReadonlyArray<number> | undefined;
+  readonly after_keys?: ReadonlyArray<string> | undefined;
+};
+
+/** A version of a key that was read. The timeline defaults to the call's in its namespace, and to main in others. */
+export type ReadRef = {
+  readonly namespace?: string | undefined;
+  readonly agent_id: string;
+  readonly key: string;
+  readonly version: number;
+  readonly timeline?: number | undefined;
+};
+
+/** The name and labels of a session, used only if it does not exist yet. */
+export type SessionSeed = {
+  readonly name?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+};
+
+/** What a paused run waits for: a decision, or the outcome of a tool call. */
+export type PauseKind = "approval" | "tool";
+
+/** A pause of a run. `ref` is the id of the approval or the key of the tool call. */
+export type NewPause = {
+  readonly id: string;
+  readonly agent?: string | undefined;
+  readonly kind: PauseKind;
+  readonly ref: string;
+};
+
+/** A resource and the fencing token with which the caller holds it. */
+export type Fence = {
+  readonly resource: string;
+  readonly token: number;
+};
+
+/** Appends the events whose keys the session has not seen, in one commit with `reads` as its read set. The same commit creates the session if needed, and adds or removes pauses. */
+export type RecordEvents = {
+  readonly session_id: string;
+  readonly events?: ReadonlyArray<KeyedEvent> | undefined;
+  readonly reads?: ReadonlyArray<ReadRef> | undefined;
+  readonly create?: SessionSeed | undefined;
+  readonly pause?: NewPause | undefined;
+  readonly unpause?: ReadonlyArray<string> | undefined;
+  readonly expected_sequence?: number | undefined;
+  readonly fences?: ReadonlyArray<Fence> | undefined;
+};
+
+/** Requests an approval, or returns the existing request with this id. */
+export type RequestApproval = {
+  readonly id?: string | undefined;
+  readonly action: string;
+  readonly arguments: unknown;
+  readonly requester?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly ttl_ms?: number | undefined;
+  readonly session?: string | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** The sequence number of each event, or null if its key was known, and the length of the session. */
+export type Recorded = {
+  readonly sequences: Array<number | null>;
+  readonly event_count: number;
+};
+
+/** The response to a request. */
+export type RequestedApproval = {
+  readonly id: string;
+  readonly status: ApprovalStatus;
+  readonly action: string;
+  readonly arguments: Json;
+  readonly digest: string;
+  readonly requester: string | null;
+  readonly reason: string | null;
+  readonly timeline: string | null;
+  readonly session: string | null;
+  readonly requested_at: string;
+  readonly expires_at: string;
+  readonly decision: DecisionInfo | null;
+  readonly used_at: string | null;
+  readonly recorded?: Recorded;
+};
+
+/** Reads a budget for each period that has limits. */
+export type GetBudget = {
+  readonly budget: string;
+};
+
+/** The period over which spending accumulates. Days and months are in UTC. */
+export type BudgetPeriod = "total" | "day" | "month";
+
+/** Exact amounts. A unit that is left out has no amount, which differs from zero. */
+export type Quantities = {
+  readonly tokens?: number;
+  readonly money?: number;
+  readonly calls?: number;
+};
+
+/** The state of a reservation. */
+export type ReservationStatus = "reserved" | "settled" | "released";
+
+/** A budget and the period of it that a reservation counts toward. */
+export type BudgetSpan = {
+  readonly budget: string;
+  readonly span: string;
+};
+
+/** Amounts that are held for one call. */
+export type ReservationInfo = {
+  readonly id: string;
+  readonly status: ReservationStatus;
+  readonly agent: string | null;
+  readonly session: string | null;
+  readonly model: string | null;
+  readonly tool: string | null;
+  readonly reserved: Quantities;
+  readonly budgets: Array<BudgetSpan>;
+  readonly reserved_at: string;
+  readonly expires_at: string;
+};
+
+/** A budget with up to 100 of its open reservations. */
+export type BudgetDetail = {
+  readonly budget: string;
+  readonly period: BudgetPeriod;
+  readonly span: string;
+  readonly limits: Quantities;
+  readonly spent: Quantities;
+  readonly reserved: Quantities;
+  readonly left: Quantities;
+  readonly reservations: number;
+  readonly held_by: Array<ReservationInfo>;
+};
+
+/** Lists budgets by name. */
+export type ListBudgets = {
+  readonly limit?: number | undefined;
+  readonly after?: string | undefined;
+};
+
+/** A budget in its current period, which `span` names. */
+export type BudgetInfo = {
+  readonly budget: string;
+  readonly period: BudgetPeriod;
+  readonly span: string;
+  readonly limits: Quantities;
+  readonly spent: Quantities;
+  readonly reserved: Quantities;
+  readonly left: Quantities;
+  readonly reservations: number;
+};
+
+/** A page of budgets. */
+export type BudgetPage = {
+  readonly budgets: Array<BudgetInfo>;
+  readonly next: string | null;
+};
+
+/** Frees a reservation without charging it. */
+export type ReleaseReservation = {
+  readonly id: string;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** A reservation that was just made or released. */
+export type ChangedReservation = {
+  readonly id: string;
+  readonly status: ReservationStatus;
+  readonly agent: string | null;
+  readonly session: string | null;
+  readonly model: string | null;
+  readonly tool: string | null;
+  readonly reserved: Quantities;
+  readonly budgets: Array<BudgetSpan>;
+  readonly reserved_at: string;
+  readonly expires_at: string;
+  readonly recorded?: Recorded;
+};
+
+/** Removes the limits of a budget for one period. */
+export type RemoveBudget = {
+  readonly budget: string;
+  readonly period?: BudgetPeriod | undefined;
+};
+
+/** Reserves amounts from every budget that applies, or from none. */
+export type Reserve = {
+  readonly agent?: string | undefined;
+  readonly session?: string | undefined;
+  readonly labels?: ReadonlyArray<string> | undefined;
+  readonly model?: string | undefined;
+  readonly tool?: string | undefined;
+  readonly tokens?: number | string | undefined;
+  readonly money?: number | JsonText | string | undefined;
+  readonly calls?: number | string | undefined;
+  readonly ttl_ms?: number | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** Replaces all limits of a budget. A unit that is left out is unlimited. */
+export type SetBudget = {
+  readonly budget: string;
+  readonly period?: BudgetPeriod | undefined;
+  readonly tokens?: number | string | undefined;
+  readonly money?: number | JsonText | string | undefined;
+  readonly calls?: number | string | undefined;
+};
+
+/** The limits of a budget. */
+export type BudgetLimits = {
+  readonly budget: string;
+  readonly period: BudgetPeriod;
+  readonly limits: Quantities;
+};
+
+/** Charges the actual amounts. A unit that is left out is charged as reserved. */
+export type SettleReservation = {
+  readonly id: string;
+  readonly tokens?: number | string | undefined;
+  readonly money?: number | JsonText | string | undefined;
+  readonly calls?: number | string | undefined;
+  readonly model?: string | undefined;
+  readonly tool?: string | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** A settled reservation. `over` is the excess, and `late` says that it had expired. */
+export type SettledReservation = {
+  readonly id: string;
+  readonly status: ReservationStatus;
+  readonly agent: string | null;
+  readonly session: string | null;
+  readonly model: string | null;
+  readonly tool: string | null;
+  readonly reserved: Quantities;
+  readonly budgets: Array<BudgetSpan>;
+  readonly reserved_at: string;
+  readonly expires_at: string;
+  readonly spent: Quantities;
+  readonly over: Quantities | null;
+  readonly late: boolean;
+  readonly recorded?: Recorded;
+};
+
+/** Sums spending between two dates, grouped by any of `day`, `agent`, `model` and `tool`. */
+export type GetUsage = {
+  readonly by?: ReadonlyArray<string> | undefined;
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+};
+
+/** The spending of one group. It has the members that `by` names. */
+export type UsageRow = {
+  readonly day?: string;
+  readonly agent?: string;
+  readonly model?: string;
+  readonly tool?: string;
+  readonly tokens: number;
+  readonly money: number;
+  readonly calls: number;
+};
+
+/** Appends one event. Metadata members that the server does not know are kept as text in `extra`. */
+export type AppendEvent = {
+  readonly session_id: string;
+  readonly type: string;
+  readonly payload?: unknown | undefined;
+  readonly metadata?: Record<string, unknown> | undefined;
+  readonly expected_sequence?: number | undefined;
+  readonly fences?: ReadonlyArray<Fence> | undefined;
+  readonly payload_parts?: PayloadParts | undefined;
+};
+
+/** The usage and attribution of an event. Empty and zero members are left out. */
+export type MetadataInfo = {
+  readonly worker_id?: string;
+  readonly model?: string;
+  readonly tool_name?: string;
+  readonly tokens_in?: number;
+  readonly tokens_out?: number;
+  readonly duration_ms?: number;
+  readonly cost_usd?: number;
+  readonly extra?: Record<string, string>;
+};
+
+/** An event. With `payload_parts`, the payload is only a notice, and the client fetches the parts. */
+export type EventInfo = {
+  readonly session_id: string;
+  readonly sequence_number: number;
+  readonly type: string;
+  readonly payload: Json;
+  readonly timestamp: string;
+  readonly metadata: MetadataInfo;
+  readonly payload_parts?: PayloadParts;
+};
+
+/** What happens to a second writer: both may append, it is rejected, or it takes over and fences the first. */
+export type WriterPolicy = "append" | "reject" | "fenced";
+
+/** Creates a session. Without an id, the server chooses one. */
+export type CreateSession = {
+  readonly id?: string | undefined;
+  readonly name?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly writers?: WriterPolicy | undefined;
+};
+
+/** Whether a session has an open pause, ends with an `error` event, or neither. */
+export type SessionStatus = "paused" | "failed" | "ok";
+
+/** The sums over `llm_request` and `llm_response` events. */
+export type TokenTotals = {
+  readonly in: number;
+  readonly out: number;
+  readonly cost_usd: number;
+};
+
+/** The status and totals of a session. */
+export type SessionSummary = {
+  readonly status: SessionStatus;
+  readonly last_event_type: string | null;
+  readonly pauses: number;
+  readonly tokens: TokenTotals;
+  readonly tool_calls: number;
+  readonly errors: number;
+};
+
+/** An event session. It has a `summary` only on request. */
+export type SessionInfo = {
+  readonly id: string;
+  readonly name?: string;
+  readonly created_at: string;
+  readonly updated_at: string;
+  readonly event_count: number;
+  readonly labels?: Record<string, string>;
+  readonly writers: WriterPolicy;
+  readonly summary?: SessionSummary;
+};
+
+/** Hides a session, or with `purge` deletes its events too. */
+export type DeleteSession = {
+  readonly id: string;
+  readonly purge?: boolean | undefined;
+};
+
+/** The progress of a purge. Repeat the call until `purged` is true. */
+export type Purge = {
+  readonly purged: boolean;
+};
+
+/** Runs a reducer that is installed on the server. */
+export type FoldEvents = {
+  readonly id: string;
+  readonly reducer: string;
+};
+
+/** The state that a reducer computed from the first `version` events. */
+export type FoldInfo = {
+  readonly session_id: string;
+  readonly version: number;
+  readonly reducer: string;
+  readonly reducer_version: string;
+  readonly state: Json;
+};
+
+/** Reads a session without its events. */
+export type GetSession = {
+  readonly id: string;
+  readonly summary?: boolean | undefined;
+};
+
+/** A session to import. */
+export type ImportedSession = {
+  readonly id: string;
+  readonly name?: string | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly created_at: string;
+};
+
+/** An event to import. */
+export type ImportedEvent = {
+  readonly sequence_number: number;
+  readonly timestamp: string;
+  readonly type: string;
+  readonly payload?: unknown | undefined;
+  readonly metadata?: Record<string, unknown> | undefined;
+  readonly payload_parts?: PayloadParts | undefined;
+};
+
+/** Adds events with their own numbers and times to a session, which the first call creates. */
+export type ImportEvents = {
+  readonly session: ImportedSession;
+  readonly events?: ReadonlyArray<ImportedEvent> | undefined;
+  readonly writers?: WriterPolicy | undefined;
+};
+
+/** Lists open pauses in no particular order. A page may be empty before `next` is null. */
+export type ListPauses = {
+  readonly agent?: string | undefined;
+  readonly session_id?: string | undefined;
+  readonly ready?: boolean | undefined;
+  readonly limit?: number | undefined;
+  readonly after?: string | undefined;
+};
+
+/** An open pause. `status` is that of its approval or tool call, or `missing`. */
+export type PauseInfo = {
+  readonly session_id: string;
+  readonly id: string;
+  readonly agent: string | null;
+  readonly kind: PauseKind;
+  readonly ref: string;
+  readonly paused_at: string;
+  readonly status: string;
+  readonly ready: boolean;
+};
+
+/** A page of pauses. */
+export type PausePage = {
+  readonly pauses: Array<PauseInfo>;
+  readonly next: string | null;
+};
+
+/** Lists the matching sessions, newest first. Labels and creation times are indexed, and the other filters scan. `search` looks for text in ids, names and label values, ignoring case. */
+export type ListSessions = {
+  readonly limit?: number | undefined;
+  readonly offset?: number | undefined;
+  readonly labels?: Record<string, string> | undefined;
+  readonly from_time?: string | undefined;
+  readonly to_time?: string | undefined;
+  readonly summary?: boolean | undefined;
+  readonly status?: SessionStatus | undefined;
+  readonly has_errors?: boolean | undefined;
+  readonly search?: string | undefined;
+};
+
+/** Acquires the lease that makes the caller the session's only writer. */
+export type OpenWriter = {
+  readonly id: string;
+  readonly writer: string;
+  readonly ttl_ms?: number | undefined;
+  readonly wait_ms?: number | undefined;
+};
+
+/** The lease on one resource. */
+export type HeldLease = {
+  readonly resource: string;
+  readonly token: number;
+  readonly holder: string;
+  readonly expires_at: string;
+};
+
+/** The outcome of an acquisition. `leases` is empty unless it was granted. */
+export type LeaseGrant = {
+  readonly granted: boolean;
+  readonly leases: Array<HeldLease>;
+};
+
+/** Purges idle sessions, oldest first. Repeat with `from` until `next` is null. */
+export type PruneSessions = {
+  readonly older_than_ms: number;
+  readonly from?: number | undefined;
+  readonly dry_run?: boolean | undefined;
+};
+
+/** A page of session ids. */
+export type SessionIdPage = {
+  readonly ids: Array<string>;
+  readonly next: number | null;
+};
+
+/** Reads a page of events. A filtered page may be empty before `next_seq` is null. */
+export type ReadEvents = {
+  readonly id: string;
+  readonly from_seq?: number | undefined;
+  readonly limit?: number | undefined;
+  readonly types?: ReadonlyArray<string> | undefined;
+  readonly from_time?: string | undefined;
+  readonly to_time?: string | undefined;
+};
+
+/** A page of events. */
+export type EventsPage = {
+  readonly events: Array<EventInfo>;
+  readonly next_seq: number | null;
+};
+
+/** Lists the reducers that are installed on the server. */
+export type ListReducers = {
+};
+
+/** An installed reducer. */
+export type ReducerInfo = {
+  readonly name: string;
+  readonly version: string;
+};
+
+/** Lists all session ids, oldest first. A page may be empty before `next` is null. */
+export type ListSessionIds = {
+  readonly from?: number | undefined;
+  readonly limit?: number | undefined;
+};
+
+/** Reads the totals and the latest payloads of a session. */
+export type GetState = {
+  readonly id: string;
+};
+
+/** The state of a session. `data` has the latest appended payload of each event type. */
+export type StateInfo = {
+  readonly session_id: string;
+  readonly version: number;
+  readonly data: Record<string, Json>;
+  readonly last_event_at: string | null;
+  readonly event_count: number;
+  readonly tokens: TokenTotals;
+  readonly tool_calls: number;
+  readonly errors: number;
+  readonly data_parts?: Record<string, PayloadParts>;
+};
+
+/** The grouping of a session's totals. */
+export type TotalsBy = "all" | "model" | "tool" | "worker";
+
+/** Reads the totals of a session, now or as of the time `at`. */
+export type GetTotals = {
+  readonly id: string;
+  readonly by?: TotalsBy | undefined;
+  readonly at?: string | undefined;
+};
+
+/** The sums over events. `types` counts them by type. */
+export type EventTotals = {
+  readonly events?: number;
+  readonly tokens?: TokenTotals;
+  readonly tool_calls?: number;
+  readonly errors?: number;
+  readonly duration_ms?: number;
+  readonly types?: Record<string, number>;
+};
+
+/** Names a checkpoint of all documents of a guild. */
+export type CheckpointRef = {
+  readonly guild_id: string;
+  readonly name: string;
+};
+
+/** A checkpoint of a guild. */
+export type CheckpointInfo = {
+  readonly name: string;
+  readonly timestamp: number;
+};
+
+/** Names a guild. */
+export type GuildRef = {
+  readonly guild_id: string;
+};
+
+/** Acquires all the resources or none. With `take_over`, fences their current holders. */
+export type AcquireLease = {
+  readonly resources: ReadonlyArray<string>;
+  readonly holder: string;
+  readonly ttl_ms?: number | undefined;
+  readonly wait_ms?: number | undefined;
+  readonly take_over?: boolean | undefined;
+};
+
+/** Reads the state of one resource. */
+export type GetLease = {
+  readonly resource: string;
+};
+
+/** The state of a resource. `queue` names the first ten waiters. */
+export type LeaseInfo = {
+  readonly resource: string;
+  readonly held: boolean;
+  readonly holder: string | null;
+  readonly token: number;
+  readonly expires_at: string | null;
+  readonly waiting: number;
+  readonly queue: Array<string>;
+};
+
+/** Releases leases that the caller still holds. */
+export type ReleaseLease = {
+  readonly fences: ReadonlyArray<Fence>;
+};
+
+/** Extends leases that the caller still holds. */
+export type RenewLease = {
+  readonly fences: ReadonlyArray<Fence>;
+  readonly holder: string;
+  readonly ttl_ms?: number | undefined;
+};
+
+/** The kind of owner of a document. */
+export type StateOwner = "agent" | "guild" | "global";
+
+/** Reads a document or a path in it: now, at a version, or at a time. */
+export type FetchDocument = {
+  readonly state_owner?: StateOwner | undefined;
+  readonly guild_id?: string | undefined;
+  readonly agent_id?: string | undefined;
+  readonly state_path?: string | undefined;
+  readonly version?: number | undefined;
+  readonly timestamp?: number | undefined;
+};
+
+/** A document as it was read. */
+export type FetchedDocument = {
+  readonly state_owner: StateOwner;
+  readonly guild_id: string | null;
+  readonly agent_id: string | null;
+  readonly state: Record<string, Json>;
+  readonly version: number;
+  readonly timestamp: number;
+  readonly state_path: string | null;
+  readonly fetch_timestamp: number;
+  readonly is_latest: boolean;
+};
+
+/** Replaces a document and sets its version. */
+export type LoadDocument = {
+  readonly state_owner?: StateOwner | undefined;
+  readonly guild_id?: string | undefined;
+  readonly agent_id?: string | undefined;
+  readonly state: Record<string, unknown>;
+  readonly version?: number | undefined;
+};
+
+/** A version of a document. One that was never written is empty, with version and timestamp 0. */
+export type DocumentInfo = {
+  readonly state_owner: StateOwner;
+  readonly guild_id: string | null;
+  readonly agent_id: string | null;
+  readonly state: Record<string, Json>;
+  readonly version: number;
+  readonly timestamp: number;
+};
+
+/** Names a document; by default that of a guild. */
+export type DocumentRef = {
+  readonly state_owner?: StateOwner | undefined;
+  readonly guild_id?: string | undefined;
+  readonly agent_id?: string | undefined;
+};
+
+/** The format of an update: RFC 7396 or RFC 6902. */
+export type UpdateFormat = "json-merge-patch" | "json-patch";
+
+/** Patches a document. A JSON Patch goes in the member `operations` of `state_update`. */
+export type UpdateDocument = {
+  readonly state_owner?: StateOwner | undefined;
+  readonly guild_id?: string | undefined;
+  readonly agent_id?: string | undefined;
+  readonly update_format?: UpdateFormat | undefined;
+  readonly state_update: Record<string, unknown>;
+  readonly update_path?: string | undefined;
+  readonly update_version?: number | undefined;
+  readonly update_timestamp?: number | undefined;
+  readonly fences?: ReadonlyArray<Fence> | undefined;
+};
+
+/** Claims a call, or returns its state. Without a key, one is derived from the tool and the input. With `replace_failed`, a key whose last attempt failed accepts different input. */
+export type ClaimTool = {
+  readonly key?: string | undefined;
+  readonly tool: string;
+  readonly input: unknown;
+  readonly holder: string;
+  readonly ttl_ms?: number | undefined;
+  readonly wait_ms?: number | undefined;
+  readonly keep_ms?: number | undefined;
+  readonly is_repeatable?: boolean | undefined;
+  readonly attempts_max?: number | undefined;
+  readonly approval?: string | undefined;
+  readonly replace_failed?: boolean | undefined;
+  readonly session?: string | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** The state of a tool call. An ambiguous call may or may not have had its side effect. */
+export type ToolStatus = "running" | "succeeded" | "failed" | "ambiguous";
+
+/** The response to a claim. It has a `token` only if the caller must now run the tool. */
+export type ToolClaim = {
+  readonly key: string;
+  readonly tool: string;
+  readonly status: ToolStatus;
+  readonly attempt: number;
+  readonly holder: string;
+  readonly output: Json;
+  readonly error: string | null;
+  readonly retry_at: string | null;
+  readonly ambiguous_ms?: number;
+  readonly session?: string;
+  readonly reconciled_by?: string;
+  readonly token?: number;
+  readonly recorded?: Recorded;
+};
+
+/** The outcome that the holder of a claim reports. `unknown` makes the call ambiguous. */
+export type ToolOutcome = "succeeded" | "failed" | "unknown";
+
+/** Records the outcome of a claimed call. */
+export type FinishTool = {
+  readonly key: string;
+  readonly token: number;
+  readonly outcome: ToolOutcome;
+  readonly output?: unknown | undefined;
+  readonly error?: string | undefined;
+  readonly retry_after_ms?: number | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** A tool call whose outcome was just recorded. */
+export type SettledTool = {
+  readonly key: string;
+  readonly tool: string;
+  readonly status: ToolStatus;
+  readonly attempt: number;
+  readonly holder: string;
+  readonly output: Json;
+  readonly error: string | null;
+  readonly retry_at: string | null;
+  readonly ambiguous_ms?: number;
+  readonly session?: string;
+  readonly reconciled_by?: string;
+  readonly recorded?: Recorded;
+};
+
+/** Reads one call. */
+export type GetTool = {
+  readonly key: string;
+};
+
+/** A tool call. A failed one can be retried from `retry_at`; an ambiguous one has been so for `ambiguous_ms`. */
+export type ToolInfo = {
+  readonly key: string;
+  readonly tool: string;
+  readonly status: ToolStatus;
+  readonly attempt: number;
+  readonly holder: string;
+  readonly output: Json;
+  readonly error: string | null;
+  readonly retry_at: string | null;
+  readonly ambiguous_ms?: number;
+  readonly session?: string;
+  readonly reconciled_by?: string;
+};
+
+/** The calls to list. `unknown` is the same as `ambiguous`. */
+export type ToolFilter = "all" | "running" | "succeeded" | "failed" | "ambiguous" | "unknown";
+
+/** Lists calls in no particular order. A page may be empty before `next` is null. */
+export type ListTools = {
+  readonly status?: ToolFilter | undefined;
+  readonly limit?: number | undefined;
+  readonly after?: string | undefined;
+};
+
+/** A tool call without its output. `session` is the one that its latest claim named. */
+export type ToolSummary = {
+  readonly key: string;
+  readonly tool: string;
+  readonly status: ToolStatus;
+  readonly attempt: number;
+  readonly holder: string;
+  readonly claimed_at: string;
+  readonly error: string | null;
+  readonly session: string | null;
+};
+
+/** A page of tool calls. */
+export type ToolPage = {
+  readonly calls: Array<ToolSummary>;
+  readonly next: string | null;
+};
+
+/** The outcome that settles an ambiguous call. */
+export type KnownOutcome = "succeeded" | "failed";
+
+/** Records the outcome of an ambiguous call. With `attempt`, only if that is still its latest attempt. */
+export type ReconcileTool = {
+  readonly key: string;
+  readonly outcome: KnownOutcome;
+  readonly output?: unknown | undefined;
+  readonly error?: string | undefined;
+  readonly attempt?: number | undefined;
+  readonly by?: string | undefined;
+  readonly record?: RecordEvents | undefined;
+};
+
+/** Sends a heartbeat for a claim. */
+export type RenewClaim = {
+  readonly key: string;
+  readonly token: number;
+  readonly ttl_ms?: number | undefined;
+};
+
+/** The parameters and the result of each method that only reads. */
+export interface Reads {
+  "approval.check": [UseApproval, UsableApproval];
+  "approval.get": [GetApproval, ApprovalInfo];
+  "approval.list": [ListApprovals, ApprovalPage];
+  "budget.get": [GetBudget, Array<BudgetDetail>];
+  "budget.list": [ListBudgets, BudgetPage];
+  "budget.usage": [GetUsage, Array<UsageRow>];
+  "events.fold": [FoldEvents, FoldInfo];
+  "events.get_session": [GetSession, SessionInfo];
+  "events.list_pauses": [ListPauses, PausePage];
+  "events.list_sessions": [ListSessions, Array<SessionInfo>];
+  "events.read": [ReadEvents, EventsPage];
+  "events.reducers": [ListReducers, Array<ReducerInfo>];
+  "events.session_ids": [ListSessionIds, SessionIdPage];
+  "events.state": [GetState, StateInfo];
+  "events.totals": [GetTotals, EventTotals | Record<string, EventTotals>];
+  "guild.documents": [GuildRef, Array<string>];
+  "lease.get": [GetLease, LeaseInfo];
+  "state.fetch": [FetchDocument, FetchedDocument];
+  "tools.get": [GetTool, ToolInfo];
+  "tools.list": [ListTools, ToolPage];
+}
+
+/** The parameters and the result of each method that may write. */
+export interface Writes {
+  "approval.decide": [DecideApproval, ApprovalInfo];
+  "approval.request": [RequestApproval, RequestedApproval];
+  "approval.use": [UseApproval, ApprovalInfo];
+  "budget.release": [ReleaseReservation, ChangedReservation];
+  "budget.remove": [RemoveBudget, null];
+  "budget.reserve": [Reserve, ChangedReservation];
+  "budget.set": [SetBudget, BudgetLimits];
+  "budget.settle": [SettleReservation, SettledReservation];
+  "events.append": [AppendEvent, EventInfo];
+  "events.create_session": [CreateSession, SessionInfo];
+  "events.delete_session": [DeleteSession, Purge | null];
+  "events.import": [ImportEvents, null];
+  "events.open_writer": [OpenWriter, LeaseGrant];
+  "events.prune_sessions": [PruneSessions, SessionIdPage];
+  "events.record": [RecordEvents, Recorded];
+  "guild.checkpoint": [CheckpointRef, CheckpointInfo];
+  "guild.pause": [GuildRef, null];
+  "guild.restore": [CheckpointRef, null];
+  "guild.resume": [GuildRef, null];
+  "lease.acquire": [AcquireLease, LeaseGrant];
+  "lease.release": [ReleaseLease, null];
+  "lease.renew": [RenewLease, Array<HeldLease>];
+  "state.load": [LoadDocument, DocumentInfo];
+  "state.remove": [DocumentRef, null];
+  "state.update": [UpdateDocument, DocumentInfo];
+  "tools.claim": [ClaimTool, ToolClaim];
+  "tools.finish": [FinishTool, SettledTool];
+  "tools.reconcile": [ReconcileTool, SettledTool];
+  "tools.renew": [RenewClaim, null];
+}
