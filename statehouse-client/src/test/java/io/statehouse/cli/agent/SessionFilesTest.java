@@ -81,7 +81,7 @@ class SessionFilesTest {
         }
 
         assertThat(run(empty, "session", "import", directory.toString()).out()).contains("6 events");
-        assertThat(run(empty, "session", "import", directory.toString()).out()).contains("already there: 6");
+        assertThat(run(empty, "session", "import", directory.toString()).out()).contains("already present: 6");
     }
 
     @Test

@@ -80,7 +80,7 @@ class FailureMessagesTest {
     @CsvSource({
         "UNAUTHENTICATED, this cluster asks for a token, --token-file",
         "QUOTA_EXCEEDED, 'too much; delete, or have it raised', statehousectl quota get",
-        "TXN_EXPIRED, 'transaction expired, nothing was applied: x', begin anew"
+        "TXN_EXPIRED, 'transaction expired, nothing was applied: x', start a new transaction"
     })
     void adviceIsGivenOnce(ErrorCode code, String said, String advice) {
         try (var server = new ScriptedServer()

@@ -56,7 +56,7 @@ class ExportReaderTest {
     Stream<DynamicTest> harm() {
         Map<String, Harm> harms = new LinkedHashMap<>();
         harms.put("nothing to import", List::clear);
-        harms.put("line 1 is no header", lines -> lines.remove(0));
+        harms.put("line 1 is not an export header", lines -> lines.remove(0));
         harms.put("line 1 has format 2", lines -> replace(lines, 0, "export\":1", "export\":2"));
         harms.put(
                 "line 1 is missing the field 'cluster_id'", lines -> replace(lines, 0, "\"cluster_id\":\"c-1\",", ""));

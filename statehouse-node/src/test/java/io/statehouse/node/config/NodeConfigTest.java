@@ -57,8 +57,8 @@ class NodeConfigTest {
         assertThat(config(Map.of(Setting.HTTP_HOSTS, "n1, *", Setting.HTTP_ORIGINS, "app.example"))
                         .warnings())
                 .satisfiesExactly(
-                        host -> assertThat(host).contains("http.hosts", "holds *,"),
-                        origin -> assertThat(origin).contains("http.origins", "holds app.example,"));
+                        host -> assertThat(host).contains("http.hosts", "contains *,"),
+                        origin -> assertThat(origin).contains("http.origins", "contains app.example,"));
     }
 
     @Test
