@@ -160,7 +160,7 @@ class ErrorCases(ABC):
             address = f"127.0.0.1:{free.getsockname()[1]}"
             error = await self.error_of(AsyncClient(address, retry=Retry(connect_timeout=0.3)))
         assert isinstance(error, Unavailable)
-        assert "does a node listen there?" in str(error)
+        assert "is a node listening there?" in str(error)
 
     async def test_a_deadline(self) -> None:
         with socket.create_server(("127.0.0.1", 0)) as silent:

@@ -83,9 +83,9 @@ def test_what_one_node_is_asked(address: str, namespace: str, tmp_path: Path) ->
             assert (await db.admin.status(address)).applied >= done.commit_ts
             with pytest.raises(Refused, match="memory"):
                 await db.admin.take_snapshot(address)
-            with pytest.raises(Unavailable, match="does a node listen there"):
+            with pytest.raises(Unavailable, match="is a node listening there"):
                 await db.admin.verify("localhost:1")
-            with pytest.raises(StatehouseError, match="is no empty directory"):
+            with pytest.raises(StatehouseError, match="is not an empty directory"):
                 await db.admin.backup(address, Path(__file__).parent)
 
     asyncio.run(main())
@@ -93,7 +93,7 @@ def test_what_one_node_is_asked(address: str, namespace: str, tmp_path: Path) ->
 
 def test_a_backup_is_not_begun_on_a_mounted_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("os.path.ismount", lambda path: path == tmp_path)
-    with pytest.raises(StatehouseError, match=r"a disk is mounted; .*/backup$"), Arriving(tmp_path):
+    with pytest.raises(StatehouseError, match=r"is a mount point; .*/backup$"), Arriving(tmp_path):
         pass
     assert not tmp_path.with_name(f"{tmp_path.name}.partial").exists()
 

@@ -79,10 +79,10 @@ def test_a_long_effect_shows_signs_of_life(db: Client) -> None:
 
 def test_a_result_that_is_no_json_does_not_repeat_the_effect(db: Client) -> None:
     made = object()
-    with pytest.raises(UnserializableValue, match="the effect happened") as raised:
+    with pytest.raises(UnserializableValue, match="the tool ran") as raised:
         db.tools("a").once("make", 1, lambda: made)
     assert raised.value.output is made
-    with pytest.raises(UnserializableValue, match="the effect happened; result not stored"):
+    with pytest.raises(UnserializableValue, match="the tool ran; result not stored"):
         db.tools("b").once("make", 1, lambda: "twice", attempts=3, repeatable=True)
     (call,) = db.tools("a").list("succeeded")
     db.tools("a").reconcile(call["key"], "made")
@@ -171,7 +171,7 @@ def test_a_lease_is_renewed_while_its_block_runs(db: Client) -> None:
     with db.watch("@leases", prefix="held/") as signs, db.leases("a").held("printer", ttl=6) as lease:
         for _ in ("the lease", "a renewal"):
             next(signs)
-        with pytest.raises(Fenced, match="another holds printer"), db.leases("b").held("printer"):
+        with pytest.raises(Fenced, match="another holder has the lease on printer"), db.leases("b").held("printer"):
             raise AssertionError
         db.commit(Put("ada", "page", 1), fence=lease)
     with db.leases("b").held("printer"):

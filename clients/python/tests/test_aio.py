@@ -151,7 +151,7 @@ def test_a_call_that_is_cancelled_while_it_is_settled_tells_its_own_id(monkeypat
     async def ask(method: _wire.Method, request: Any, id: str, patience: float = 0.0) -> Any:
         asked.append(id)
         if method is _wire.EXECUTE:
-            raise OutcomeUnknown("refused on a later try", id) from QuotaExceeded("none left", "QUOTA_EXCEEDED")
+            raise OutcomeUnknown("refused on a retry", id) from QuotaExceeded("none left", "QUOTA_EXCEEDED")
         if len(asked) == 2:
             return method.answer(status="TRANSACTION_STATUS_REFUSED", refusal={"code": "CONFLICT"})
         raise asyncio.CancelledError from OutcomeUnknown("interrupted", id)

@@ -142,7 +142,7 @@ def test_a_listing_has_an_order_a_limit_and_conditions(db: Client) -> None:
     assert [entry.key for entry in db.scan("ada", order="last_key", limit=1)] == ["k3"]
     assert [entry.key for entry in db.scan("ada", where=[("number", ">=", 1), ("number", "!=", 2)])] == ["k1", "k3"]
     assert list(db.scan("ada", limit=0)) == []
-    with pytest.raises(ValueError, match="'~' is no comparison; use =="):
+    with pytest.raises(ValueError, match="'~' is not a comparison; use =="):
         next(db.scan("ada", where=[("number", "~", 1)]))  # type: ignore[list-item]
 
 

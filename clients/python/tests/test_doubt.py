@@ -84,12 +84,12 @@ def test_an_id_that_is_settled_in_doubt_is_told(db: Client) -> None:
 
 def test_a_timeline_that_was_made_and_not_read_is_not_called_refused(db: Client) -> None:
     with badly(db, "carried", "refused") as other:
-        with pytest.raises(OutcomeUnknown, match="timeline try was made, and not read") as raised:
+        with pytest.raises(OutcomeUnknown, match="timeline try was created, but reading it back failed") as raised:
             other.timelines.create("try")
     id = raised.value.id
     assert db.timelines.create("try", id=id) == db.timelines.get("try")
     db.timelines.delete("try")
-    with pytest.raises(StatehouseError, match="timeline try was made, and is deleted by now") as gone:
+    with pytest.raises(StatehouseError, match="timeline try was created, but has since been deleted") as gone:
         db.timelines.create("try", id=id)
     assert not isinstance(gone.value, Refused)
 

@@ -37,7 +37,7 @@ def vacant() -> Iterator[str]:
 
 
 def test_an_address_without_a_node(vacant: str) -> None:
-    assert_unavailable(vacant, "connection refused; does a node")
+    assert_unavailable(vacant, "connection refused; is a node")
 
 
 def test_an_address_that_is_no_host() -> None:
@@ -67,7 +67,7 @@ def test_a_silent_node_costs_no_more_than_the_time_of_the_call() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         with Client(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.5) as db:
             began = time.monotonic()
-            with pytest.raises(Unavailable, match=r"no answer within 0\.5 s"):
+            with pytest.raises(Unavailable, match=r"no response within 0\.5 s"):
                 db.get("ada", "plan")
             with pytest.raises((OutcomeUnknown, Unavailable), match=r"within 0\.5 s"):
                 db.put("ada", "plan", 1)
@@ -84,7 +84,7 @@ def test_a_value_or_a_key_that_is_too_large(db: Client) -> None:
         db.commit(MergePatch("ada", "log", "x" * 2_000_000))
     with pytest.raises(LimitExceeded, match="keyBytesMax"):
         db.put("ada", "k" * 2000, 1)
-    with pytest.raises(LimitExceeded, match="divide it"):
+    with pytest.raises(LimitExceeded, match="several keys or commits"):
         db.commit(MergePatch("ada", "log", "x" * 9_000_000))
 
 
@@ -117,11 +117,11 @@ def test_a_name_that_is_no_text(vacant: str) -> None:
 def test_a_value_of_another_kind_is_told_with_the_one_that_is_wanted(vacant: str) -> None:
     nowhere: Any = Client(vacant)
     calls: list[tuple[Callable[[], Any], str]] = [
-        (lambda: nowhere.get("ada", "plan", at=time.time()), "must be a commit_ts, which is an int, or a datetime"),
+        (lambda: nowhere.get("ada", "plan", at=time.time()), "must be a commit_ts .an int. or a datetime"),
         (lambda: nowhere.diff("ada", before="2026-12-01"), "moment is '2026-12-01'"),
         (lambda: nowhere.put("ada", "plan", 1, ttl=timedelta(days=1)), "ttl is .*; it must be a number of seconds"),
         (lambda: nowhere.get_many("ada", "plan"), "keys is 'plan'; it must be a list of keys"),
-        (lambda: Client([vacant]), "must be text, with commas between the nodes"),  # type: ignore[arg-type]
+        (lambda: Client([vacant]), "must be a comma-separated string"),  # type: ignore[arg-type]
     ]
     for call, told in calls:
         with pytest.raises(TypeError, match=told):

@@ -160,13 +160,13 @@ def test_versions_differences_and_reverts(db: Client) -> None:
     db.put("bob", "plan", {"step": 3})
     [apart] = db.diff("ada", "plan", other="bob")
     assert apart.patch == [{"op": "replace", "path": "/step", "value": 3}]
-    with pytest.raises(ValueError, match="since which moment"):
+    with pytest.raises(ValueError, match="what to compare with"):
         db.diff("ada")
     assert db.revert("ada", "plan", version=1).keys == ("plan",)
     assert db.get("ada", "plan").value == {"step": 1}
     assert db.revert("ada", to=first.commit_ts).keys == ("note",)
     assert [one.key for one in db.diff("ada", before=first.commit_ts)] == []
-    with pytest.raises(ValueError, match="which moment"):
+    with pytest.raises(ValueError, match="a point in time"):
         db.revert("ada")
 
 

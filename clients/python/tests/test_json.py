@@ -45,10 +45,10 @@ def test_bytes_are_values_in_the_form_of_all_clients() -> None:
     assert data_url(b"\x00\xff\x10", "image/png") == "data:image/png;base64,AP8Q"
     assert data_bytes("data:image/png;base64,AP8Q") == b"\x00\xff\x10"
     assert data_bytes(data_url(b"")) == b""
-    with pytest.raises(ValueError, match="write one such as image/png"):
+    with pytest.raises(ValueError, match="use a media type such as image/png"):
         data_url(b"", "png")
     for other in ("AP8Q", "data:text/plain,hello", {"a": 1}, None):
-        with pytest.raises(ValueError, match="does not stand for bytes"):
+        with pytest.raises(ValueError, match="does not represent bytes"):
             data_bytes(other)
 
 
@@ -56,5 +56,5 @@ def test_a_value_that_nests_too_deep_is_refused() -> None:
     value: Any = 0
     for _ in range(200_000):
         value = [value]
-    with pytest.raises(UnserializableValue, match="nests too deep"):
+    with pytest.raises(UnserializableValue, match="is nested too deeply"):
         _json.encode(value)

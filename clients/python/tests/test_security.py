@@ -84,8 +84,8 @@ def test_a_wrong_token(secured: Secured, token: str) -> None:
 def test_a_caller_without_the_right_connection(secured: Secured) -> None:
     for tls, told in (
         (False, r"connect with tls=True"),
-        (True, r"name its CA with tls='ca\.pem'"),
-        (secured.tls.ca, r"asks for a certificate"),
+        (True, r"specify the CA with tls='ca\.pem'"),
+        (secured.tls.ca, r"requires a client certificate"),
     ):
         with Client(secured.address, tls=tls, token=secured.token, retry=QUICK) as db:
             with pytest.raises(Unavailable, match=told):
@@ -94,9 +94,9 @@ def test_a_caller_without_the_right_connection(secured: Secured) -> None:
 
 def test_files_and_tokens_that_are_none(tmp_path: Path) -> None:
     (tmp_path / "notes.txt").write_text("hello")
-    with pytest.raises(ValueError, match=r"notes\.txt is no PEM file"):
+    with pytest.raises(ValueError, match=r"notes\.txt is not a PEM file"):
         Client(tls=tmp_path / "notes.txt")
     with pytest.raises(ValueError, match="given together"):
         Tls(certificate="me.pem")
-    with pytest.raises(ValueError, match=r"the character '\\u200b', which no token has"):
+    with pytest.raises(ValueError, match=r"the invalid character '\\u200b'"):
         Client(token="sh1.ada.se\u200bcret")

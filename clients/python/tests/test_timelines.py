@@ -192,7 +192,7 @@ def test_a_timeline_is_looked_up_in_the_time_of_the_call(
 
 
 def test_a_call_that_knows_no_timelines_is_refused(there: Client) -> None:
-    with pytest.raises(Unsupported, match="main alone; nothing was sent"):
+    with pytest.raises(Unsupported, match="only the main timeline; nothing was sent"):
         there.admin.quota("shop")
     assert there.health() == "ok"
     assert there.own_token() is None

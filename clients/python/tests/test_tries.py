@@ -59,7 +59,7 @@ def test_the_cause_that_says_most_is_told() -> None:
         tries.failed("localhost:1", _verdict.judge("UNAVAILABLE", f"failed to connect to all addresses: {cause}"))
     told = tries.next(2.0)
     assert isinstance(told, Raise)
-    assert "the node speaks no TLS" in str(told.error)
+    assert "the node does not use TLS" in str(told.error)
 
 
 def test_a_node_that_needs_longer_than_a_try_is_told_with_the_option_that_helps() -> None:

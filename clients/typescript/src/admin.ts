@@ -101,7 +101,9 @@ export class Admin {
   async createToken(name: string, grants: readonly string[], o: Some<{ lifeMs: number }> = {}): Promise<string> {
     const granted = grants.map(grant);
     if (crypto.subtle === undefined) {
-      throw new StatehouseError("browsers hash only in pages from https:// or localhost; use statehousectl token create");
+      throw new StatehouseError(
+        "browsers provide hashing only to pages served from https:// or localhost; use statehousectl token create",
+      );
     }
     const secret = hex(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)));
     const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(secret));
@@ -176,8 +178,8 @@ export class Admin {
 function grant(text: string): Ask<AccessGrant> {
   const [, role, namespace] = GRANT.exec(text) ?? [];
   if (role === undefined) {
-    const known = "roles are reader, writer, operator, admin, and the namespace * is all of them";
-    throw new TypeError(`'${text}' is no ROLE:NAMESPACE; ${known}`);
+    const known = "roles are reader, writer, operator, admin, and * means all namespaces";
+    throw new TypeError(`'${text}' is not ROLE:NAMESPACE; ${known}`);
   }
   return { role: `ACCESS_ROLE_${role.toUpperCase()}` as AccessRole, namespace };
 }

@@ -77,7 +77,7 @@ export class Statehouse {
       return readOne(this.calls, { namespace, agent, key }, o);
     }
     if (o.at !== undefined) {
-      throw new TypeError("a read is of a version or as of a moment, not both");
+      throw new TypeError("a read can specify a version or a point in time, not both");
     }
     const request = { namespace, agentId: agent, key, version: o.version, options: reading(undefined, o.fresh) };
     const answer = await this.calls.ask("StatehouseService/GetStateAtVersion", request, o);

@@ -9,7 +9,7 @@ const CHUNK = 8192;
 /** Encodes bytes with a media type such as `image/png` as a data URL. `dataBytes` decodes it. */
 export function dataUrl(content: Uint8Array, contentType = "application/octet-stream"): string {
   if (!TYPE.test(contentType)) {
-    throw new TypeError(`contentType is '${contentType}'; write one such as image/png`);
+    throw new TypeError(`contentType is '${contentType}'; use a media type such as image/png`);
   }
   let text = "";
   for (let at = 0; at < content.length; at += CHUNK) {
@@ -21,7 +21,7 @@ export function dataUrl(content: Uint8Array, contentType = "application/octet-st
 /** Decodes a data URL created by `dataUrl`. Throws `TypeError` for other values. */
 export function dataBytes(value: unknown): Uint8Array {
   if (typeof value !== "string" || !HEAD.test(value)) {
-    throw new TypeError("this value does not stand for bytes");
+    throw new TypeError("this value does not represent bytes");
   }
   return Uint8Array.from(atob(value.slice(value.indexOf(",") + 1)), (letter) => letter.charCodeAt(0));
 }

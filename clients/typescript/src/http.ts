@@ -25,8 +25,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 const ANSWER_BYTES_MAX = 64 << 20;
 const PREFIX_BYTES = 5;
 const END = 2;
-const BROKEN_OFF = judge("UNAVAILABLE", "the answer broke off");
-const LOST = judge("UNAVAILABLE", "the node stopped answering while the call waited there");
+const BROKEN_OFF = judge("UNAVAILABLE", "the response was truncated");
+const LOST = judge("UNAVAILABLE", "the node stopped responding during the call");
 
 /** What a status of HTTP means where no error came with it, so from a proxy or something else that listens there. */
 const STATUSES: Readonly<Record<number, string>> = {
@@ -43,21 +43,21 @@ const STATUSES: Readonly<Record<number, string>> = {
 
 /** What platforms say where no node can have heard the call, and the cause in words. */
 const UNHEARD: readonly (readonly [RegExp, string])[] = [
-  [/ECONNREFUSED|ConnectionRefused|Connection refused/i, "connection refused; does a node listen there?"],
+  [/ECONNREFUSED|ConnectionRefused|Connection refused/i, "connection refused; is a node listening there?"],
   [/ENOTFOUND|EAI_AGAIN|dns error/i, "the host name does not resolve"],
   // Without `connect` it was a connection that stood, and carried the call.
   [/connect (EHOSTUNREACH|ENETUNREACH)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
   [
     /HPE_INVALID_CONSTANT|Malformed_HTTP_Response|invalid HTTP version/i,
-    "what listens there speaks no HTTP; use the port of http.addr, 3030",
+    "the server does not speak HTTP; use the HTTP port (http.addr, 3030 by default)",
   ],
   [
     /WRONG_VERSION_NUMBER|InvalidContentType|Does the server speak TLS/,
-    "the node speaks no TLS; write http:// before its address",
+    "the node does not use TLS; prefix its address with http://",
   ],
   [
     /CERT|SELF_SIGNED|UNABLE_TO_VERIFY|UnknownIssuer/,
-    "the node's certificate is not trusted; in Node name its CA with tls.ca, STATEHOUSE_TLS_CA or NODE_EXTRA_CA_CERTS",
+    "the node's certificate is not trusted; in Node, specify its CA with tls.ca, STATEHOUSE_TLS_CA or NODE_EXTRA_CA_CERTS",
   ],
 ];
 
@@ -131,7 +131,7 @@ function unanswered(error: unknown): Verdict {
   }
   const text = told.join(": ");
   const cause = UNHEARD.find(([sign]) => sign.test(text));
-  const remedy = UNEXPLAINED.test(text) ? "; does a node listen there, and does its http.origins name this page?" : "";
+  const remedy = UNEXPLAINED.test(text) ? "; is a node listening there, and does its http.origins allow this page?" : "";
   return cause === undefined ? judge("UNAVAILABLE", text + remedy) : unsent(cause[1]);
 }
 
@@ -180,7 +180,7 @@ export async function unary(
     const answer = decode(text, decimals);
     if (answer instanceof Object && "jsonrpc" in answer) {
       // Nodes take a call to any other path for one of the agent engine.
-      throw new FailedTry(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not know; leave it out`));
+      throw new FailedTry(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
     }
     return answer;
   } catch (error) {
@@ -264,7 +264,7 @@ class Bytes {
 
   async take(count: number): Promise<Uint8Array<ArrayBuffer>> {
     if (count > ANSWER_BYTES_MAX) {
-      throw new FailedTry(judge("INTERNAL", `an answer of ${count} bytes is announced; the limit is ${ANSWER_BYTES_MAX}`));
+      throw new FailedTry(judge("INTERNAL", `the response declares ${count} bytes; the limit is ${ANSWER_BYTES_MAX}`));
     }
     const taken = new Uint8Array(count);
     let filled = 0;
@@ -289,7 +289,7 @@ function ofResponse({ status, type, headers }: Response, text: string): Verdict 
   if (type === "opaqueredirect" || (status >= 300 && status < 400)) {
     // Followed, the call could lose its body, and its token would go where nobody sent it. Browsers do not say where that is.
     const target = headers.get("location") ?? "another address";
-    return judge("FAILED_PRECONDITION", `what listens there redirects to ${target}; name the address of a node`);
+    return judge("FAILED_PRECONDITION", `the server redirects to ${target}; use the address of a node`);
   }
   let error: ConnectError = {};
   try {
@@ -300,7 +300,7 @@ function ofResponse({ status, type, headers }: Response, text: string): Verdict 
   if (typeof error?.code === "string") {
     return ofError(error);
   }
-  const told = text.length > 0 && text.length < 200 ? text.trim() : "what listens there is no node";
+  const told = text.length > 0 && text.length < 200 ? text.trim() : "the server is not a Statehouse node";
   return judge(STATUSES[status] ?? "UNKNOWN", `HTTP status ${status}: ${told}`);
 }
 

@@ -18,7 +18,7 @@ export function encode(value: unknown, name: string): JsonText {
   try {
     return new JsonText(write(value, name, new Set()));
   } catch (error) {
-    throw error instanceof RangeError ? new UnserializableValue(`${name} nests too deep for JSON`) : error;
+    throw error instanceof RangeError ? new UnserializableValue(`${name} is nested too deeply for JSON`) : error;
   }
 }
 
@@ -33,7 +33,7 @@ function write(value: unknown, place: string, above: Set<object>): string {
       return String(value);
     case "number":
       if (!Number.isFinite(value)) {
-        throw new UnserializableValue(`${place} is ${value}, which JSON does not have; use null or a string`);
+        throw new UnserializableValue(`${place} is ${value}, which JSON cannot represent; use null or a string`);
       }
       // With all its digits it would be read as a bigint, which only a bigint should be.
       return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value);
@@ -41,7 +41,7 @@ function write(value: unknown, place: string, above: Set<object>): string {
       return value === null ? "null" : writeObject(value, place, above);
     default:
       throw new UnserializableValue(
-        `${place} is ${value === undefined ? "undefined" : `a ${typeof value}`}, which JSON does not have`,
+        `${place} is ${value === undefined ? "undefined" : `a ${typeof value}`}, which JSON cannot represent`,
       );
   }
 }
@@ -64,7 +64,7 @@ function writeParts(value: object, place: string, above: Set<object>): string {
     return `[${Array.from(value, (item, index) => write(item, `${place}[${index}]`, above)).join(",")}]`;
   }
   if (value instanceof Date && Number.isNaN(value.getTime())) {
-    throw new UnserializableValue(`${place} is an invalid Date, which JSON does not have`);
+    throw new UnserializableValue(`${place} is an invalid Date, which JSON cannot represent`);
   }
   // The bytes that Node reads from a file have a toJSON too, which makes a list of numbers that no client reads as bytes.
   if (!(value instanceof Uint8Array) && "toJSON" in value && typeof value.toJSON === "function") {
@@ -72,7 +72,9 @@ function writeParts(value: object, place: string, above: Set<object>): string {
   }
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   if (kind !== "Object") {
-    throw new UnserializableValue(`${place} is a ${kind}, which JSON does not have; ${REMEDIES[kind] ?? "convert it first"}`);
+    throw new UnserializableValue(
+      `${place} is a ${kind}, which JSON cannot represent; ${REMEDIES[kind] ?? "convert it first"}`,
+    );
   }
   const members = Object.entries(value)
     // As everywhere in JavaScript, a member that is undefined is not there.

@@ -63,14 +63,14 @@ const LOOPBACK = /^(localhost|.*\.localhost|127(\.\d{1,3}){3}|\[::1\])$/;
 export function readOptions(given: StatehouseOptions): Options {
   if (typeof given !== "object" || typeof (given.addresses ?? "") !== "string") {
     // Programs without types would be sent to the default address.
-    throw new TypeError("name the nodes as text, with commas between them: { addresses: 'localhost:3030' }");
+    throw new TypeError("list the nodes in a comma-separated string: { addresses: 'localhost:3030' }");
   }
   const addresses = (given.addresses ?? (variable("STATEHOUSE_HTTP_URL") || ADDRESS_DEFAULT))
     .split(",")
     .filter((one) => one.trim() !== "")
     .map(address);
   if (addresses.length === 0) {
-    throw new TypeError("no address is given; name the nodes of the cluster, such as localhost:3030");
+    throw new TypeError("no address was given; list the nodes of the cluster, such as localhost:3030");
   }
   return {
     namespace: filled("namespace", given.namespace ?? (variable("STATEHOUSE_NAMESPACE") || "default")),
@@ -91,7 +91,7 @@ function timeout(text: string): number {
   }
   const millis = durationMs("STATEHOUSE_TIMEOUT", text);
   if (!(millis > 0)) {
-    throw new TypeError(`STATEHOUSE_TIMEOUT is '${text}'; it must be seconds such as 2.5, or a time such as 500ms`);
+    throw new TypeError(`STATEHOUSE_TIMEOUT is '${text}'; it must be seconds such as 2.5, or a duration such as 500ms`);
   }
   return millis;
 }
@@ -192,12 +192,12 @@ export const isExposed = (url: URL): boolean => url.protocol === "http:" && !LOO
 
 function requireSafe(token: string, addresses: readonly URL[]): void {
   if (/[^!-~]/.test(token)) {
-    throw new TypeError("the token has a character that no token has; copy it again");
+    throw new TypeError("the token contains an invalid character; copy it again");
   }
   const exposed = addresses.find(isExposed);
   if (token !== "" && exposed !== undefined) {
     throw new TypeError(
-      `the token would go to ${exposed.host} in clear text, where others can read it; use https://${exposed.host}`,
+      `the token would be sent to ${exposed.host} in clear text, where others can read it; use https://${exposed.host}`,
     );
   }
 }

@@ -20,7 +20,7 @@ const nowhere = <R>(request: R): R => request;
 
 /** For requests that work on main only: a node would read or change main instead of the timeline. */
 const onMainAlone = (): never => {
-  throw new Unsupported("this call works on the timeline main alone; nothing was sent", "UNSUPPORTED");
+  throw new Unsupported("this call supports only the main timeline; nothing was sent", "UNSUPPORTED");
 };
 
 const PLACES: { readonly [M in keyof Calls]: (request: Request<M>, timeline: number) => Request<M> } = {

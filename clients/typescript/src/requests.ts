@@ -81,7 +81,7 @@ export function listing({ order = "firstKey", limit, where = [] }: Listing): Ask
 function known<T>(words: Readonly<Record<string, T>>, word: string, what: string): T {
   const found = words[word];
   if (found === undefined) {
-    throw new TypeError(`'${word}' is no ${what}; use ${Object.keys(words).join(", ")}`);
+    throw new TypeError(`'${word}' is not a valid ${what}; use ${Object.keys(words).join(", ")}`);
   }
   return found;
 }

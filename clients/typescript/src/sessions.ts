@@ -310,7 +310,7 @@ export function exact(amount: Money | undefined): JsonText | undefined {
     return undefined;
   }
   if (!/^-?\d+(\.\d+)?(e[-+]?\d+)?$/i.test(String(amount))) {
-    throw new TypeError(`'${amount}' is no amount; write one like 0.25`);
+    throw new TypeError(`'${amount}' is not an amount; use a decimal such as 0.25`);
   }
   return new JsonText(String(amount));
 }

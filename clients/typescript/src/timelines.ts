@@ -99,10 +99,10 @@ export class Timelines {
       return await this.get(name, o);
     } catch (cause) {
       // The error of a read would say that nothing was applied.
-      const made = `timeline ${name} was made, and`;
+      const made = `timeline ${name} was created, but`;
       throw cause instanceof NotFound
-        ? new StatehouseError(`${made} is deleted by now`, { cause })
-        : new OutcomeUnknown(`${made} not read; the same call with the id '${id}' reads it`, id, { cause });
+        ? new StatehouseError(`${made} has since been deleted`, { cause })
+        : new OutcomeUnknown(`${made} reading it back failed; the same call with the id '${id}' reads it`, id, { cause });
     }
   }
 

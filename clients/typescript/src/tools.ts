@@ -196,7 +196,7 @@ export class Tools {
       // If recording fails, the claim expires and the call becomes ambiguous. The tool's own error matters more to the caller.
       await this.calls.execute("tools.finish", { ...claim, ...outcome, error: String(error) }).catch(() => undefined);
       if (error instanceof EffectUnknown) {
-        const message = `the outcome is unknown: ${error.message}; find out and reconcile('${claim.key}', …)`;
+        const message = `the outcome is unknown: ${error.message}; check whether the tool ran, then call reconcile('${claim.key}', …)`;
         throw new AmbiguousEffect(message, claim.key, { cause: error });
       }
       throw error;
@@ -226,7 +226,7 @@ export class Tools {
       }
       // It happened, and must not happen again for the sake of its result.
       await this.succeeded(claim, undefined, NOT_STORED + (error as Error).message);
-      const message = `the effect happened, and its result is kept as null: ${(error as Error).message}`;
+      const message = `the tool ran, and its result is stored as null: ${(error as Error).message}`;
       throw isTooLarge ? new LimitExceeded(message, error.code, error.details) : new UnserializableValue(message);
     }
     return decode(kept.text);
@@ -241,7 +241,7 @@ export class Tools {
         throw error;
       }
       // By itself it would say that nothing happened.
-      const told = `the effect happened, but recording it failed: ${(error as Error).message}`;
+      const told = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
       throw new AmbiguousEffect(`${told}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
     }
   }
@@ -323,14 +323,17 @@ function result(name: string, claim: Claim): unknown {
   switch (claim.status) {
     case "succeeded":
       if (claim.output === null && claim.error?.startsWith(NOT_STORED)) {
-        throw new UnserializableValue(`the effect happened; ${claim.error}; supply one with reconcile('${key}', { output })`);
+        throw new UnserializableValue(`the tool ran; ${claim.error}; supply one with reconcile('${key}', { output })`);
       }
       return claim.output;
     case "failed":
       throw new EffectFailed(claim.error ?? "", key);
     case "ambiguous":
-      throw new AmbiguousEffect(`the outcome of ${name} is unknown; find out and reconcile('${key}', …)`, key);
+      throw new AmbiguousEffect(
+        `the outcome of ${name} is unknown; check whether the tool ran, then call reconcile('${key}', …)`,
+        key,
+      );
     default:
-      throw new EffectUnderWay(`${claim.holder} is still doing ${name}`, key);
+      throw new EffectUnderWay(`${claim.holder} is still running ${name}`, key);
   }
 }

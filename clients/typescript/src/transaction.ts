@@ -198,7 +198,7 @@ const fullName = ({ namespace, agent, key }: Omit<Read, "version">): string => J
 function stagedEntry<T>(key: string, operation: Operation): Entry<T> {
   const text = operation.json;
   if (!(text instanceof JsonText) && operation.delete === undefined && operation.deletePrefix === undefined) {
-    throw new StatehouseError(`the value of '${key}' is made by the commit, and known when that is answered`);
+    throw new StatehouseError(`the value of '${key}' is computed by the commit, and is unknown until the commit completes`);
   }
   const value = text instanceof JsonText ? (decode(text.text) as T) : undefined;
   return { key, value, exists: value !== undefined, version: 0, commitTs: 0, time: new Date(0), readTs: 0 };

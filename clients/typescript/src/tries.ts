@@ -90,7 +90,7 @@ export class Tries {
   next(now: number): Step {
     const left = this.leftMs(now);
     if (this.end === undefined && left <= 0) {
-      this.end = this.givenUp(`no answer within ${this.call.timeoutMs / 1000} s`);
+      this.end = this.givenUp(`no response within ${this.call.timeoutMs / 1000} s`);
     }
     const isLost = this.rounds > 0 && !this.nodes.hasReachedOne && now - this.start >= this.retry.connectTimeoutMs;
     if (this.end === undefined && isLost) {
@@ -135,7 +135,7 @@ export class Tries {
       this.end = refusal(verdict);
     } else if (verdict.kind === "refused") {
       // This try was refused, and an earlier one may have been applied all the same.
-      this.end = this.givenUp("refused on a later try", refusal(verdict));
+      this.end = this.givenUp("refused on a retry", refusal(verdict));
     } else {
       this.isInDoubt ||= verdict.kind === "doubt" && this.call.id !== "";
       this.goOn(address, retryAfterMs(verdict));
@@ -175,8 +175,8 @@ export class Tries {
   /** What a call that ends here, for this reason, has to say. */
   givenUp(why: string, cause?: unknown): StatehouseError {
     const options = cause === undefined ? undefined : { cause };
-    const last = this.last === "" ? "" : `, the last at ${this.last}`;
-    const told = `${this.call.name}: ${why} (${this.tries} ${this.tries === 1 ? "try" : "tries"}${last})`;
+    const last = this.last === "" ? "" : `, last attempt at ${this.last}`;
+    const told = `${this.call.name}: ${why} (${this.tries} ${this.tries === 1 ? "attempt" : "attempts"}${last})`;
     if (!this.isInDoubt) {
       return new Unavailable(told, options);
     }

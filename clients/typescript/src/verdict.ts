@@ -60,7 +60,7 @@ const BEFORE_THE_HANDLER: Readonly<Record<string, string>> = {
 /** By the limit that was passed, or else by the code. */
 const REMEDIES: Readonly<Record<string, string>> = {
   readSetMax: "read fewer keys in one transaction; a scan reads all that it finds",
-  LIMIT_EXCEEDED: "divide it among several keys or commits",
+  LIMIT_EXCEEDED: "split it across several keys or commits",
   UNAUTHENTICATED: "pass the option token, or set STATEHOUSE_TOKEN",
   UNSUPPORTED: "the node is older than this client; upgrade the cluster",
 };
@@ -99,7 +99,7 @@ export function judge(status: string, text: string, error?: Partial<WireError>):
   }
   return status === "DEADLINE_EXCEEDED"
     ? {
-        ...verdict("doubt", status, "silent; give the call more time with timeoutMs, or each node with retry.tryTimeoutMs"),
+        ...verdict("doubt", status, "no response; raise the call's timeoutMs, or the attempt timeout with retry.tryTimeoutMs"),
         isSilence: true,
       }
     : verdict("doubt", status, text === "" ? status : text);

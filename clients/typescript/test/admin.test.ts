@@ -23,7 +23,7 @@ test("a token grants what it says until it is revoked", async () => {
   await db.put("ada", "plan", 1);
   assert.deepEqual((await db.ownToken())?.grants, [`writer:${name}`, "reader:*"]);
   await assert.rejects(new Admin({ ...options, token }).createToken("bob", ["admin:*"]), PermissionDenied);
-  await assert.rejects(root.createToken("bob", ["king:*"]), /'king:\*' is no ROLE:NAMESPACE; roles are reader/);
+  await assert.rejects(root.createToken("bob", ["king:*"]), /'king:\*' is not ROLE:NAMESPACE; roles are reader/);
 
   const made = (await root.tokens()).find((one) => one.name === name);
   assert.deepEqual(made?.grants, [`writer:${name}`, "reader:*"]);

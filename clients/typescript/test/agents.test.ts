@@ -166,7 +166,7 @@ test("a result that cannot be kept does not repeat the effect, and is in the err
     await assert.rejects(
       tools.once<unknown>("make", input, () => result),
       (error) => {
-        assert(error instanceof kind && /^the effect happened, and its result is kept as null: /.test(error.message));
+        assert(error instanceof kind && /^the tool ran, and its result is stored as null: /.test(error.message));
         return error.output === result;
       },
     );

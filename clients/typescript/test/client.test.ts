@@ -172,7 +172,7 @@ test("a transaction sees one moment and its own writes", async () => {
   tx.delete("ada", "a");
   assert(!(await tx.get("ada", "a")).exists);
   tx.add(add("ada", "sum", 1));
-  await assert.rejects(tx.get("ada", "sum"), /known when that is answered/);
+  await assert.rejects(tx.get("ada", "sum"), /unknown until the commit completes/);
   tx.add(removeAll("ada", "c"));
   assert(!(await tx.get("ada", "c")).exists);
 });
@@ -285,7 +285,7 @@ test("a listing has an order, a limit and conditions", async () => {
   ];
   assert.deepEqual(await keys({ where }), ["k1", "k3"]);
   assert.deepEqual(await keys({ limit: 0 }), []);
-  await assert.rejects(keys({ where: [["number", "~" as never, 1]] }), /'~' is no comparison; use ==/);
+  await assert.rejects(keys({ where: [["number", "~" as never, 1]] }), /'~' is not a comparison; use ==/);
   await assert.rejects(keys({ order: "last_key" as never }), /'last_key' is no order; use firstKey, lastKey, newest/);
 });
 

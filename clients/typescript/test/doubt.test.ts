@@ -55,12 +55,18 @@ test("an id is resolved, although only the first of two tries came through", asy
 test("a timeline that was made and not read is not called refused", async () => {
   const [db, other] = await clients("carried", 403);
   const failed = await db.timelines.create("try").catch((error: unknown) => error);
-  assert(failed instanceof OutcomeUnknown && /^timeline try was made, and not read;/.test(failed.message), String(failed));
+  assert(
+    failed instanceof OutcomeUnknown && /^timeline try was created, but reading it back failed;/.test(failed.message),
+    String(failed),
+  );
   const { id } = failed;
   assert.deepEqual(await db.timelines.create("try", { id }), await other.timelines.get("try"));
   await other.timelines.delete("try");
   await assert.rejects(db.timelines.create("try", { id }), (error) => {
-    return !(error instanceof Refused) && /^StatehouseError: timeline try was made, and is deleted by now$/.test(String(error));
+    return (
+      !(error instanceof Refused) &&
+      /^StatehouseError: timeline try was created, but has since been deleted$/.test(String(error))
+    );
   });
 });
 

@@ -48,8 +48,8 @@ test("a failure is understood as every platform tells it", async () => {
     [broken(new Error("read EHOSTUNREACH"), "EHOSTUNREACH"), /read EHOSTUNREACH/, OutcomeUnknown],
     [new TypeError("client error (Connect): tcp connect error: Connection refused (os error 111)"), /refused;/, Unavailable],
     [Object.assign(new Error("Unable to connect."), { code: "ConnectionRefused" }), /refused;/, Unavailable],
-    [Object.assign(new Error(), { code: "Malformed_HTTP_Response" }), /speaks no HTTP/, Unavailable],
-    [new Error("EPROTO: The TLS handshake failed. Does the server speak TLS on this port?"), /speaks no TLS/, Unavailable],
+    [Object.assign(new Error(), { code: "Malformed_HTTP_Response" }), /does not speak HTTP/, Unavailable],
+    [new Error("EPROTO: The TLS handshake failed. Does the server speak TLS on this port?"), /does not use TLS/, Unavailable],
     // A browser does not say why, so the write may have been applied.
     [new TypeError("Failed to fetch"), /http\.origins/, OutcomeUnknown],
   ];
@@ -59,11 +59,11 @@ test("a failure is understood as every platform tells it", async () => {
   }
 });
 
-test("what speaks no HTTP is told", async () => {
+test("what does not speak HTTP is told", async () => {
   const retry = { ...quick, tryTimeoutMs: 60_000 };
   const db = new Statehouse({ addresses: await listener("\0\0\x12\x04\0\0\0\0\0"), timeoutMs: 60_000, retry });
   await assert.rejects(db.put("ada", "plan", 1), (error) => {
-    return error instanceof Unavailable && /speaks no HTTP; use the port of http.addr/.test(error.message);
+    return error instanceof Unavailable && /does not speak HTTP; use the port of http.addr/.test(error.message);
   });
 });
 
@@ -71,7 +71,7 @@ test("what a proxy answers in the place of a node is a refusal", async () => {
   const location = `http://${await address()}/`;
   const answers = [
     [307, `redirects to ${location};`],
-    [413, "divide it among several keys"],
+    [413, "split it across several keys"],
   ] as const;
   for (const [status, told] of answers) {
     const db = new Statehouse({ addresses: await server((_, response) => response.writeHead(status, { location }).end()) });
@@ -81,7 +81,7 @@ test("what a proxy answers in the place of a node is a refusal", async () => {
 
 test("an address with a path that nodes do not know is no answer", async () => {
   const db = new Statehouse({ addresses: `http://${await address()}/state` });
-  const told = /has a path that nodes do not know; leave it out/;
+  const told = /has a path that nodes do not serve; omit it/;
   for (const call of [() => db.get("ada", "plan"), () => db.put("ada", "plan", 1)]) {
     await assert.rejects(call, (error) => error instanceof Refused && told.test(error.message));
   }
@@ -166,14 +166,14 @@ test("a token is asked for, and grants what it says", async () => {
 
 test("options that cannot work are refused at once", () => {
   const wrong: [StatehouseOptions, RegExp][] = [
-    [{ addresses: " , " }, /no address is given/],
+    [{ addresses: " , " }, /no address was given/],
     [{ addresses: "a b" }, /address 'a b' is neither host:port nor a URL/],
     [{ addresses: "ftp://a" }, /neither host:port/],
     [{ addresses: "state.example.com", token: "t" }, /in clear text, where others can read it; use https/],
-    [{ token: "t\u00e4" }, /has a character that no token has/],
+    [{ token: "t\u00e4" }, /contains an invalid character/],
     [{ namespace: "" }, /namespace is empty/],
-    ["localhost:3030" as StatehouseOptions, /as text, with commas between them: { addresses:/],
-    [{ addresses: ["localhost:3030"] as unknown as string }, /as text, with commas between them/],
+    ["localhost:3030" as StatehouseOptions, /in a comma-separated string: { addresses:/],
+    [{ addresses: ["localhost:3030"] as unknown as string }, /in a comma-separated string/],
     [{ timeoutMs: 0 }, /timeoutMs is 0; it must be positive/],
     [{ retry: { tryTimeoutMs: 0 } }, /retry.tryTimeoutMs is 0; it must be positive/],
   ];

@@ -40,7 +40,7 @@ test("bytes are values in the form of all clients", () => {
   assert.deepEqual(dataBytes(dataUrl(bytes)), bytes);
   assert.throws(() => dataUrl(bytes, "png"), /write one such as image\/png/);
   for (const other of ["AP8Q", "data:text/plain,hello", { a: 1 }, undefined]) {
-    assert.throws(() => dataBytes(other), /does not stand for bytes/);
+    assert.throws(() => dataBytes(other), /does not represent bytes/);
   }
 });
 
@@ -62,13 +62,13 @@ for (const [value, told] of [
   [[Number.POSITIVE_INFINITY], "value[0] is Infinity"],
   [[undefined], "value[0] is undefined"],
   [undefined, "value is undefined"],
-  [Promise.resolve(1), "value is a Promise, which JSON does not have; await it first"],
+  [Promise.resolve(1), "value is a Promise, which JSON cannot represent; await it first"],
   [{ a: new Map() }, "value.a is a Map"],
-  [new Uint8Array(1), "value is a Uint8Array, which JSON does not have; convert it with dataUrl"],
-  [{ photo: Buffer.of(1) }, "value.photo is a Uint8Array, which JSON does not have; convert it with dataUrl"],
+  [new Uint8Array(1), "value is a Uint8Array, which JSON cannot represent; convert it with dataUrl"],
+  [{ photo: Buffer.of(1) }, "value.photo is a Uint8Array, which JSON cannot represent; convert it with dataUrl"],
   [[new Date("never")], "value[0] is an invalid Date"],
   [itself, "value[0] contains itself"],
-  [deep, "value nests too deep"],
+  [deep, "value is nested too deeply"],
 ] as const) {
   test(`what JSON cannot hold is named by its place: ${told}`, () => {
     assert.throws(

@@ -197,7 +197,7 @@ def test_a_thread_is_copied_only_to_a_new_one(saver: StatehouseSaver) -> None:
     saver.copy_thread("t1", "t2")
     assert said(talker(saver, 4).invoke({"note": 1}, thread("t2"))) == ["1", "2", "3", "4"]
     assert said(talker(saver, 0).get_state(thread("t1")).values) == ["1", "2"]
-    with pytest.raises(StatehouseError, match="'t2' exists already; delete it first"):
+    with pytest.raises(StatehouseError, match="'t2' already exists; delete it first"):
         saver.copy_thread("t1", "t2")
 
 

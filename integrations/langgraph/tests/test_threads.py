@@ -196,7 +196,7 @@ def test_an_unreachable_cluster_is_one_error() -> None:
 def test_a_deadline_and_a_wrong_token_are_one_error_each(guarded: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent:
         with StatehouseSaver(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.5) as saver:
-            with pytest.raises(Unavailable, match=r"no answer within 0\.5 s"):
+            with pytest.raises(Unavailable, match=r"no response within 0\.5 s"):
                 talker(saver, 1).invoke({"count": 0}, thread("t1"))
     with StatehouseSaver(guarded, token="sh1.root.wrong") as saver:
         with pytest.raises(Unauthenticated, match="pass token="):

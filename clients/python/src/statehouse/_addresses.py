@@ -11,10 +11,10 @@ _ADDRESS = re.compile(r"^(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<host>[^\s:/\[\]]+))(?
 def parse(text: str) -> tuple[str, ...]:
     """Reads a list of addresses into the form that gRPC takes, each once."""
     if not isinstance(text, str):
-        raise TypeError(f"addresses is {text!r}; it must be text, with commas between the nodes")
+        raise TypeError(f"addresses is {text!r}; it must be a comma-separated string")
     found = dict.fromkeys(_one(part.strip()) for part in text.split(",") if part.strip())
     if not found:
-        raise ValueError("no address is given; name the nodes of the cluster, such as localhost:50051")
+        raise ValueError("no address was given; list the nodes of the cluster, such as localhost:50051")
     return tuple(found)
 
 

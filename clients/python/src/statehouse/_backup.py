@@ -31,20 +31,18 @@ class Arriving:
 
     def __enter__(self) -> "Arriving":
         if self._target.exists() and (not self._target.is_dir() or any(self._target.iterdir())):
-            raise StatehouseError(
-                f"{self._target} exists and is no empty directory; a backup is written into a new one"
-            )
+            raise StatehouseError(f"{self._target} exists and is not an empty directory; use a new directory")
         if os.path.ismount(self._target):
             # What lies beside it is on another disk, and could not be moved into its place at the end.
             raise StatehouseError(
-                f"{self._target} is where a disk is mounted; write the backup into a new directory there, "
+                f"{self._target} is a mount point; write the backup into a new subdirectory, "
                 f"such as {self._target / 'backup'}"
             )
         self._target.parent.mkdir(parents=True, exist_ok=True)
         try:
             self._staging.mkdir(mode=0o700)
         except FileExistsError:
-            told = f"{self._staging} is in the way: another backup is being written there, or one was interrupted; delete it"
+            told = f"{self._staging} already exists: another backup is being written there, or one was interrupted; delete it"
             raise StatehouseError(told) from None
         return self
 
@@ -60,7 +58,7 @@ class Arriving:
 
     def _begin_file(self, name: str) -> None:
         if not _PLAIN_NAME.fullmatch(name) or name in (_SUMS, _ABOUT) or name in self._sums:
-            raise StatehouseError(f"the node sends a file named {name!r}, which is a duplicate or not an allowed name")
+            raise StatehouseError(f"the node sent a file named {name!r}, which is a duplicate or not an allowed name")
         self._file = _create(self._staging / name)
         self._name = name
         self._hash = hashlib.sha256()
@@ -76,9 +74,9 @@ class Arriving:
         """Compares what arrived with what was sent, and gives it its name."""
         self._end_file()
         if manifest.format != _FORMAT:
-            raise StatehouseError(f"the backup is of format {manifest.format}; this client knows {_FORMAT}")
+            raise StatehouseError(f"the backup has format {manifest.format}; this client supports {_FORMAT}")
         if {file.name: file.sha256.hex() for file in manifest.files} != self._sums or not self._sums:
-            raise StatehouseError("the files did not arrive as the node sent them; take the backup again")
+            raise StatehouseError("the received files do not match the node's manifest; take the backup again")
         about = {
             "format": _FORMAT,
             "cluster": manifest.cluster_id,

@@ -92,5 +92,5 @@ def _content(file: File | None) -> bytes | None:
     # PEM is ASCII; without the rest, what editors add is gone: a mark, the zeros of UTF-16.
     content = re.sub(rb"[^\t\n\r -~]", b"", Path(file).read_bytes())
     if b"-----BEGIN " not in content:
-        raise ValueError(f"{os.fspath(file)} is no PEM file")
+        raise ValueError(f"{os.fspath(file)} is not a PEM file")
     return content

@@ -31,9 +31,9 @@ def encode(value: Any, name: str = "value") -> bytes:
         # UTF-8 has no lone surrogates; the error handler writes them as the escapes that JSON uses.
         return (_MARKED.sub(r"\1", text) if decimals else text).encode(errors="backslashreplace")
     except RecursionError:
-        raise UnserializableValue(f"{name} nests too deep for JSON") from None
+        raise UnserializableValue(f"{name} is nested too deeply for JSON") from None
     except (TypeError, ValueError) as error:
-        raise UnserializableValue(_culprit(value, name, set()) or f"{name} is no JSON: {error}") from None
+        raise UnserializableValue(_culprit(value, name, set()) or f"{name} is not valid JSON: {error}") from None
 
 
 def decode(text: bytes | str) -> Any:
@@ -51,16 +51,16 @@ def _culprit(value: Any, path: str, above: set[int]) -> str:
     if value is None or isinstance(value, (bool, int, str)):
         return ""
     if isinstance(value, (float, Decimal)):
-        return "" if math.isfinite(value) else f"{path} is {value}, which JSON does not have; use None or a string"
+        return "" if math.isfinite(value) else f"{path} is {value}, which JSON cannot represent; use None or a string"
     if not isinstance(value, (dict, list, tuple)):
-        return f"{path} is a {type(value).__name__}, which JSON does not have; convert it first, such as with {_way(value)}"
+        return f"{path} is a {type(value).__name__}, which JSON cannot represent; convert it, for example with {_way(value)}"
     if id(value) in above:
         return f"{path} contains itself"
     above = above | {id(value)}
     if isinstance(value, dict):
         for key, part in value.items():
             if not (key is None or isinstance(key, (str, int, float))):
-                return f"{path} has a {type(key).__name__} as a key; JSON has only strings"
+                return f"{path} has a {type(key).__name__} as a key; JSON keys must be strings"
             if found := _culprit(part, f"{path}[{key!r}]", above):
                 return found
         return ""

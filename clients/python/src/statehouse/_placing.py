@@ -35,7 +35,7 @@ def place(request: Any, number: int) -> None:
     """Makes a request one about the timeline of a number."""
     name = request.DESCRIPTOR.name
     if name not in _OF_ANY_TIMELINE and not _put(request, number) and name not in _WITH_KEYS:
-        raise Unsupported("this call works on the timeline main alone; nothing was sent", "UNSUPPORTED")
+        raise Unsupported("this call supports only the main timeline; nothing was sent", "UNSUPPORTED")
 
 
 def _put(message: Any, number: int) -> bool:

@@ -58,7 +58,7 @@ def point(at: Moment) -> Fields:
     if isinstance(at, datetime):
         return {"wall_time_ms": millis(at)}
     if not isinstance(at, int):
-        raise TypeError(f"the moment is {at!r}; it must be a commit_ts, which is an int, or a datetime")
+        raise TypeError(f"the point in time is {at!r}; it must be a commit_ts (an int) or a datetime")
     return {"commit_ts": at}
 
 
@@ -74,7 +74,7 @@ def text(time: datetime | None) -> str | None:
 
 def _with_zone(time: datetime) -> datetime:
     if time.tzinfo is None:
-        raise ValueError(f"{time!r} has no time zone; say which, such as with .astimezone()")
+        raise ValueError(f"{time!r} has no time zone; add one, for example with .astimezone()")
     return time
 
 
@@ -93,7 +93,7 @@ def listing(order: Order, limit: int | None, where: Where, after: str | None = N
     conditions = []
     for field, sign, value in where:
         if sign not in _COMPARISONS:
-            raise ValueError(f"{sign!r} is no comparison; use {', '.join(_COMPARISONS)}")
+            raise ValueError(f"{sign!r} is not a comparison; use {', '.join(_COMPARISONS)}")
         comparison = f"COMPARISON_{_COMPARISONS[sign]}"
         conditions.append({"field": field, "comparison": comparison, "json": _json.encode(value, field)})
     if after and not limit:
@@ -141,7 +141,7 @@ def operation(namespace: str, one: Operation) -> Fields:
     """An operation with its value as JSON: what becomes of the caller's value later does not matter."""
     if not isinstance(one, _OPERATIONS):
         known = ", ".join(kind.__name__ for kind in _OPERATIONS)
-        raise TypeError(f"{one!r} is no operation; use one of {known}")
+        raise TypeError(f"{one!r} is not an operation; use one of {known}")
     key = one.prefix if isinstance(one, DeletePrefix) else one.key
     fields: Fields = {"namespace": one.namespace or namespace, "agent_id": one.agent, "key": key}
     name = f"the value of {key!r}"
@@ -180,7 +180,7 @@ def ttl(seconds: float) -> int:
 
 def _condition(namespace: str, one: Condition) -> Fields:
     if not isinstance(one, VersionIs | Exists | Unchanged):
-        raise TypeError(f"{one!r} is no condition; use VersionIs, Exists or Unchanged")
+        raise TypeError(f"{one!r} is not a condition; use VersionIs, Exists or Unchanged")
     fields: Fields = {"namespace": one.namespace or namespace, "agent_id": one.agent, "key": one.key}
     match one:
         case VersionIs():
@@ -199,9 +199,7 @@ def grant(text: str) -> Fields:
     """A role in a namespace, as ROLE:NAMESPACE."""
     role, _, namespace = text.partition(":")
     if role not in _ROLES or not namespace:
-        raise ValueError(
-            f"{text!r} is no ROLE:NAMESPACE; roles are {', '.join(_ROLES)}, and the namespace * is all of them"
-        )
+        raise ValueError(f"{text!r} is not ROLE:NAMESPACE; roles are {', '.join(_ROLES)}, and * means all namespaces")
     return {"role": f"ACCESS_ROLE_{role.upper()}", "namespace": namespace}
 
 

@@ -104,7 +104,7 @@ class Tries:
         """What to do at this moment."""
         passed, left = now - self._start, self.left(now)
         if self._end is None and left <= 0:
-            self._end = self.given_up(f"no answer within {self._call.timeout:g} s")
+            self._end = self.given_up(f"no response within {self._call.timeout:g} s")
         if (
             self._end is None
             and self._rounds > 0
@@ -139,7 +139,7 @@ class Tries:
             self._end = verdict.refusal()
         elif verdict.kind is Kind.REFUSED:
             # This try was refused, and an earlier one may have been applied all the same.
-            self._end = self.given_up("refused on a later try")
+            self._end = self.given_up("refused on a retry")
             self._end.__cause__ = verdict.refusal()
         else:
             self.is_in_doubt |= verdict.kind is Kind.DOUBT and bool(self._call.id)
@@ -164,8 +164,8 @@ class Tries:
 
     def given_up(self, why: str) -> StatehouseError:
         """What a call that ends here, for this reason, has to say."""
-        last = f", the last at {self._last}" if self._last else ""
-        told = f"{self._call.name}: {why} ({self._tries} {'try' if self._tries == 1 else 'tries'}{last})"
+        last = f", last attempt at {self._last}" if self._last else ""
+        told = f"{self._call.name}: {why} ({self._tries} {'attempt' if self._tries == 1 else 'attempts'}{last})"
         if not self.is_in_doubt:
             return Unavailable(told)
         id = self._call.id

@@ -98,7 +98,7 @@ _BEFORE_THE_HANDLER = {
 _UNCONNECTED = ("failed to connect to all addresses", "errors resolving", "DNS resolution failed")
 
 _REMEDIES = {
-    "LIMIT_EXCEEDED": "divide it among several keys or commits",
+    "LIMIT_EXCEEDED": "split it across several keys or commits",
     "UNAUTHENTICATED": "pass token=… or set STATEHOUSE_TOKEN",
     "UNSUPPORTED": "the node is older than this client; upgrade the cluster",
 }
@@ -108,16 +108,16 @@ _MUTE = "before receiving SETTINGS"
 
 # What gRPC says about a connection, in words that name the cause.
 _CAUSES = {
-    "Connection refused": "connection refused; does a node listen there?",
+    "Connection refused": "connection refused; is a node listening there?",
     "Domain name not found": "the host name does not resolve",
     "resol": "the host name does not resolve",
-    "CERTIFICATE_VERIFY_FAILED": "the node's certificate is not signed by a trusted authority; name its CA with tls='ca.pem'",
+    "CERTIFICATE_VERIFY_FAILED": "the node's certificate is not signed by a trusted CA; specify the CA with tls='ca.pem'",
     "Hostname Verification Check failed": "the node's certificate is for another host name",
-    "Unwrap failed": "the node asks for a certificate of this client; name it and its key with tls=Tls(…)",
-    "WRONG_VERSION_NUMBER": "the node speaks no TLS; connect without tls=",
-    _MUTE: "what listens there says nothing; is it the port of the API (addr), and the node not overloaded?",
-    "http1.x": "what listens there speaks HTTP, not gRPC; use the port of the API (addr)",
-    "Socket closed": "the node closed the connection; if it speaks TLS, connect with tls=True or tls='ca.pem'",
+    "Unwrap failed": "the node requires a client certificate; specify it and its key with tls=Tls(…)",
+    "WRONG_VERSION_NUMBER": "the node does not use TLS; connect without tls=",
+    _MUTE: "the server does not respond; check that this is the API port (addr) and that the node is not overloaded",
+    "http1.x": "the server speaks HTTP, not gRPC; use the API port (addr)",
+    "Socket closed": "the node closed the connection; if it uses TLS, connect with tls=True or tls='ca.pem'",
 }
 
 
@@ -130,7 +130,7 @@ def judge(status: str, text: str, error: Any | None = None) -> Verdict:
     if code := _BEFORE_THE_HANDLER.get(status):
         return Verdict(Kind.REFUSED, code, _with_remedy(code, text))
     if status == "DEADLINE_EXCEEDED":
-        told = "silent; give the call more time with timeout=, or each node with retry=Retry(try_timeout=…)"
+        told = "no response; raise the call's timeout=, or the attempt timeout with retry=Retry(try_timeout=…)"
         return Verdict(Kind.DOUBT, status, told, is_silence=True)
     return Verdict(Kind.DOUBT, status, _cause(text) if status == "UNAVAILABLE" else f"{status}: {text}")
 

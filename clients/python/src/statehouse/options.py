@@ -32,7 +32,7 @@ class Tls:
 
     def __post_init__(self) -> None:
         if (self.certificate is None) != (self.key is None):
-            raise ValueError("a certificate and its key are given together or not at all")
+            raise ValueError("a client certificate and its key must be given together")
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,7 @@ class Retry:
 
     def __post_init__(self) -> None:
         if not all(time > 0 for time in (self.try_timeout, self.first_wait, self.longest_wait, self.connect_timeout)):
-            raise ValueError("the times of Retry must be positive")
+            raise ValueError("the durations of Retry must be positive")
 
 
 @dataclass(frozen=True)
@@ -75,11 +75,11 @@ class Options:
             raise ValueError(f"timeout is {self.timeout!r}; it must be a positive number of seconds")
         object.__setattr__(self, "timeout", min(self.timeout, WAIT_MAX))
         if strange := next((one for one in self.token or "" if not "!" <= one <= "~"), None):
-            raise ValueError(f"the token has the character {strange!a}, which no token has; copy it again")
+            raise ValueError(f"the token contains the invalid character {strange!a}; copy it again")
         exposed = [address for address in self.addresses if not _addresses.is_loopback(address)]
         if self.token and self.tls is None and exposed:
             raise ValueError(
-                f"the token would go to {exposed[0]} in clear text, where others can read it; use tls=True or tls='ca.pem'"
+                f"the token would be sent to {exposed[0]} in clear text, where others can read it; use tls=True or tls='ca.pem'"
             )
 
     def __repr__(self) -> str:
@@ -150,5 +150,5 @@ def _seconds(text: str, default: float) -> float:
         except _times.Ambiguous as error:
             raise ValueError(f"STATEHOUSE_TIMEOUT: {error}") from None
     if not seconds > 0:
-        raise ValueError(f"STATEHOUSE_TIMEOUT is '{text}'; it must be seconds such as 2.5, or a time such as 500ms")
+        raise ValueError(f"STATEHOUSE_TIMEOUT is '{text}'; it must be seconds such as 2.5, or a duration such as 500ms")
     return seconds

@@ -80,7 +80,7 @@ def copy(codec: Codec, source: str, target: str) -> Flow[None]:
     to = agent(target)
     entries = yield lambda db: db.scan(agent(source))
     heads = [one for one in entries if one.key.startswith("h/")]
-    taken = StatehouseError(f"thread {target!r} exists already; delete it first, or copy to another id")
+    taken = StatehouseError(f"thread {target!r} already exists; delete it first, or copy to another id")
     if (yield keys(to, "h/")):
         raise taken
     # Heads without a checkpoint reserve the item numbers, in case a run starts the target thread during the copy.

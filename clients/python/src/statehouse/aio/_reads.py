@@ -87,7 +87,7 @@ async def pages(
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
         page = await calls.ask(method, request | paging)
         if request.get("list") and not page.list_applied:
-            told = "the node does not know the order and the limit of a listing; upgrade the cluster"
+            told = "the node does not support the order and limit of a listing; upgrade the cluster"
             raise Unsupported(told, "UNSUPPORTED")
         yield page
         token = page.next_page_token

@@ -141,9 +141,9 @@ class AsyncHistory:
         `after`.
         """
         if before is None and versions is None and other is None:
-            raise ValueError("say since which moment (before=), between which versions=, or with which other= agent")
+            raise ValueError("specify what to compare with: before=, versions= or other=")
         if versions is not None and (before, after) != (None, None):
-            raise ValueError("a difference is between two versions or between two moments, not both")
+            raise ValueError("a diff can compare two versions or two points in time, not both")
         home = self._calls.options.namespace
         points: list[Fields] = [{"point": _requests.point(moment)} for moment in (before, after)]
         if versions is not None:
@@ -169,7 +169,7 @@ class AsyncHistory:
         retried automatically unless the caller supplies `id`.
         """
         if (to is None) == (version is None):
-            raise ValueError("say to which moment (to=) or to which version of a key (version=)")
+            raise ValueError("specify a point in time (to=) or a version of a key (version=)")
         options = self._calls.options
         request: Fields = {
             "namespace": options.namespace,
@@ -196,7 +196,7 @@ class AsyncHistory:
         transactions that read its writes.
         """
         if (id is None) == (not version):
-            raise ValueError("name the transaction by its id, or by agent=, key= and version=")
+            raise ValueError("specify the transaction by its id, or by agent=, key= and version=")
         made = {"namespace": self._calls.options.namespace, "agent_id": agent, "key": key, "version": version}
         request: Fields = {"txn_id": id} if id is not None else {"version": made}
         request |= {"downstream": later, "options": _requests.read()}

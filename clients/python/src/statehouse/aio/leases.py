@@ -48,7 +48,9 @@ class AsyncLeases:
         """
         lease = await self.acquire(*resources, ttl=ttl, wait=wait)
         if lease is None:
-            raise Fenced(f"another holds {' or '.join(resources)}; give it more time with wait=", "FENCED")
+            raise Fenced(
+                f"another holder has the lease on {' or '.join(resources)}; increase wait= to wait longer", "FENCED"
+            )
         try:
             async with repeating(ttl / SIGNS, sign(partial(self.renew, lease, ttl))):
                 yield lease

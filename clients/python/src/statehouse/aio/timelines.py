@@ -49,12 +49,13 @@ class AsyncTimelines:
         await self._calls.ask(_wire.CREATE_TIMELINE, request, chosen)
         # The error of a read would say that nothing was applied.
         unread = OutcomeUnknown(
-            f"timeline {name} was made, and not read; the same call with id='{chosen}' reads it", chosen
+            f"timeline {name} was created, but reading it back failed; the same call with id='{chosen}' reads it",
+            chosen,
         )
         try:
             return await self.get(name)
         except NotFound as gone:
-            raise StatehouseError(f"timeline {name} was made, and is deleted by now") from gone
+            raise StatehouseError(f"timeline {name} was created, but has since been deleted") from gone
         except StatehouseError as failure:
             raise unread from failure
         except Interrupted as interruption:

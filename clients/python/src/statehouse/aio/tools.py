@@ -123,7 +123,7 @@ class AsyncTools:
             await self._report(claim | {"outcome": "unknown"}, error, lasts)
             key = claim["key"]
             raise AmbiguousEffect(
-                f"the outcome is unknown: {error}; find out and reconcile('{key}', …)", key
+                f"the outcome is unknown: {error}; check whether the tool ran, then call reconcile('{key}', …)", key
             ) from error
         except OutcomeUnknown as error:
             await self._report(claim | {"outcome": "unknown"}, error, lasts)
@@ -151,7 +151,7 @@ class AsyncTools:
         try:
             await self._recorder(lasts).execute("tools.finish", finished | {"output": await self._kept(text)})
         except StatehouseError as error:
-            told = f"the effect happened, but recording it failed: {error}; reconcile('{claim['key']}', error.output)"
+            told = f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
             raise AmbiguousEffect(told, claim["key"], output) from error
         if "error" in finished:
             raise _not_stored(claim["key"], finished["error"], output)
@@ -185,9 +185,12 @@ class AsyncTools:
             case "failed":
                 raise EffectFailed(str(told["error"]), key)
             case "ambiguous":
-                raise AmbiguousEffect(f"the outcome of {name} is unknown; find out and reconcile('{key}', …)", key)
+                raise AmbiguousEffect(
+                    f"the outcome of {name} is unknown; check whether the tool ran, then call reconcile('{key}', …)",
+                    key,
+                )
             case _:
-                raise EffectUnderWay(f"{told['holder']} is still doing {name}", key)
+                raise EffectUnderWay(f"{told['holder']} is still running {name}", key)
 
     async def get(self, key: str) -> dict[str, Any]:
         """Returns the record of a call, with its complete output."""
@@ -216,7 +219,7 @@ class AsyncTools:
 
 
 def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:
-    return UnserializableValue(f"the effect happened; {error}; supply a JSON result with reconcile('{key}', …)", output)
+    return UnserializableValue(f"the tool ran; {error}; supply a JSON result with reconcile('{key}', …)", output)
 
 
 def _is_reference(output: Any) -> bool:

@@ -94,40 +94,40 @@ def _pass_on(args: Sequence[str] | None) -> NoReturn:
 
 
 def _parser(kind: type[argparse.ArgumentParser] = argparse.ArgumentParser) -> argparse.ArgumentParser:
-    parser = kind("statehousectl", description="Looks into the state of agents.")
+    parser = kind("statehousectl", description="Inspects the state of agents.")
     parser.add_argument("--address", help="HOST:PORT of the nodes, separated by commas (STATEHOUSE_ADDRESS)")
     verbs = parser.add_subparsers(required=True, metavar="COMMAND")
 
-    verbs.add_parser("health", help="whether a node serves").set_defaults(command=commands.health)
-    verbs.add_parser("version", help="the release of a node").set_defaults(command=commands.version)
+    verbs.add_parser("health", help="check whether a node is healthy").set_defaults(command=commands.health)
+    verbs.add_parser("version", help="show the version of a node").set_defaults(command=commands.version)
 
-    get = _of_agent(verbs.add_parser("get", help="the value of a key"), commands.get)
+    get = _of_agent(verbs.add_parser("get", help="show the value of a key"), commands.get)
     get.add_argument("key", metavar="KEY")
-    get.add_argument("--version", type=int, help="what this version held")
+    get.add_argument("--version", type=int, help="show this version")
     get.add_argument("--at", type=_moment, help="as of a commit_ts, or of a time such as 2026-12-01T08:00:00Z")
     get.add_argument("--json", "--json-output", action="store_true", help="as one JSON object")
     get.add_argument("--pretty", action="store_true", help="the value as a short summary")
 
-    keys = _of_agent(verbs.add_parser("keys", help="the keys of an agent"), commands.keys)
-    keys.add_argument("--prefix", default="", help="only those that begin so")
+    keys = _of_agent(verbs.add_parser("keys", help="list the keys of an agent"), commands.keys)
+    keys.add_argument("--prefix", default="", help="only keys with this prefix")
     keys.add_argument("--json", action="store_true", help="as a JSON array")
 
-    replay = _of_agent(verbs.add_parser("replay", help="what an agent did"), commands.replay)
-    replay.add_argument("--start-ts", type=int, help="from this commit on")
+    replay = _of_agent(verbs.add_parser("replay", help="show the events of an agent"), commands.replay)
+    replay.add_argument("--start-ts", type=int, help="start at this commit")
     replay.add_argument("--end-ts", type=int, help="up to this commit")
-    replay.add_argument("--limit", type=_count, help="at most so many events")
+    replay.add_argument("--limit", type=_count, help="maximum number of events")
     replay.add_argument("--verbose", action="store_true", help="with transactions and whole values")
     replay.add_argument("--json", action="store_true", help="one JSON object per line")
 
-    tail = _of_agent(verbs.add_parser("tail", help="the last events of an agent"), commands.tail)
-    tail.add_argument("-n", "--lines", type=_count, default=10, help="how many")
-    tail.add_argument("-f", "--follow", action="store_true", help="and those that come")
+    tail = _of_agent(verbs.add_parser("tail", help="show the last events of an agent"), commands.tail)
+    tail.add_argument("-n", "--lines", type=_count, default=10, help="number of events")
+    tail.add_argument("-f", "--follow", action="store_true", help="keep printing new events")
 
-    dump = _of_agent(verbs.add_parser("dump", help="the whole state of an agent, as of one commit"), commands.dump)
-    dump.add_argument("-o", "--output", metavar="FILE", help="writes it to a file")
+    dump = _of_agent(verbs.add_parser("dump", help="show the whole state of an agent at one commit"), commands.dump)
+    dump.add_argument("-o", "--output", metavar="FILE", help="write to this file")
     dump.add_argument("--format", choices=("json", "text"), default="json")
 
-    _of_agent(verbs.add_parser("inspect", help="an agent at a glance"), commands.inspect)
+    _of_agent(verbs.add_parser("inspect", help="show a summary of an agent"), commands.inspect)
     return parser
 
 

@@ -143,7 +143,7 @@ class Admin:
         for message in self._stream(node, _wire.VERIFY, {"start_ts": start}):
             if message.HasField("verdict"):
                 return _answers.verification(message)
-        raise Unavailable(f"Verify: {node} stopped before it came to a verdict")
+        raise Unavailable(f"Verify: {node} stopped before verification finished")
 
     def backup(self, node: str, directory: str | os.PathLike[str]) -> Backup:
         """Backs up a node's state to a new directory. The backup includes every commit acknowledged before the call.
@@ -156,7 +156,7 @@ class Admin:
                     arriving.take(message.piece)
                 elif message.HasField("end"):
                     return arriving.finish(message.end)
-        raise Unavailable(f"Backup: {node} stopped before all had arrived")
+        raise Unavailable(f"Backup: {node} stopped before the backup was complete")
 
     def _stream(self, node: str, method: Method, request: Fields) -> Iterator[Any]:
         """The stream of one node, without failover: no other node could continue it."""

@@ -218,13 +218,13 @@ class Transaction:
     def abort(self) -> None:
         """Discards the staged operations. Aborting twice has no effect."""
         if self._end == "committed":
-            raise TransactionError("the transaction is committed, and cannot be aborted any more")
+            raise TransactionError("the transaction is already committed and cannot be aborted")
         self._client._abort(self._txn_id)
         self._end = "aborted"
 
     def _require_open(self) -> None:
         if self._end:
-            raise TransactionError(f"the transaction is {self._end} already; begin another one")
+            raise TransactionError(f"the transaction is already {self._end}; begin a new one")
 
     def __enter__(self) -> "Transaction":
         return self

@@ -47,7 +47,9 @@ class Leases:
         """
         lease = self.acquire(*resources, ttl=ttl, wait=wait)
         if lease is None:
-            raise Fenced(f"another holds {' or '.join(resources)}; give it more time with wait=", "FENCED")
+            raise Fenced(
+                f"another holder has the lease on {' or '.join(resources)}; increase wait= to wait longer", "FENCED"
+            )
         try:
             with repeating(ttl / SIGNS, sign(partial(self.renew, lease, ttl))):
                 yield lease

@@ -213,7 +213,7 @@ def _time(text: str) -> datetime:
     try:
         return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}+00:00")
     except ValueError:
-        raise StatehouseError(f"the server sent '{text}', which is no time") from None
+        raise StatehouseError(f"the server sent '{text}', which is not a time") from None
 
 
 def _session(told: Fields) -> SessionInfo:

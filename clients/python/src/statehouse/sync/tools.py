@@ -124,7 +124,7 @@ class Tools:
             self._report(claim | {"outcome": "unknown"}, error, lasts)
             key = claim["key"]
             raise AmbiguousEffect(
-                f"the outcome is unknown: {error}; find out and reconcile('{key}', …)", key
+                f"the outcome is unknown: {error}; check whether the tool ran, then call reconcile('{key}', …)", key
             ) from error
         except OutcomeUnknown as error:
             self._report(claim | {"outcome": "unknown"}, error, lasts)
@@ -152,7 +152,7 @@ class Tools:
         try:
             self._recorder(lasts).execute("tools.finish", finished | {"output": self._kept(text)})
         except StatehouseError as error:
-            told = f"the effect happened, but recording it failed: {error}; reconcile('{claim['key']}', error.output)"
+            told = f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
             raise AmbiguousEffect(told, claim["key"], output) from error
         if "error" in finished:
             raise _not_stored(claim["key"], finished["error"], output)
@@ -186,9 +186,12 @@ class Tools:
             case "failed":
                 raise EffectFailed(str(told["error"]), key)
             case "ambiguous":
-                raise AmbiguousEffect(f"the outcome of {name} is unknown; find out and reconcile('{key}', …)", key)
+                raise AmbiguousEffect(
+                    f"the outcome of {name} is unknown; check whether the tool ran, then call reconcile('{key}', …)",
+                    key,
+                )
             case _:
-                raise EffectUnderWay(f"{told['holder']} is still doing {name}", key)
+                raise EffectUnderWay(f"{told['holder']} is still running {name}", key)
 
     def get(self, key: str) -> dict[str, Any]:
         """Returns the record of a call, with its complete output."""
@@ -217,7 +220,7 @@ class Tools:
 
 
 def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:
-    return UnserializableValue(f"the effect happened; {error}; supply a JSON result with reconcile('{key}', …)", output)
+    return UnserializableValue(f"the tool ran; {error}; supply a JSON result with reconcile('{key}', …)", output)
 
 
 def _is_reference(output: Any) -> bool:
