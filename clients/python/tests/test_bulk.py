@@ -1,8 +1,11 @@
 """Commits above the limits of one message, large list items and lone surrogates, against a real node."""
 
 import asyncio
+import signal
+import threading
 
 import pytest
+from nodes import Cluster, await_all_features, leader
 
 from statehouse import (
     Append,
@@ -13,6 +16,7 @@ from statehouse import (
     LimitExceeded,
     MergePatch,
     Put,
+    Refused,
     Unavailable,
     VersionIs,
     _parts,
@@ -109,3 +113,75 @@ def test_lone_surrogates_round_trip_and_survive_a_patch(db: Client) -> None:
     db.commit(MergePatch("ada", "small", {"more": "\udfff"}))
     assert db.get("ada", "small").value == value | {"more": "\udfff"}
     assert db.get("ada", "large").value == [value, PHOTO]
+
+
+def test_exactly_four_mebibytes_is_an_ordinary_commit() -> None:
+    sizes = [8192 - len(f"nak{number}") for number in range(512)]
+    assert (plan(*sizes).is_bulk, plan(*sizes).parts) == (False, {})
+    assert plan(*sizes[:-1], sizes[-1] + 1).is_bulk
+
+
+@pytest.mark.long
+def test_a_cluster_at_level_9_accepts_what_the_last_release_sent() -> None:
+    with Cluster(1, {"STATEHOUSE_FEATURE_LEVEL_MAX": "9"}) as old:
+        with Client(old.addresses, namespace="n", timeout=60) as db:
+            await_all_features(db)
+            full = [Put("a", f"{number:03}", "x" * (8192 - 7)) for number in range(512)]
+            db.commit(*full, require=[Exists("a", f"mark/{number}", exists=False) for number in range(1000)])
+            db.commit(*(one for n in "123" for one in (Append("a", "l", n * 1_000_000), Put("a", n, n * 500_000))))
+            with pytest.raises(Refused, match="level"):
+                db.commit(*full, Put("a", "more", 1))
+
+
+@pytest.mark.long
+def test_a_follower_forwards_a_bulk_commit_with_a_64_mib_item(cluster: Cluster, namespace: str) -> None:
+    follower = next(node for node in cluster.nodes if node is not leader(cluster))
+    # Every part differs, so none is deduplicated.
+    item = "".join(f"{number:08}" * 8192 for number in range(1024))[2:]
+    with Client(follower.api, namespace=namespace, timeout=300) as db:
+        db._calls = db._calls.only(follower.api)
+        done = db.commit(Append("ada", "items", item), *(Append("ada", "items", number) for number in range(1500)))
+        assert done.versions == tuple(range(1, 1502))
+        is_intact = db.get("ada", item_key("items", 1)).value == item
+        assert is_intact
+        with pytest.raises(LimitExceeded, match="largeValueBytesMax"):
+            db.commit(Append("ada", "items", item + "x"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("moment", ["mid-upload", "before the commit", "during the commit", "response lost"])
+def test_a_bulk_commit_is_applied_once_when_the_leader_is_killed(
+    cluster: Cluster, namespace: str, moment: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    victim = leader(cluster)
+    killer = threading.Timer(0.15 if moment == "during the commit" else 0, victim.signal, [signal.SIGKILL])
+    items = [f"{number:05}" * 400 for number in range(2000)]
+    with Client(victim.api + "," + cluster.addresses, namespace=namespace, timeout=120) as db:
+        call, parts = db._calls.connections.call, []
+
+        def killing(address, method, *rest):
+            if method is _wire.PUT_PART:
+                parts.append(method)
+            is_due = len(parts) > 5 if moment == "mid-upload" else method is _wire.COMMIT_BULK and parts
+            if is_due and once.acquire(blocking=False):
+                if moment == "response lost":
+                    call(address, method, *rest)
+                killer.start()
+                if moment != "during the commit":
+                    killer.join()
+            return call(address, method, *rest)
+
+        once = threading.Lock()
+        monkeypatch.setattr(db._calls.connections, "call", killing)
+        try:
+            done = db.commit(*(Append("ada", "items", item) for item in items))
+            killer.join()
+            assert done.versions == tuple(range(1, 2001))
+            assert done.replayed or moment != "response lost"
+            assert [(one.value, one.commit_ts) for one in db.scan("ada", "items/")] == [
+                (item, done.commit_ts) for item in items
+            ]
+        finally:
+            if once.locked():
+                killer.join()
+                cluster.restart(victim)

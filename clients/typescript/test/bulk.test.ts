@@ -20,7 +20,9 @@ import {
   unchanged,
   versionIs,
 } from "../src/index.js";
-import { all, client } from "./common.js";
+import { JsonText } from "../src/json.js";
+import { plan } from "../src/plan.js";
+import { all, client, freshNamespace } from "./common.js";
 
 const PHOTO = "p".repeat(1_500_000);
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, number) => number);
@@ -98,4 +100,24 @@ test("lone surrogates round-trip in values and are refused in keys", async () =>
   assert.deepEqual((await db.get("ada", "large")).value, [value, PHOTO]);
   await assert.rejects(db.put("ada", "cut \ud83d", 1), /lone surrogate/);
   await assert.rejects(db.commit(numbers(1001).map(() => put("ada", "cut \ud83d", 1))), /lone surrogate/);
+});
+
+test("what a cluster below level 10 accepts is planned without bulk commits or list items in parts", () => {
+  const key = { namespace: "n", agentId: "a", key: "k" };
+  const value = (bytes: number) => new JsonText("1".repeat(bytes));
+  const full = numbers(512).map(() => ({ ...key, json: value(8192 - 3) }));
+  assert.deepEqual(plan({ operations: full }), { isBulk: false, large: new Set() });
+  assert.equal(plan({ operations: [...full, { ...key, json: value(1) }] }).isBulk, true);
+  const mixed = numbers(3).flatMap(() => [
+    { ...key, append: value(1_000_000) },
+    { ...key, json: value(500_000) },
+  ]);
+  assert.deepEqual(plan({ operations: mixed }), { isBulk: false, large: new Set([1]) });
+});
+
+test("the node accepts an ordinary commit of exactly 4 MiB", async () => {
+  const namespace = freshNamespace();
+  const db = (await client()).with({ namespace });
+  const text = "x".repeat(8192 - `${namespace}ak""`.length);
+  assert.equal((await db.commit(numbers(512).map(() => put("a", "k", text)))).versions.length, 512);
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, OutcomeUnknown, put, Statehouse, Unavailable } from "../src/index.js";
+import { add, append, itemKey, OutcomeUnknown, put, Statehouse, Unavailable } from "../src/index.js";
 import { all, freshNamespace } from "./common.js";
 import { awaitAllFeatures, Cluster, PATIENT } from "./nodes.js";
 
@@ -143,4 +143,26 @@ test("a frozen node is left", async () => {
     await frozen.signal("SIGCONT");
   }
   watch.close();
+});
+
+test("a bulk commit with a 64 MiB item goes through a follower and survives a leader kill", async () => {
+  const leader = await cluster.leader();
+  const addresses = cluster.nodes.find((node) => node !== leader)?.http ?? "";
+  const db = new Statehouse({ addresses, namespace: freshNamespace(), ...PATIENT });
+  // Every part differs, so none is deduplicated.
+  const item = Array.from({ length: 1024 }, (_, number) => String(number).padStart(8, "0").repeat(8192))
+    .join("")
+    .slice(2);
+  const small = Array.from({ length: 1500 }, (_, number) => append("ada", "items", number));
+  const killed = sleep(2000).then(() => leader.signal("SIGKILL"));
+  try {
+    const done = await db.commit([append("ada", "items", item), ...small]);
+    await killed;
+    assert.equal(done.versions.at(-1), 1501);
+    assert.equal((await db.get("ada", "items")).value, 1501);
+    assert((await db.get("ada", itemKey("items", 1))).value === item);
+  } finally {
+    await killed;
+    await cluster.restart(leader);
+  }
 });

@@ -1,5 +1,6 @@
 """Decides which values of a transaction are uploaded as parts, and whether it needs a bulk commit."""
 
+from collections.abc import Container
 from dataclasses import dataclass, field
 from hashlib import sha256
 
@@ -12,6 +13,7 @@ _INLINE_VALUE_BYTES_MAX = 1 << 20
 _LARGE_VALUE_BYTES_MAX = 64 << 20
 _COUNT_MAX = 1000
 _BYTES_MAX = 4 << 20
+_REQUEST_BYTES_MAX = 8 << 20
 _LARGE_BYTES_MAX = 256 << 20
 _BULK_COUNT_MAX = 50_000
 _BULK_BYTES_MAX = 32 << 20
@@ -21,11 +23,12 @@ _BULK_SERIALIZED_BYTES_MAX = 48 << 20
 _BULK_PARTS_MAX = 1600
 """A namespace may have 2,048 pending parts; the rest is for the transaction itself, which is stored twice."""
 
-_FRAMING_BYTES = 32
+_FRAMING_BYTES = 64
 """An upper estimate of the tags, lengths and numbers of one operation, condition or read."""
 
-_REFERENCE_BYTES = 40
-"""An upper estimate of a reference to one part."""
+# The node counts a value in parts as a header and one hash per part.
+_HEADER_BYTES = 9
+_HASH_BYTES = 32
 
 _LISTS = {"operations": "transactionOperationsMax", "conditions": "conditionsMax", "read_set": "readSetMax"}
 _EDITS = ("add", "merge_patch", "json_patch")
@@ -66,7 +69,8 @@ def require_value(size: int) -> None:
 def plan(transaction: Fields) -> Plan:
     """Plans how a transaction is sent; raises LimitExceeded if no commit can hold it.
 
-    Values stay inline where possible, because only those can be patched and matched by `where`.
+    Values stay inline where possible, because only those can be patched and matched by `where`. Bytes are counted exactly
+    as the node counts them, because a cluster below feature level 10 refuses bulk commits and list items in parts.
     """
     operations = transaction["operations"]
     for name, limit in _LISTS.items():
@@ -74,21 +78,23 @@ def plan(transaction: Fields) -> Plan:
     sizes = [len(_value(one)) for one in operations]
     require_value(max(sizes, default=0))
     edits = sum(len(one.get(kind, b"")) for one in operations for kind in _EDITS)
-    entries = [one for name in _LISTS for one in transaction[name]]
-    fixed = edits + sum(_key_bytes(one) + _FRAMING_BYTES for one in entries)
+    fixed = edits + sum(map(_key_bytes, operations))
+    checks = [*transaction["conditions"], *transaction["read_set"]]
+    envelope = sum(map(_key_bytes, checks)) + _FRAMING_BYTES * (len(operations) + len(checks))
+    room = min(_BYTES_MAX, _REQUEST_BYTES_MAX - envelope) - fixed
 
-    large = _largest(sizes, _BYTES_MAX - fixed, _PART_BYTES)
+    items = {index for index, one in enumerate(operations) if "append" in one}
+    large = _largest(sizes, room, _PART_BYTES, last=items)
     is_bulk = (
         any(len(transaction[name]) > _COUNT_MAX for name in _LISTS)
-        or fixed + _inline_bytes(sizes, large) > _BYTES_MAX
+        or _inline_bytes(sizes, large) > room
         or sum(sizes[index] for index in large) > _LARGE_BYTES_MAX
     )
     if is_bulk:
-        fixed = edits + sum(map(_key_bytes, operations))
         # Inline bytes cost the node heap, so use only half the room unless that takes too many parts.
-        large = _largest(sizes, _BULK_BYTES_MAX // 2 - fixed, _REFERENCE_BYTES)
+        large = _largest(sizes, _BULK_BYTES_MAX // 2 - fixed, _reference_bytes(1))
         if sum(_count_parts(sizes[index]) for index in large) > _BULK_PARTS_MAX:
-            large = _largest(sizes, _BULK_BYTES_MAX - fixed, _REFERENCE_BYTES)
+            large = _largest(sizes, _BULK_BYTES_MAX - fixed, _reference_bytes(1))
         _require("largeTransactionBytesMax", _BULK_LARGE_BYTES_MAX, sum(sizes[index] for index in large))
         if sum(_count_parts(sizes[index]) for index in large) > _BULK_PARTS_MAX:
             _require("transactionBytesMax", _BULK_BYTES_MAX, fixed + sum(sizes))
@@ -101,16 +107,19 @@ def plan(transaction: Fields) -> Plan:
     return planned
 
 
-def _largest(sizes: list[int], room: int, least: int) -> set[int]:
-    """The indexes of all values that cannot be inline, and of the largest ones above `least` until the rest fits `room`."""
-    chosen: set[int] = set()
-    inline = sum(sizes)
-    for index in sorted(range(len(sizes)), key=sizes.__getitem__, reverse=True):
-        size = sizes[index]
-        if size <= _INLINE_VALUE_BYTES_MAX and (inline <= room or size <= least):
+def _largest(sizes: list[int], room: int, least: int, last: Container[int] = ()) -> set[int]:
+    """Returns the indexes of all values that cannot be inline, and of the largest above `least` until the rest fits `room`.
+
+    Indexes in `last` are chosen only after all others.
+    """
+    chosen = {index for index, size in enumerate(sizes) if size > _INLINE_VALUE_BYTES_MAX}
+    inline = _inline_bytes(sizes, chosen)
+    optional = [index for index, size in enumerate(sizes) if least < size <= _INLINE_VALUE_BYTES_MAX]
+    for index in sorted(optional, key=lambda index: (index in last, -sizes[index])):
+        if inline <= room:
             break
         chosen.add(index)
-        inline -= size - _reference_bytes(size)
+        inline -= sizes[index] - _reference_bytes(sizes[index])
     return chosen
 
 
@@ -119,7 +128,7 @@ def _inline_bytes(sizes: list[int], large: set[int]) -> int:
 
 
 def _reference_bytes(size: int) -> int:
-    return _REFERENCE_BYTES * (_count_parts(size) + 1)
+    return _HEADER_BYTES + _HASH_BYTES * _count_parts(size)
 
 
 def _count_parts(size: int) -> int:

@@ -7,11 +7,13 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
  * Decides which values of a transaction are uploaded as parts, and whether it needs a bulk commit. Values stay inline where possible,
- * because only those can be patched and matched by field conditions.
+ * because only those can be patched and matched by field conditions. Bytes are counted exactly as the node counts them, because
+ * a cluster below feature level 10 refuses bulk commits and list items in parts.
  *
  * @param large the indexes of the operations whose values are uploaded as parts
  */
@@ -23,6 +25,7 @@ record CommitPlan(boolean isBulk, BitSet large) {
     private static final int LARGE_VALUE_BYTES_MAX = 64 << 20;
     private static final int COUNT_MAX = 1_000;
     private static final int BYTES_MAX = 4 << 20;
+    private static final int REQUEST_BYTES_MAX = 8 << 20;
     private static final int LARGE_BYTES_MAX = 256 << 20;
     private static final int BULK_COUNT_MAX = 50_000;
     private static final int BULK_BYTES_MAX = 32 << 20;
@@ -31,8 +34,12 @@ record CommitPlan(boolean isBulk, BitSet large) {
     /** A namespace may have 2,048 pending parts; the rest is for the transaction itself, which is stored twice. */
     private static final int BULK_PARTS_MAX = 1_600;
 
-    /** An upper estimate of a reference to one part. */
-    private static final int REFERENCE_BYTES = 40;
+    /** What the node adds to the size of a request for each operation, condition and read. */
+    private static final int FRAMING_BYTES = 64;
+
+    // The node counts a value in parts as a header and one hash per part.
+    private static final int HEADER_BYTES = 9;
+    private static final int HASH_BYTES = 32;
 
     /** Returns whether a transaction needs no plan, because one message holds it whatever its values are. */
     static boolean isSmall(Transaction transaction) {
@@ -51,19 +58,24 @@ record CommitPlan(boolean isBulk, BitSet large) {
         for (int index = 0; index < sizes.length; index++) {
             requireAtMost("largeValueBytesMax", LARGE_VALUE_BYTES_MAX, sizes[index]);
             values += sizes[index];
-            fixed += operations.get(index).getSerializedSize() - sizes[index];
+            fixed += keyAndEditBytes(operations.get(index));
         }
-        long whole = transaction.toBuilder().clearOperations().build().getSerializedSize() + fixed + values;
-        Split ordinary = Split.of(sizes, whole, BYTES_MAX, PART_BYTES);
+        long entries = (long) sizes.length + transaction.getConditionsCount() + transaction.getReadSetCount();
+        long envelope = transaction.toBuilder().clearOperations().build().getSerializedSize() + FRAMING_BYTES * entries;
+        long room = Math.min(BYTES_MAX, REQUEST_BYTES_MAX - envelope);
+        IntPredicate isItem = index -> operations.get(index).hasAppend();
+        Split ordinary = Split.of(sizes, fixed + values, room, PART_BYTES, isItem);
         if (longestList(transaction) <= COUNT_MAX
-                && ordinary.inlineBytes <= BYTES_MAX
+                && ordinary.inlineBytes <= room
                 && ordinary.largeBytes <= LARGE_BYTES_MAX) {
             return new CommitPlan(false, ordinary.large);
         }
         // Inline bytes cost the node heap, so use only half the room unless that takes too many parts.
-        Split lean = Split.of(sizes, fixed + values, BULK_BYTES_MAX / 2, REFERENCE_BYTES);
-        Split bulk =
-                lean.parts > BULK_PARTS_MAX ? Split.of(sizes, fixed + values, BULK_BYTES_MAX, REFERENCE_BYTES) : lean;
+        long least = HEADER_BYTES + HASH_BYTES;
+        Split lean = Split.of(sizes, fixed + values, BULK_BYTES_MAX / 2, least, index -> false);
+        Split bulk = lean.parts > BULK_PARTS_MAX
+                ? Split.of(sizes, fixed + values, BULK_BYTES_MAX, least, index -> false)
+                : lean;
         requireAtMost("largeTransactionBytesMax", BULK_LARGE_BYTES_MAX, bulk.largeBytes);
         requireAtMost(
                 "transactionBytesMax", BULK_BYTES_MAX, bulk.parts > BULK_PARTS_MAX ? fixed + values : bulk.inlineBytes);
@@ -90,6 +102,15 @@ record CommitPlan(boolean isBulk, BitSet large) {
         }
     }
 
+    private static long keyAndEditBytes(TransactionOperation operation) {
+        return (long) operation.getNamespaceBytes().size()
+                + operation.getAgentIdBytes().size()
+                + operation.getKeyBytes().size()
+                + operation.getAdd().size()
+                + operation.getMergePatch().size()
+                + operation.getJsonPatch().size();
+    }
+
     private static int longestList(Transaction transaction) {
         return Math.max(
                 transaction.getOperationsCount(),
@@ -97,24 +118,30 @@ record CommitPlan(boolean isBulk, BitSet large) {
     }
 
     private record Split(BitSet large, long inlineBytes, long largeBytes, long parts) {
-        /** Takes out all values that cannot be inline, and the largest ones above {@code least} until the rest fits {@code room}. */
-        static Split of(long[] sizes, long wholeBytes, long room, long least) {
+        /**
+         * Takes out all values that cannot be inline, and the largest ones above {@code least} until the rest fits {@code room}.
+         * Indexes that match {@code isLast} are taken only after all others.
+         */
+        static Split of(long[] sizes, long wholeBytes, long room, long least, IntPredicate isLast) {
             BitSet large = new BitSet();
             long inlineBytes = wholeBytes;
             long largeBytes = 0;
             long parts = 0;
             List<Integer> largestFirst = IntStream.range(0, sizes.length)
+                    .filter(index -> sizes[index] > least)
                     .boxed()
-                    .sorted(Comparator.comparingLong(index -> -sizes[index]))
+                    .sorted(Comparator.<Integer, Boolean>comparing(
+                                    index -> sizes[index] <= INLINE_VALUE_BYTES_MAX && isLast.test(index))
+                            .thenComparingLong(index -> -sizes[index]))
                     .toList();
             for (int index : largestFirst) {
                 long size = sizes[index];
-                if (size <= INLINE_VALUE_BYTES_MAX && (inlineBytes <= room || size <= least)) {
+                if (size <= INLINE_VALUE_BYTES_MAX && inlineBytes <= room) {
                     break;
                 }
                 long count = (size + PART_BYTES - 1) / PART_BYTES;
                 large.set(index);
-                inlineBytes -= size - REFERENCE_BYTES * (count + 1);
+                inlineBytes -= size - HEADER_BYTES - HASH_BYTES * count;
                 largeBytes += size;
                 parts += count;
             }
