@@ -149,7 +149,36 @@ async def test_a_large_record_is_listed_by_scope_and_deleted_whole(address: str,
         await turn(store, "c", "two")
         assert [record.metadata for record in await store.list_conversations(scope="ada")] == [metadata]
         await store.delete("c")
-        assert [key async for one in db.agents() async for key in db.keys(one)] == []
+        assert [key async for one in db.agents() async for key in db.keys(one)] == ["built"]
+
+
+async def test_a_page_reads_only_its_own_records(address: str, namespace: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        store = StatehouseConversationStore(db, namespace=namespace)
+        for number in range(30):
+            await store.save(Conversation(conversation_id=f"c{number}"), scope="ada" if number % 2 else "bob")
+        await store.list_conversations(limit=1)
+        call, received = db._calls.connections.call, []
+
+        async def counting(*arguments: Any) -> Any:
+            response = await call(*arguments)
+            received.append(response.SerializeToString())
+            return response
+
+        monkeypatch.setattr(db._calls.connections, "call", counting)
+        for scope, expected in ((None, ["c29", "c28"]), ("bob", ["c28", "c26"])):
+            received.clear()
+            assert [one.conversation_id for one in await store.list_conversations(scope=scope, limit=2)] == expected
+            assert b"".join(received).count(b"updated_at") == 2
+
+
+async def test_a_page_skips_stale_index_keys(address: str, namespace: str) -> None:
+    async with AsyncClient(address, namespace=namespace) as db:
+        store = StatehouseConversationStore(db, namespace=namespace)
+        for name in "abcd":
+            await store.save(Conversation(conversation_id=name))
+        await db.delete("conversations", "d")
+        assert [one.conversation_id for one in await store.list_conversations(limit=2)] == ["c", "b"]
 
 
 async def test_metadata_is_serialized_by_pydantic(address: str, namespace: str) -> None:

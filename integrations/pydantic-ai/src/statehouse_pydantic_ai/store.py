@@ -2,6 +2,7 @@
 
 The agent `conversations` has one record per conversation, and the agent `entries` maps each entry to its log. A log is an agent
 with one key per entry. It belongs to the conversation that created it, and outlives that conversation if a fork points into it.
+`_index` orders the records for listing.
 """
 
 import json
@@ -18,8 +19,10 @@ from pydantic_ai.conversation_store import (
     ConversationRecord,
     ConversationStore,
 )
-from statehouse import AsyncClient, AsyncClientTransaction, Entry, UnserializableValue, new_id
+from statehouse import AsyncClient, AsyncClientTransaction, Entry, Refused, UnserializableValue, new_id
 from statehouse.adapter import AsyncAdapter, pack, unpack
+
+from . import _index
 
 T = TypeVar("T")
 
@@ -56,8 +59,10 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
 
     async def read_records(self, *, scope: str | None = None, limit: int | None = None) -> Sequence[ConversationRecord]:
         """Returns the records of one scope or of all scopes, most recently updated first."""
-        where: list[Any] = [] if scope is None else [("scope", "==", scope)]
-        found = await self._records([one async for one in self._db.scan(_RECORDS, where=where)])
+        if (scope, limit) != (None, None) and await self._ensure_index():
+            found = await self._indexed_records(scope, limit)
+        else:
+            found = await self._scanned_records(scope)
         return sorted(found, key=lambda record: record.updated_at, reverse=True)[:limit]
 
     async def read_entry(self, entry_id: str) -> ConversationEntry:
@@ -98,6 +103,7 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
             if record.head_id is not None and record.head_id not in {entry.id for entry in new_entries}:
                 await _share(tx, name, record.head_id, log)
             await _put_record(tx, name, fields | kept)
+            _index.update(tx, _record(stored) if stored else None, record)
             for entry, message in zip(new_entries, messages, strict=True):
                 tx.put(_agent(log), entry.id, {"parent_id": entry.parent_id, "message": message})
                 tx.put(_PLACES, entry.id, _agent(log))
@@ -131,7 +137,9 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
         """Deletes a conversation atomically, then its messages unless it was ever forked."""
 
         async def work(tx: AsyncClientTransaction) -> str | None:
-            log = _agent((await _current(tx, conversation_id, expected_revision))["log"])
+            stored = await _current(tx, conversation_id, expected_revision)
+            log = _agent(stored["log"])
+            _index.update(tx, _record(stored), None)
             if _is_stub(await tx.get(_RECORDS, conversation_id)):
                 tx.delete(_LARGE_RECORDS, conversation_id)
             tx.delete(_RECORDS, conversation_id)
@@ -145,6 +153,31 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
             entries = [key async for key in self._db.keys(log) if key != _STATE]
             await self._delete_keys(_PLACES, entries)
             await self._delete_keys(log, [*entries, _STATE])
+
+    async def _ensure_index(self) -> bool:
+        """Indexes the records that version 0.1 stored, once. Returns False if this client may not write the index."""
+        if not await _index.is_built(self._db):
+            records = await self._scanned_records(None)
+            try:
+                await _index.build(self._db, records)
+            except Refused:
+                return False
+        return True
+
+    async def _scanned_records(self, scope: str | None) -> list[ConversationRecord]:
+        where: list[Any] = [] if scope is None else [("scope", "==", scope)]
+        return await self._records([one async for one in self._db.scan(_RECORDS, where=where)])
+
+    async def _indexed_records(self, scope: str | None, limit: int | None) -> list[ConversationRecord]:
+        found: dict[str, ConversationRecord] = {}
+        async for names, moment in _index.pages(self._db, scope, limit):
+            stored = await self._db.get_many(_RECORDS, names, at=moment, fresh=moment)
+            for record in await self._records([one for one in stored if one.exists]):
+                if scope in (None, record.scope):
+                    found[record.conversation_id] = record
+            if limit is not None and len(found) >= limit:
+                break
+        return list(found.values())
 
     async def _records(self, stored: list[Entry]) -> list[ConversationRecord]:
         """Decodes records that were read from one snapshot, following stubs."""
