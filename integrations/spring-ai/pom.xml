@@ -11,7 +11,7 @@
 
   <artifactId>statehouse-spring-ai</artifactId>
   <name>Statehouse for Spring AI</name>
-  <description>Keeps the chat memory of Spring AI, with what Spring Boot needs for it.</description>
+  <description>Chat memory for Spring AI, with Spring Boot auto-configuration.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -52,7 +52,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- An application brings the Spring AI and the Spring Boot of its own, and the actuator if it has one. -->
+    <!-- The application provides its own Spring AI and Spring Boot, and optionally Actuator. -->
     <dependency>
       <groupId>org.springframework.ai</groupId>
       <artifactId>spring-ai-model</artifactId>

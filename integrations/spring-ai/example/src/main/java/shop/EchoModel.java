@@ -11,7 +11,7 @@ import org.springframework.ai.chat.model.Generation;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.stereotype.Component;
 
-/** Stands for a model that needs a key. It tells what it has heard, of which the memory reminds it. */
+/** A scripted model that needs no API key. It repeats the user messages in its prompt, which come from the chat memory. */
 @Component
 class EchoModel implements ChatModel {
     @Override

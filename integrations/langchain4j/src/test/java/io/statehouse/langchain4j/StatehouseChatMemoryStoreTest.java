@@ -176,8 +176,8 @@ class StatehouseChatMemoryStoreTest {
         assertThatExceptionOfType(ConversationTakenOverException.class)
                 .isThrownBy(() -> ours.add(AiMessage.from("our answer")))
                 .withMessage(
-                        "another request has gone on with conversation 'trip' since this one read it, and nothing of"
-                                + " this one is kept; send it again to go on from there")
+                        "conversation 'trip' was changed by another request after this one read it, so this one was"
+                                + " discarded; retry it to continue from the current state")
                 .satisfies(refused -> assertThat(refused.conversationId()).isEqualTo("trip"));
         theirs.add(AiMessage.from("their answer"));
         ours.add(UserMessage.from("our question"));
@@ -199,7 +199,7 @@ class StatehouseChatMemoryStoreTest {
 
         assertThatExceptionOfType(ConversationTakenOverException.class)
                 .isThrownBy(() -> memory.add(AiMessage.from("answer")))
-                .withMessageStartingWith("conversation 'trip' was deleted while this request was under way");
+                .withMessageStartingWith("conversation 'trip' was deleted while this request was in flight");
         assertThat(memory.messages()).isEmpty();
     }
 

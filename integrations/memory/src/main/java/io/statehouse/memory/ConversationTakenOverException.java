@@ -20,19 +20,18 @@ public final class ConversationTakenOverException extends RuntimeException {
         return new ConversationTakenOverException(
                 conversationId,
                 isDeleted
-                        ? quoted + " was deleted while this request was under way, and nothing of the request is kept;"
-                                + " send it again to begin anew"
-                        : "another request has gone on with " + quoted
-                                + " since this one read it, and nothing of this one"
-                                + " is kept; send it again to go on from there");
+                        ? quoted + " was deleted while this request was in flight, so the request was discarded;"
+                                + " retry it to start a new conversation"
+                        : quoted + " was changed by another request after this one read it, so this one was discarded;"
+                                + " retry it to continue from the current state");
     }
 
     static ConversationTakenOverException unclear(String conversationId) {
         return new ConversationTakenOverException(
                 conversationId,
-                "several requests of this process go on with conversation '" + conversationId
-                        + "', and it is unclear which of them this is; nothing of them is kept. Send them again one after"
-                        + " the other, or give each a String of its own as the id of the conversation");
+                "concurrent requests in this process use conversation '" + conversationId
+                        + "' and cannot be told apart, so they were discarded; retry them one at a time, or give each its"
+                        + " own String instance of the conversation ID");
     }
 
     /** {@return the ID of the affected conversation} */

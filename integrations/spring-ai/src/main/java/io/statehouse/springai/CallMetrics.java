@@ -7,7 +7,7 @@ import io.statehouse.client.CallObserver;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Counts and times the calls of a client, and counts its tries at each node. */
+/** Reports a client's calls, and its attempts per node, to Micrometer. */
 final class CallMetrics implements CallObserver {
     private final MeterRegistry registry;
 
@@ -18,7 +18,7 @@ final class CallMetrics implements CallObserver {
     @Override
     public void callEnded(String call, int tries, Duration duration, Outcome outcome) {
         Timer.builder("statehouse.client.calls")
-                .description("Calls, all their tries together")
+                .description("Client calls, including their retries")
                 .tag("call", call)
                 .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
                 .register(registry)
@@ -28,7 +28,7 @@ final class CallMetrics implements CallObserver {
     @Override
     public void tryEnded(Try tried) {
         Counter.builder("statehouse.client.tries")
-                .description("Tries at one node each")
+                .description("Attempts per node")
                 .tag("endpoint", tried.endpoint())
                 .tag("status", tried.status())
                 .register(registry)

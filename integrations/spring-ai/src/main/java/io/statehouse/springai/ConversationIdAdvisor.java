@@ -11,9 +11,10 @@ import org.springframework.core.Ordered;
 import reactor.core.publisher.Flux;
 
 /**
- * Gives each request a String of its own as the id of its conversation, by which the memory knows the request again.
+ * Gives each request its own {@code String} instance of the conversation ID, which the repository uses to identify the request.
  *
- * <p>Answers that are streamed come on any thread, and an application may have one String for all requests of a user.
+ * <p>Nothing else identifies it: streamed responses arrive on any thread, and an application may reuse one instance for all
+ * requests of a user.
  */
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class ConversationIdAdvisor implements CallAdvisor, StreamAdvisor {
@@ -41,7 +42,7 @@ public final class ConversationIdAdvisor implements CallAdvisor, StreamAdvisor {
         return "Statehouse conversation id";
     }
 
-    /** Before the one of the memory. */
+    /** Runs before the memory advisor. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;

@@ -24,7 +24,7 @@ import org.springframework.util.MimeType;
 
 /** Converts messages to JSON and back, with their text, media, tool calls, tool results, parts and metadata. */
 final class MessageCodec {
-    /** Each message adds it to its metadata itself. */
+    /** Not stored, because every message constructor adds it to the metadata. */
     private static final String TYPE_IN_METADATA = "messageType";
 
     private static final boolean HAS_PARTS = ClassUtils.isPresent(
@@ -136,7 +136,7 @@ final class MessageCodec {
         };
     }
 
-    // Some models give calls no ids, though the types of the framework ask for them.
+    // Some models return tool calls without IDs, although the framework's types declare them non-null.
     @SuppressWarnings("NullAway")
     static String text(Map<?, ?> fields, String name) {
         return (String) fields.get(name);

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metadata of any classes as what JSON can hold, and back. What JSON has no form for becomes its text, but for bytes: models want some of
- * theirs back.
+ * Converts message metadata to JSON values and back. Other types are stored as strings, except byte arrays, which some
+ * providers need unchanged in later requests.
  */
 final class PlainValues {
     private static final String BYTES = "@bytes";
@@ -20,7 +20,7 @@ final class PlainValues {
 
     static @Nullable Object of(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
-            // Sorted, for a message that was read and is written again is known by its text.
+            // Sorted, because an unchanged message is recognized by its text.
             Map<String, @Nullable Object> fields = new TreeMap<>();
             map.forEach((name, field) -> fields.put(String.valueOf(name), of(field)));
             return fields;
@@ -35,7 +35,7 @@ final class PlainValues {
         }
         if (value instanceof Double || value instanceof Float) {
             String digits = value.toString();
-            // They stay the same when it is read and written again.
+            // BigDecimal keeps the digits stable across a read and a rewrite.
             return Double.isFinite(((Number) value).doubleValue()) ? new BigDecimal(digits) : digits;
         }
         boolean isPlain = value == null
@@ -46,7 +46,7 @@ final class PlainValues {
         return isPlain ? value : String.valueOf(value);
     }
 
-    /** The metadata of a message, of which none is null; there may be none. */
+    /** Returns the metadata of a message without null values; empty if none was stored. */
     static Map<String, Object> read(@Nullable Object json) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (json instanceof Map<?, ?> map) {

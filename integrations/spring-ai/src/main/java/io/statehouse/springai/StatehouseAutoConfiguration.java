@@ -17,10 +17,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Gives an application a client of the cluster, and its chat memory a place in it. With the actuator also the health of the cluster as
- * the application sees it, and metrics of its calls.
+ * Configures a {@link StatehouseClient} and a chat memory repository. With Actuator, also adds a health indicator and client
+ * metrics.
  */
-// Otherwise that one would keep the conversations in memory.
+// Runs first, because Spring AI's auto-configuration would otherwise create an in-memory repository.
 @AutoConfiguration(beforeName = "org.springframework.ai.model.chat.memory.autoconfigure.ChatMemoryAutoConfiguration")
 @EnableConfigurationProperties(StatehouseProperties.class)
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
@@ -42,7 +42,7 @@ public class StatehouseAutoConfiguration {
         return new StatehouseChatMemoryRepository(timeline.isEmpty() ? client : client.onTimeline(timeline));
     }
 
-    /** What tells the requests of chat clients apart, where the application has them. */
+    /** Adds {@link ConversationIdAdvisor} to auto-configured chat clients. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ChatClientBuilderCustomizer.class)
     static class ChatClients {
@@ -52,7 +52,7 @@ public class StatehouseAutoConfiguration {
         }
     }
 
-    /** The health indicator, where the application has the health endpoint. */
+    /** Adds the health indicator if Spring Boot's health module is present. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(HealthIndicator.class)
     static class Health {

@@ -12,17 +12,21 @@ import org.springframework.ai.chat.messages.ToolResponseMessage;
 import org.springframework.util.Assert;
 
 /**
- * Keeps the messages of conversations, each message once and with all that belongs to it.
+ * Stores conversations in Statehouse. Each message is written once, with its media, tool calls and metadata.
  *
- * <p>Two requests that go on with one conversation at once do not mix: the one that is late ends with {@link
- * io.statehouse.memory.ConversationTakenOverException}. Which request a message belongs to tell the String that is the conversation's id,
- * if each request has one of its own, as with {@link ConversationIdAdvisor}, and otherwise the thread.
+ * <p>Concurrent requests in one conversation never interleave: the overtaken one fails with {@link
+ * io.statehouse.memory.ConversationTakenOverException}. A request is identified by its {@code String} instance of the conversation
+ * ID if that is unique, as {@link ConversationIdAdvisor} ensures, and otherwise by its thread.
  */
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class StatehouseChatMemoryRepository implements ChatMemoryRepository {
     private final Conversations conversations;
 
-    /** Keeps them in the namespace of a client, which stays the caller's to close. A conversation is the agent that its id names. */
+    /**
+     * Creates a repository in the client's namespace. Each conversation is stored in the agent named by its ID.
+     *
+     * @param client the client, which the caller remains responsible for closing
+     */
     public StatehouseChatMemoryRepository(StatehouseClient client) {
         this.conversations = new Conversations(client);
     }

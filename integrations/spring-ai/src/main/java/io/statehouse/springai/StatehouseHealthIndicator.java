@@ -5,16 +5,16 @@ import java.time.Duration;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Up while the cluster answers a read that has to see every commit: it has a leader, and the application may read its namespace. */
+/** Reports UP if a linearizable read succeeds, which requires a leader and read access to the namespace. */
 final class StatehouseHealthIndicator extends AbstractHealthIndicator {
-    /** Less than the second after which probes commonly give up would not outlast the choice of a new leader. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    /** Longer than the usual one-second probe timeout, so that a leader election does not report DOWN. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final StatehouseClient client;
 
     StatehouseHealthIndicator(StatehouseClient client) {
-        super("the cluster does not answer");
-        this.client = client.withTimeout(PATIENCE);
+        super("Statehouse health check failed");
+        this.client = client.withTimeout(TIMEOUT);
     }
 
     @Override

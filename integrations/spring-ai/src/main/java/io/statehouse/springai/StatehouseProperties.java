@@ -10,12 +10,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Where the cluster is. What is not given comes from the variables of {@link ClientOptions#fromEnvironment}, such as those for TLS.
+ * Connection settings. Unset ones, and TLS, come from the environment variables of {@link ClientOptions#fromEnvironment}.
  *
- * @param addresses the nodes, {@code host:port}, separated by commas; one is enough
+ * @param addresses comma-separated {@code host:port} addresses of one or more nodes
  * @param namespace the namespace of the application
- * @param token the token that it shows
- * @param timeout the time that a call has; a number alone is seconds, as in the variable {@code STATEHOUSE_TIMEOUT}, which sets it too
+ * @param token the access token
+ * @param timeout the timeout of a call, including retries; a plain number means seconds, as in {@code STATEHOUSE_TIMEOUT}
  */
 @ConfigurationProperties("statehouse")
 public record StatehouseProperties(

@@ -1,4 +1,4 @@
-/** Spring AI's chat memory, and what a Spring Boot application needs for it. */
+/** Spring AI integration and its Spring Boot auto-configuration. */
 @NullMarked
 package io.statehouse.springai;
 
