@@ -94,10 +94,12 @@ final class EventImport {
         isOntoTimeline = timeline != 0;
         String origin = originOf(reader.header(), timeline);
         var expired = new ExpiredValues(reader.header().untilTime());
+        var lists = new ListCounters(session.client());
         long last = 0;
         for (var line = reader.next(); line != null; line = reader.next()) {
             last = line.commitTs();
             try {
+                lists.prepare(line, isOntoTimeline);
                 apply(line, origin + line.commitTs(), reader.header().untilTime(), expired);
             } catch (StatehouseException e) {
                 throw new UsageError(

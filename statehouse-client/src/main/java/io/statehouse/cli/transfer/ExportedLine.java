@@ -28,12 +28,19 @@ sealed interface ExportedLine {
      *
      * @param transaction as {@code commit -f} reads it
      * @param expiresAt for each operation when its value ends; null = never; empty = for none of them
+     * @param versions the version that each operation created in the source; empty if the line has none
      */
-    record Committed(long commitTs, String committedAt, String transaction, List<@Nullable Instant> expiresAt)
+    record Committed(
+            long commitTs,
+            String committedAt,
+            String transaction,
+            List<@Nullable Instant> expiresAt,
+            List<Long> versions)
             implements ExportedLine {
         public Committed {
             // Not copyOf: it holds nulls.
             expiresAt = Collections.unmodifiableList(new ArrayList<>(expiresAt));
+            versions = List.copyOf(versions);
         }
 
         /** The transaction, its values ending when they ended, as far as that is after {@code now}. */
@@ -107,11 +114,12 @@ sealed interface ExportedLine {
         for (String each : fields.arrayOrNothing("expires_at")) {
             expiresAt.add(each.equals("null") ? null : instant(JsonText.string(each)));
         }
-        fields.arrayOrNothing("versions");
+        List<Long> versions = fields.numbersOrNothing("versions");
         fields.takeOrNothing("expired");
         String committedAt = fields.text("committed_at");
         instant(committedAt);
-        var committed = new Committed(fields.number("commit_ts"), committedAt, fields.take("transaction"), expiresAt);
+        var committed =
+                new Committed(fields.number("commit_ts"), committedAt, fields.take("transaction"), expiresAt, versions);
         fields.requireEmpty();
         // So that a line that cannot be applied is found before anything is.
         requireCommit(committed);
@@ -188,6 +196,14 @@ sealed interface ExportedLine {
                 throw new UsageError("has no array in '" + name + "'");
             }
             return JsonText.elements(json);
+        }
+
+        List<Long> numbersOrNothing(String name) {
+            try {
+                return arrayOrNothing(name).stream().map(Long::valueOf).toList();
+            } catch (NumberFormatException e) {
+                throw new UsageError("has a value in '" + name + "' that is not an integer", e);
+            }
         }
 
         void requireEmpty() {

@@ -34,6 +34,9 @@ public final class ImportCommand extends CliCommand {
     private static final int BYTES_MAX = 1 << 20;
     private static final int DUMP_WORDS = 2;
 
+    /** One key of a dump. The version is 0 if the dump omits it. */
+    private record Dumped(Json value, long version) {}
+
     @Parameters(
             arity = "1..2",
             paramLabel = "[AGENT] FILE",
@@ -63,8 +66,15 @@ public final class ImportCommand extends CliCommand {
             throw new UsageError("all timelines share the keys of " + agent + "; import it without --timeline");
         }
         // All of it is read and checked before anything is sent.
-        List<Commit> commits =
-                commits(agent, dump(InputText.json(file, session.in()).text()));
+        Map<String, Dumped> dump = dump(InputText.json(file, session.in()).text());
+        List<Commit> commits = commits(agent, dump);
+        new ListCounters(session.client())
+                .prepare(
+                        dump.keySet().stream()
+                                .map(key -> StateKey.of(agent, key))
+                                .toList(),
+                        dump.values().stream().map(Dumped::version).toList(),
+                        false);
         long keys = 0;
         long commitTs = 0;
         for (Commit commit : commits) {
@@ -80,11 +90,11 @@ public final class ImportCommand extends CliCommand {
     }
 
     /** The values by their keys, in the order of the dump, whose text must be JSON. */
-    private static Map<String, Json> dump(String text) {
+    private static Map<String, Dumped> dump(String text) {
         requireObject(text, "the dump");
-        Map<String, Json> values = new LinkedHashMap<>();
+        Map<String, Dumped> values = new LinkedHashMap<>();
         for (var entry : JsonText.fields(text)) {
-            if (values.put(entry.name(), value(entry)) != null) {
+            if (values.put(entry.name(), new Dumped(value(entry), version(entry))) != null) {
                 throw new UsageError("the dump has the key '" + entry.name() + "' twice");
             }
         }
@@ -100,26 +110,34 @@ public final class ImportCommand extends CliCommand {
                 .orElseThrow(() -> new UsageError("the dump's key '" + entry.name() + "' has no value"));
     }
 
+    private static long version(JsonText.Field entry) {
+        return JsonText.fields(entry.json()).stream()
+                .filter(field -> field.name().equals("version") && field.json().matches("[0-9]{1,18}"))
+                .mapToLong(field -> Long.parseLong(field.json()))
+                .findFirst()
+                .orElse(0);
+    }
+
     private static void requireObject(String json, String what) {
         if (!json.startsWith("{")) {
             throw new UsageError(what + " must be a JSON object, as dump writes it");
         }
     }
 
-    private static List<Commit> commits(String agent, Map<String, Json> values) {
+    private static List<Commit> commits(String agent, Map<String, Dumped> values) {
         List<Commit> commits = new ArrayList<>();
         var transaction = Commit.builder();
         int operations = 0;
         int bytes = 0;
         for (var entry : values.entrySet()) {
-            int size = entry.getValue().utf8Length();
+            int size = entry.getValue().value().utf8Length();
             if (operations == OPERATIONS_MAX || (operations > 0 && bytes + size > BYTES_MAX)) {
                 commits.add(transaction.build());
                 transaction = Commit.builder();
                 operations = 0;
                 bytes = 0;
             }
-            transaction.put(StateKey.of(agent, entry.getKey()), entry.getValue());
+            transaction.put(StateKey.of(agent, entry.getKey()), entry.getValue().value());
             operations++;
             bytes += size;
         }

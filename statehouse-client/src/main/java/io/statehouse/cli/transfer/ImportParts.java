@@ -53,9 +53,12 @@ record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
             transaction.put(
                     OPERATIONS,
                     JsonLine.arrayOf(group.stream().map(operations::get).toList()));
-            // A merge has read as many keys as it has changed, and a server takes no more of them in one.
+            // Reads are spread to keep the parts ordinary commits. The last takes the rest, as a bulk commit if
+            // necessary.
             int firstRead = Math.min(parts.size() * Room.OPERATIONS_MAX, reads.size());
-            int endOfReads = Math.min(firstRead + Room.OPERATIONS_MAX, reads.size());
+            int endOfReads = parts.size() == groups.size() - 1
+                    ? reads.size()
+                    : Math.min(firstRead + Room.OPERATIONS_MAX, reads.size());
             transaction.put(READ_SET, JsonLine.arrayOf(reads.subList(firstRead, endOfReads)));
             parts.add(part(commit, transaction, group));
         }
@@ -68,7 +71,8 @@ record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
         transaction.forEach(text::json);
         List<@Nullable Instant> expiresAt = new ArrayList<>();
         positions.forEach(position -> expiresAt.add(commit.endOf(position)));
-        return new ExportedLine.Committed(commit.commitTs(), commit.committedAt(), text.toString(), expiresAt);
+        return new ExportedLine.Committed(
+                commit.commitTs(), commit.committedAt(), text.toString(), expiresAt, List.of());
     }
 
     /** Of the value that an exported operation puts; 0 = it deletes. */

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -174,6 +175,60 @@ class ImportTest {
                     .isEqualTo(CommandExit.OK);
             assertThat(imported.get("ada", "old").value()).isEqualTo(Json.of(1));
             assertThat(imported.get("ada", "plan").value()).isEqualTo(Json.of(PAGES));
+        }
+    }
+
+    @Test
+    void appendsContinueAfterTheItemsOfAnExportUnderRetentionOrADump() {
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
+                var client = StatehouseClient.connect(source.address());
+                var imported = StatehouseClient.connect(target.address())) {
+            Commit.Builder early = Commit.builder();
+            IntStream.rangeClosed(1, 1_200).forEach(number -> early.append(StateKey.of("ada", "log"), Json.of(number)));
+            client.commit(early.build());
+            client.history().setRetention("default", RetentionPolicy.NONE.keepVersions(1));
+            for (int number = 1_201; number <= 1_200 + PAGES; number++) {
+                append(client, "ada");
+            }
+            String export = CommandShell.on(source.address()).run("export").out();
+            String dump = CommandShell.on(source.address()).run("dump", "ada").out();
+            assertThat(export).doesNotContain("log/0000000000000000001");
+            var shell = CommandShell.on(target.address());
+
+            assertThat(shell.runWith(export, "import", "-").code()).isEqualTo(CommandExit.OK);
+            assertThat(shell.runWith(export, "import", "-").code()).isEqualTo(CommandExit.OK);
+            assertThat(shell.runWith(dump, "import", "copy", "-").code()).isEqualTo(CommandExit.OK);
+
+            assertThat(List.of(append(imported, "ada"), append(imported, "copy")))
+                    .containsOnly(append(client, "ada"));
+        }
+    }
+
+    private static long append(StatehouseClient client, String agent) {
+        client.commit(
+                Commit.builder().append(StateKey.of(agent, "log"), Json.NULL).build());
+        return client.get(agent, "log").require().longValue();
+    }
+
+    @Test
+    void splitCommitKeepsAllReads() {
+        try (var source = SteppedClockNode.start();
+                var target = SteppedClockNode.start();
+                var client = StatehouseClient.connect(source.address())) {
+            Commit.Builder commit = Commit.builder();
+            IntStream.range(0, 1_001).forEach(key -> commit.put("ada", "k" + key, Json.of(key)));
+            IntStream.range(0, KEYS).forEach(key -> commit.read(StateKey.of("bob", "r" + key), 0));
+            client.commit(commit.build());
+            String export = CommandShell.on(source.address()).run("export").out();
+            var shell = CommandShell.on(target.address());
+
+            assertThat(shell.runWith(export, "import", "-", "--json").out()).contains("\"split\":1,");
+
+            assertThat(Pattern.compile("\"r[0-9]+\"")
+                            .matcher(shell.run("export").out())
+                            .results())
+                    .hasSize(KEYS);
         }
     }
 
