@@ -38,24 +38,24 @@ public final class Statehousectl {
     private static CommandExit runInProcess(String... args) {
         try {
             String[] typed = TypedText.arguments(args);
-            var surroundings = CommandEnvironment.ofProcess();
-            Startup.prepare(surroundings.isDebugging(), typed);
+            var environment = CommandEnvironment.ofProcess();
+            Startup.prepare(environment.isDebugging(), typed);
             // Ctrl-C ends the JVM with 130; what was printed by then belongs to the user.
-            Runtime.getRuntime().addShutdownHook(new Thread(surroundings.out()::flush, "statehousectl-flush"));
-            return run(surroundings, typed);
+            Runtime.getRuntime().addShutdownHook(new Thread(environment.out()::flush, "statehousectl-flush"));
+            return run(environment, typed);
         } catch (IllegalArgumentException e) {
             System.err.println("✗ " + e.getMessage());
             return CommandExit.ERROR;
         }
     }
 
-    static CommandExit run(CommandEnvironment surroundings, String... args) {
-        try (var session = new CommandContext(surroundings)) {
-            int code = commandLine(session, surroundings, args).execute(args);
+    static CommandExit run(CommandEnvironment environment, String... args) {
+        try (var session = new CommandContext(environment)) {
+            int code = commandLine(session, environment, args).execute(args);
             session.output().flush();
-            IOException unwritten = surroundings.out().failure();
+            IOException unwritten = environment.out().failure();
             // As after "| head": the reader has all that it wanted.
-            if (unwritten == null || surroundings.out().isReaderGone()) {
+            if (unwritten == null || environment.out().isReaderGone()) {
                 return CommandExit.of(code);
             }
             String done = code == CommandExit.OK.number() ? "; the command itself succeeded" : "";
@@ -64,11 +64,11 @@ public final class Statehousectl {
         }
     }
 
-    private static CommandLine commandLine(CommandContext session, CommandEnvironment surroundings, String[] args) {
+    private static CommandLine commandLine(CommandContext session, CommandEnvironment environment, String[] args) {
         var line = Commands.meantBy(session, args);
-        line.setOut(new PrintWriter(surroundings.out(), true, StandardCharsets.UTF_8));
-        line.setErr(new PrintWriter(surroundings.err(), true, StandardCharsets.UTF_8));
-        line.setColorScheme(CommandLine.Help.defaultColorScheme(ansi(surroundings)));
+        line.setOut(new PrintWriter(environment.out(), true, StandardCharsets.UTF_8));
+        line.setErr(new PrintWriter(environment.err(), true, StandardCharsets.UTF_8));
+        line.setColorScheme(CommandLine.Help.defaultColorScheme(ansi(environment)));
         line.setHelpFactory(CommandHelp::of);
         // In "put ada plan @plan.json" the file is a value, not more arguments.
         line.setExpandAtFiles(false);
@@ -89,10 +89,10 @@ public final class Statehousectl {
         line.setParameterExceptionHandler((e, unused) -> explain(session, e));
         line.setExecutionExceptionHandler((e, failed, unused) -> {
             if (e instanceof UnwrittenException) {
-                return surroundings.out().isReaderGone() ? CommandExit.OK.number() : CommandExit.ERROR.number();
+                return environment.out().isReaderGone() ? CommandExit.OK.number() : CommandExit.ERROR.number();
             }
             if (session.wantsStackTraces()) {
-                e.printStackTrace(surroundings.err());
+                e.printStackTrace(environment.err());
             }
             session.output().failure(ErrorText.of(e, session, repetitionOf(failed.getCommandSpec())));
             return CommandExit.ERROR.number();
@@ -109,8 +109,8 @@ public final class Statehousectl {
                 : ErrorText.Repetition.ONCE_RESOLVED;
     }
 
-    private static Ansi ansi(CommandEnvironment surroundings) {
-        return surroundings.environment().containsKey("NO_COLOR") ? Ansi.OFF : Ansi.AUTO;
+    private static Ansi ansi(CommandEnvironment environment) {
+        return environment.environment().containsKey("NO_COLOR") ? Ansi.OFF : Ansi.AUTO;
     }
 
     private static boolean truth(String text) {

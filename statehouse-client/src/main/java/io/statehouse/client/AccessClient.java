@@ -116,13 +116,13 @@ public final class AccessClient {
 
     /** A release that does not tell the time by which tokens expire goes by its own clock; then this one has to do. */
     private long clusterMillis() {
-        long told = list().getLogTimeMs();
-        return told == 0 ? System.currentTimeMillis() : told;
+        long millis = list().getLogTimeMs();
+        return millis == 0 ? System.currentTimeMillis() : millis;
     }
 
     private ListTokensResponse list() {
         return caller.await(
-                caller.ask(AccessServiceGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance(), null));
+                caller.call(AccessServiceGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance(), null));
     }
 
     /** {@return the tokens that the caller is allowed to revoke, sorted by name} */
@@ -133,7 +133,7 @@ public final class AccessClient {
     /** {@return the metadata of this client's token, or null if the cluster does not require authentication} */
     public @Nullable Token own() {
         GetCallerResponse found = caller.await(
-                caller.ask(CallerServiceGrpc.getGetCallerMethod(), GetCallerRequest.getDefaultInstance(), null));
+                caller.call(CallerServiceGrpc.getGetCallerMethod(), GetCallerRequest.getDefaultInstance(), null));
         return found.hasToken() ? token(found.getToken()) : null;
     }
 

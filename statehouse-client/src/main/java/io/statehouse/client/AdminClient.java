@@ -105,8 +105,8 @@ public final class AdminClient {
      */
     public Duration resetLogTime() {
         var method = ClusterServiceGrpc.getResetLogTimeMethod();
-        var answer = caller.await(caller.change(method, ResetLogTimeRequest.getDefaultInstance(), false));
-        return Duration.ofMillis(answer.getAheadMs());
+        var response = caller.await(caller.change(method, ResetLogTimeRequest.getDefaultInstance(), false));
+        return Duration.ofMillis(response.getAheadMs());
     }
 
     /**
@@ -116,9 +116,9 @@ public final class AdminClient {
     public Instant logTime() {
         var method = CallerServiceGrpc.getGetCallerMethod();
         try {
-            long told = caller.await(caller.ask(method, GetCallerRequest.getDefaultInstance(), null))
+            long reported = caller.await(caller.call(method, GetCallerRequest.getDefaultInstance(), null))
                     .getLogTimeMs();
-            return told == 0 ? Instant.now() : Instant.ofEpochMilli(told);
+            return reported == 0 ? Instant.now() : Instant.ofEpochMilli(reported);
         } catch (StatehouseException.Refused e) {
             if (e.code() == RefusalCode.UNSUPPORTED) {
                 return Instant.now();
@@ -196,8 +196,8 @@ public final class AdminClient {
 
     private CompletableFuture<ClusterStatus> status(@Nullable NodeAddress only) {
         var method = ClusterServiceGrpc.getGetClusterStatusMethod();
-        var answer = caller.ask(method, GetClusterStatusRequest.getDefaultInstance(), only);
-        return CallSender.map(answer, ResponseMapper::clusterStatus);
+        var response = caller.call(method, GetClusterStatusRequest.getDefaultInstance(), only);
+        return CallSender.map(response, ResponseMapper::clusterStatus);
     }
 
     /**
@@ -210,7 +210,7 @@ public final class AdminClient {
      */
     public SnapshotResult takeSnapshot(String endpoint) {
         var method = ClusterServiceGrpc.getTakeSnapshotMethod();
-        var taken = caller.await(caller.ask(method, TakeSnapshotRequest.getDefaultInstance(), node(endpoint)));
+        var taken = caller.await(caller.call(method, TakeSnapshotRequest.getDefaultInstance(), node(endpoint)));
         return new SnapshotResult(
                 taken.getNodeId(), taken.getCommitTs(), taken.getLogEntriesPurged(), taken.getLogEntriesKept());
     }
@@ -225,10 +225,10 @@ public final class AdminClient {
         var method = ClusterServiceGrpc.getExamineNodeMethod();
         long began = System.nanoTime();
         long before = System.currentTimeMillis();
-        ExamineNodeResponse answer =
-                caller.await(caller.ask(method, ExamineNodeRequest.getDefaultInstance(), node(endpoint)));
+        ExamineNodeResponse response =
+                caller.await(caller.call(method, ExamineNodeRequest.getDefaultInstance(), node(endpoint)));
         Duration took = Duration.ofNanos(System.nanoTime() - began);
-        return ResponseMapper.examination(answer, before + took.toMillis() / 2, took);
+        return ResponseMapper.examination(response, before + took.toMillis() / 2, took);
     }
 
     /**

@@ -48,7 +48,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
             return ofServer(status, error);
         }
         ConnectFailure failure = ConnectFailure.of(status, sent);
-        String message = failure == null ? describe(status) : failure.told();
+        String message = failure == null ? describe(status) : failure.text();
         if (failure != null && failure.isMistake()) {
             return new AttemptFailure(Kind.MISCONNECTED, RefusalCode.OTHER, message, Map.of(), status.getCode());
         }
@@ -69,7 +69,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
      * What an end says of everything in a call that carries many requests, when it says that the call itself was not let in;
      * null when it says anything else.
      */
-    static @Nullable AttemptFailure ofCallNotLetIn(Status status, @Nullable Metadata trailers) {
+    static @Nullable AttemptFailure ofRejectedCall(Status status, @Nullable Metadata trailers) {
         StatehouseError error = errorIn(trailers);
         if (error == null) {
             return null;
@@ -216,8 +216,8 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
             return Duration.ZERO;
         }
         try {
-            var asked = Duration.ofMillis(Long.parseLong(details.getOrDefault("retry_after_ms", "0")));
-            return asked.compareTo(RETRY_AFTER_MAX) > 0 ? RETRY_AFTER_MAX : asked;
+            var requested = Duration.ofMillis(Long.parseLong(details.getOrDefault("retry_after_ms", "0")));
+            return requested.compareTo(RETRY_AFTER_MAX) > 0 ? RETRY_AFTER_MAX : requested;
         } catch (NumberFormatException e) {
             return Duration.ZERO;
         }
@@ -244,7 +244,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
     static String describe(Status status) {
         ConnectFailure failure = ConnectFailure.of(status, true);
         if (failure != null) {
-            return failure.told();
+            return failure.text();
         }
         return status.getDescription() == null
                 ? status.getCode().toString()

@@ -24,10 +24,10 @@ final class BackupCall {
 
     Backup run(Path directory, BiConsumer<Long, Long> progress) throws IOException {
         try (var stream = new NodeStream<>(caller, endpoint, AdminServiceGrpc.getBackupMethod(), AHEAD);
-                var staging = BackupStaging.beside(directory)) {
+                var staging = BackupStaging.nextTo(directory)) {
             stream.start(BackupRequest.getDefaultInstance());
             // The node reads all of its state first, which takes as long as it has bytes.
-            long announced = begin(stream.take(this::requireAnswer), staging);
+            long announced = begin(stream.take(this::requireResponse), staging);
             while (true) {
                 BackupChunk chunk = stream.take();
                 switch (chunk.getPartCase()) {
@@ -45,8 +45,8 @@ final class BackupCall {
     }
 
     /** Throws unless the node answers another call. */
-    private void requireAnswer() {
-        var unused = caller.await(caller.ask(
+    private void requireResponse() {
+        var unused = caller.await(caller.call(
                 ClusterServiceGrpc.getGetClusterStatusMethod(),
                 GetClusterStatusRequest.getDefaultInstance(),
                 endpoint));

@@ -74,7 +74,7 @@ final class BackupStaging implements AutoCloseable {
     }
 
     /** Makes room beside a directory that does not exist or is empty. */
-    static BackupStaging beside(Path directory) throws IOException {
+    static BackupStaging nextTo(Path directory) throws IOException {
         Path target = directory.toAbsolutePath().normalize();
         requireUnused(target, directory);
         Path staging = target.resolveSibling(target.getFileName() + BackupNames.PARTIAL);
@@ -175,12 +175,12 @@ final class BackupStaging implements AutoCloseable {
         sums.forEach((name, sum) -> list.append(sum).append("  ").append(name).append('\n'));
         writeText(BackupNames.SUMS, list.toString());
         lock.deleteLockFile();
-        force(staging);
+        fsync(staging);
         Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
         isFinished = true;
         Path parent = target.getParent();
         if (parent != null) {
-            force(parent);
+            fsync(parent);
         }
         HexFormat hex = HexFormat.of();
         return new Backup(
@@ -238,7 +238,7 @@ final class BackupStaging implements AutoCloseable {
         finishFile();
     }
 
-    private static void force(Path directory) throws IOException {
+    private static void fsync(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -54,7 +54,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     /** Asks something of one endpoint, or of the likely leader. */
-    <Q, R> CompletableFuture<R> ask(MethodDescriptor<Q, R> method, Q request, @Nullable NodeAddress only) {
+    <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, @Nullable NodeAddress only) {
         return start(UnaryCall.of(method, placed(request), UnaryCall.Repeating.READ, UnaryCall.Route.LIKELY_LEADER)
                 .onlyTo(only));
     }
@@ -86,15 +86,15 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
 
     /** As {@link #write}, for a request that names parts, which the server checks first and may lack. */
     <Q, R> CompletableFuture<R> writeMending(
-            MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.Mending mending) {
-        return startWaiting(keyed(method, request, transactionId).mendedBy(mending), LargeValues.CHECKED_WITHIN);
+            MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.Mending upload) {
+        return startWaiting(keyed(method, request, transactionId).withUpload(upload), LargeValues.CHECKED_WITHIN);
     }
 
     /** Commits a transaction that is uploaded as parts when the server reports them missing. */
-    CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.Mending mending) {
+    CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.Mending upload) {
         var call = keyed(LargeValueServiceGrpc.getCommitBulkMethod(), request, request.getTxnId());
         // It may wait for other bulk commits, so one attempt gets all the time of the call.
-        return startWaiting(call.mendedBy(mending), options.callTimeout());
+        return startWaiting(call.withUpload(upload), options.callTimeout());
     }
 
     private <Q, R> UnaryCall<Q, R> keyed(MethodDescriptor<Q, R> method, Q request, String transactionId) {
@@ -119,9 +119,9 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     /** The answer in another form. Unlike {@code thenApply}: cancelling it ends the call, and failures stay unwrapped. */
-    static <A, B> CompletableFuture<B> map(CompletableFuture<A> answer, Function<A, B> form) {
-        var mapped = new Mapped<B>(answer);
-        var unusedForm = answer.whenComplete((value, failure) -> {
+    static <A, B> CompletableFuture<B> map(CompletableFuture<A> response, Function<A, B> form) {
+        var mapped = new Mapped<B>(response);
+        var unusedForm = response.whenComplete((value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(failure);
                 return;
@@ -136,9 +136,9 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     /** As {@link #map}, for a conversion that makes further calls. */
-    static <A, B> CompletableFuture<B> compose(CompletableFuture<A> answer, Function<A, CompletableFuture<B>> next) {
-        var composed = new Mapped<B>(answer);
-        var unused = answer.thenCompose(next).whenComplete((value, failure) -> {
+    static <A, B> CompletableFuture<B> compose(CompletableFuture<A> response, Function<A, CompletableFuture<B>> next) {
+        var composed = new Mapped<B>(response);
+        var unused = response.thenCompose(next).whenComplete((value, failure) -> {
             if (failure == null) {
                 composed.complete(value);
             } else {
@@ -172,18 +172,18 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     /** Waits for an answer that changes nothing. */
-    <T> T await(CompletableFuture<T> answer) {
-        return await(answer, null);
+    <T> T await(CompletableFuture<T> response) {
+        return await(response, null);
     }
 
     /** Waits for an answer; an interrupted wait leaves a write in doubt. */
-    <T> T await(CompletableFuture<T> answer, @Nullable String transactionId) {
+    <T> T await(CompletableFuture<T> response, @Nullable String transactionId) {
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException e) {
             throw rethrown(e.getCause());
         } catch (InterruptedException e) {
-            answer.cancel(true);
+            response.cancel(true);
             Thread.currentThread().interrupt();
             if (transactionId == null) {
                 throw new StatehouseException.Unavailable("interrupted while waiting for a response", e);

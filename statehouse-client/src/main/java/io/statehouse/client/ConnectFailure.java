@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains why a connection failed, where gRPC says "io exception" and the like.
  *
- * @param told the cause and what to do
+ * @param text the cause and what to do
  * @param isMistake whether a node is there and the two are set up for different connections, so that waiting does not help
  */
-record ConnectFailure(String told, boolean isMistake) {
+record ConnectFailure(String text, boolean isMistake) {
     private static final int CAUSES_MAX = 16;
 
     private static final TlsFault.Names NAMES = new TlsFault.Names(
@@ -39,14 +39,14 @@ record ConnectFailure(String told, boolean isMistake) {
                 // A node that asks for a certificate says no after the first bytes were sent, and looks at none of
                 // them.
                 boolean isOfCertificate = fault.get().kind() != TlsFault.Kind.NO_TLS;
-                return new ConnectFailure(fault.get().told(NAMES), isOfCertificate || !sent);
+                return new ConnectFailure(fault.get().describe(NAMES), isOfCertificate || !sent);
             }
         }
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
-            String told = told(cause);
-            if (told != null) {
-                return new ConnectFailure(told, false);
+            String text = describe(cause);
+            if (text != null) {
+                return new ConnectFailure(text, false);
             }
             cause = cause.getCause();
         }
@@ -63,7 +63,7 @@ record ConnectFailure(String told, boolean isMistake) {
         return description.startsWith("Failed ALPN negotiation") ? new ConnectFailure(NO_GRPC, true) : null;
     }
 
-    private static @Nullable String told(Throwable cause) {
+    private static @Nullable String describe(Throwable cause) {
         if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
             return "the host name does not resolve";
         }

@@ -37,7 +37,7 @@ final class Connections implements AutoCloseable {
     private final ConcurrentHashMap<NodeAddress, Opened> channels = new ConcurrentHashMap<>();
     private final @Nullable BearerToken bearer;
     private final Access access;
-    private final int answerBytesMax;
+    private final int responseBytesMax;
     private final @Nullable Executor callbacks;
     private final Transport transport;
     private final @Nullable EventLoops loops;
@@ -53,7 +53,7 @@ final class Connections implements AutoCloseable {
         this.access = options.access();
         String token = access.token();
         this.bearer = token == null ? null : new BearerToken(token, access.tokenFile());
-        this.answerBytesMax = options.answerBytesMax();
+        this.responseBytesMax = options.answerBytesMax();
         this.transport = options.transport();
         this.loops = transport == Transport.OWN_THREADS ? new EventLoops() : null;
         this.local = transport == Transport.IN_PROCESS ? new LocalCalls() : null;
@@ -127,7 +127,7 @@ final class Connections implements AutoCloseable {
 
     private ManagedChannel build(NodeAddress endpoint) {
         ManagedChannelBuilder<?> channel = channel(endpoint)
-                .maxInboundMessageSize(answerBytesMax)
+                .maxInboundMessageSize(responseBytesMax)
                 // Every try is ours: counted, reported, and sent with the transaction id of the first.
                 .disableRetry()
                 // A host that vanishes without a word closes no connection, and a call may wait there for as long as it

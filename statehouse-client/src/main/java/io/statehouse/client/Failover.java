@@ -31,9 +31,9 @@ final class Failover implements AutoCloseable {
     private final Connections connections;
     private final CallbackThreads answers;
     private final boolean isLocal;
-    private final boolean mayAnswerAtOnce;
-    private final Pipes<CommitRequest, CommitResponse, ?, ?> commits;
-    private final Pipes<GetStateRequest, GetStateResponse, ?, ?> reads;
+    private final boolean mayCompleteInline;
+    private final MultiplexedStreams<CommitRequest, CommitResponse, ?, ?> commits;
+    private final MultiplexedStreams<GetStateRequest, GetStateResponse, ?, ?> reads;
     private final LeaderTracker leader;
     private final RetryPolicy retry;
     private final Duration connectTimeout;
@@ -48,9 +48,9 @@ final class Failover implements AutoCloseable {
         // gRPC would leave a call without an end that the caller's threads refuse.
         this.connections = new Connections(options, callbacks == null ? null : answers);
         this.isLocal = options.transport() == Transport.IN_PROCESS;
-        this.mayAnswerAtOnce = callbacks == null;
-        this.commits = new Pipes<>(PipeKind.COMMITS, this, answers);
-        this.reads = new Pipes<>(PipeKind.READS, this, answers);
+        this.mayCompleteInline = callbacks == null;
+        this.commits = new MultiplexedStreams<>(StreamKind.COMMITS, this, answers);
+        this.reads = new MultiplexedStreams<>(StreamKind.READS, this, answers);
         this.leader = new LeaderTracker(options.parsedEndpoints(), System::nanoTime);
         this.retry = options.retry();
         this.observer = options.observer();
@@ -84,18 +84,19 @@ final class Failover implements AutoCloseable {
      * Says which thread handles the answer of a try. A node in this JVM may answer before the try has been sent: then it is the thread that makes
      * the call, if this is its first try and callbacks have no threads of the caller's choice.
      */
-    CallOptions heard(CallOptions options, boolean isFirstTry) {
+    CallOptions heard(CallOptions options, boolean isFirstAttempt) {
         if (!isLocal) {
             return options;
         }
-        return options.withExecutor(isFirstTry && mayAnswerAtOnce ? answers.besides(Thread.currentThread()) : answers);
+        return options.withExecutor(
+                isFirstAttempt && mayCompleteInline ? answers.besides(Thread.currentThread()) : answers);
     }
 
-    Pipes<CommitRequest, CommitResponse, ?, ?> commits() {
+    MultiplexedStreams<CommitRequest, CommitResponse, ?, ?> commits() {
         return commits;
     }
 
-    Pipes<GetStateRequest, GetStateResponse, ?, ?> reads() {
+    MultiplexedStreams<GetStateRequest, GetStateResponse, ?, ?> reads() {
         return reads;
     }
 
@@ -114,9 +115,9 @@ final class Failover implements AutoCloseable {
 
     /** A call was answered by this endpoint. */
     void answered(NodeAddress endpoint) {
-        leader.answered(endpoint);
+        leader.onResponse(endpoint);
         if (members != null) {
-            members.answered(endpoint);
+            members.onResponse(endpoint);
         }
     }
 

@@ -75,9 +75,9 @@ public final class HistoryClient {
                 .setPageToken(after == null ? "" : after.nextToken())
                 .setOptions(RequestMapper.read(how))
                 .build();
-        var answer = caller.read(HistoryServiceGrpc.getListVersionsMethod(), request, how);
+        var response = caller.read(HistoryServiceGrpc.getListVersionsMethod(), request, how);
         return CallSender.map(
-                answer,
+                response,
                 page -> new Page<>(
                         page.getVersionsList().stream()
                                 .map(version -> ResponseMapper.keyVersion(version, key.namespace(), values))
@@ -102,25 +102,25 @@ public final class HistoryClient {
                 .setOptions(RequestMapper.read(Read.linearizable()))
                 .setPageSize(caller.options().pageSize())
                 .build();
-        DiffResponse first = ask(request);
+        DiffResponse first = request(request);
         return new Diff(page(request, first), first.getBeforeTs(), page -> {
             var next = request.toBuilder().setPageToken(page.nextToken()).build();
-            return page(next, ask(next));
+            return page(next, request(next));
         });
     }
 
-    private DiffResponse ask(DiffRequest request) {
+    private DiffResponse request(DiffRequest request) {
         return caller.await(caller.read(HistoryServiceGrpc.getDiffMethod(), request, Read.linearizable()));
     }
 
-    private Page<KeyDiff> page(DiffRequest request, DiffResponse answer) {
+    private Page<KeyDiff> page(DiffRequest request, DiffResponse response) {
         String namespace = request.getAfter().getNamespace();
         return new Page<>(
-                answer.getKeysList().stream()
+                response.getKeysList().stream()
                         .map(diff -> ResponseMapper.keyDiff(diff, namespace, values))
                         .toList(),
-                answer.getAfterTs(),
-                answer.getNextPageToken());
+                response.getAfterTs(),
+                response.getNextPageToken());
     }
 
     /**
@@ -143,8 +143,9 @@ public final class HistoryClient {
 
     private RevertResult revertOnce(String id, Revert revert) {
         var request = new RequestMapper(caller.options()).revert(id, revert);
-        var answer = caller.writeWaiting(HistoryServiceGrpc.getRevertMethod(), request, id, LargeValues.CHECKED_WITHIN);
-        return ResponseMapper.revertResult(id, caller.await(answer, id));
+        var response =
+                caller.writeWaiting(HistoryServiceGrpc.getRevertMethod(), request, id, LargeValues.CHECKED_WITHIN);
+        return ResponseMapper.revertResult(id, caller.await(response, id));
     }
 
     /**
@@ -216,8 +217,8 @@ public final class HistoryClient {
                 .setOptions(RequestMapper.read(how))
                 .build();
         // The version says on which timeline it is, which may be another than this client's.
-        var answer = caller.await(caller.onTimeline(0).read(ActivityServiceGrpc.getGetCommitMethod(), request, how));
-        return answer.hasNext() ? ResponseMapper.replacement(answer.getNext()) : null;
+        var response = caller.await(caller.onTimeline(0).read(ActivityServiceGrpc.getGetCommitMethod(), request, how));
+        return response.hasNext() ? ResponseMapper.replacement(response.getNext()) : null;
     }
 
     /**
@@ -227,8 +228,8 @@ public final class HistoryClient {
      */
     public Activity activity(ActivityQuery query) {
         var request = new RequestMapper(caller.options()).activity(query);
-        var answer = caller.read(ActivityServiceGrpc.getGetActivityMethod(), request, query.until());
-        return ResponseMapper.activity(caller.await(answer));
+        var response = caller.read(ActivityServiceGrpc.getGetActivityMethod(), request, query.until());
+        return ResponseMapper.activity(caller.await(response));
     }
 
     /**

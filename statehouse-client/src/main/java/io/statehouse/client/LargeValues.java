@@ -36,7 +36,7 @@ final class LargeValues {
     private static final int PART_BYTES = CommitPlan.PART_BYTES;
 
     /** As many as keep a line busy; more would be memory on both sides. */
-    private static final int UNDER_WAY_MAX = 4;
+    private static final int IN_FLIGHT_MAX = 4;
 
     /** The server may let go of a part between two tries, which no usual upload is slow enough for. */
     private static final int UPLOADS_MAX = 3;
@@ -170,8 +170,8 @@ final class LargeValues {
                 .setNamespace(namespace)
                 .setSha256(hash)
                 .build();
-        var answer = caller.read(LargeValueServiceGrpc.getGetPartMethod(), request, Read.local());
-        return CallSender.map(answer, found -> {
+        var response = caller.read(LargeValueServiceGrpc.getGetPartMethod(), request, Read.local());
+        return CallSender.map(response, found -> {
             found.getContent().copyTo(utf8, part * PART_BYTES);
             return true;
         });
@@ -180,20 +180,21 @@ final class LargeValues {
     /** Does something with every part, a few at a time; the first failure ends it, and so does cancelling. */
     private static CompletableFuture<Void> each(int count, IntFunction<CompletableFuture<?>> deed) {
         var next = new AtomicInteger();
-        CompletableFuture<?>[] lanes = new CompletableFuture<?>[UNDER_WAY_MAX];
-        Arrays.setAll(lanes, lane -> goOn(next, count, deed));
+        CompletableFuture<?>[] lanes = new CompletableFuture<?>[IN_FLIGHT_MAX];
+        Arrays.setAll(lanes, lane -> resume(next, count, deed));
         var all = CompletableFuture.allOf(lanes);
         var unused = all.whenComplete((done, failure) -> next.addAndGet(count));
         return all;
     }
 
-    private static CompletableFuture<Void> goOn(AtomicInteger next, int count, IntFunction<CompletableFuture<?>> deed) {
+    private static CompletableFuture<Void> resume(
+            AtomicInteger next, int count, IntFunction<CompletableFuture<?>> deed) {
         int part = next.getAndIncrement();
         if (part >= count) {
             return CompletableFuture.completedFuture(null);
         }
         return deed.apply(part)
                 .whenComplete((done, failure) -> next.addAndGet(failure == null ? 0 : count))
-                .thenCompose(done -> goOn(next, count, deed));
+                .thenCompose(done -> resume(next, count, deed));
     }
 }

@@ -116,7 +116,7 @@ final class LeaderTracker {
         leader.compareAndSet(endpoint, null);
     }
 
-    void answered(NodeAddress endpoint) {
+    void onResponse(NodeAddress endpoint) {
         avoidedUntil.remove(endpoint);
         if (!configured.contains(endpoint) && reached.size() < ClientOptions.ENDPOINTS_MAX) {
             reached.add(endpoint);

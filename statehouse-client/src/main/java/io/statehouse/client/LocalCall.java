@@ -55,13 +55,13 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         if (!services.began(context)) {
             hasEnded.set(true);
             context.cancel(null);
-            tell(Status.UNAVAILABLE.withDescription("the node is stopping"), new Metadata(), null);
+            deliver(Status.UNAVAILABLE.withDescription("the node is stopping"), new Metadata(), null);
             return;
         }
         StreamInfo info = StreamInfo.newBuilder().setCallOptions(options).build();
         options.getStreamTracerFactories()
                 .forEach(tracers -> tracers.newClientStreamTracer(info, headers).streamCreated(HERE, headers));
-        handle(() -> handler = method.getServerCallHandler().startCall(new Answering(), headers));
+        handle(() -> handler = method.getServerCallHandler().startCall(new ResponseCall(), headers));
     }
 
     @Override
@@ -111,20 +111,20 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    private boolean end(Status status, Metadata trailers, @Nullable R answer) {
+    private boolean end(Status status, Metadata trailers, @Nullable R response) {
         if (!hasEnded.compareAndSet(false, true)) {
             return false;
         }
         context.cancel(null);
         services.ended(context);
-        tell(status, trailers, answer);
+        deliver(status, trailers, response);
         return true;
     }
 
-    private void tell(Status status, Metadata trailers, @Nullable R answer) {
+    private void deliver(Status status, Metadata trailers, @Nullable R response) {
         Objects.requireNonNull(options.getExecutor()).execute(callersContext.wrap(() -> {
-            if (answer != null) {
-                caller.onMessage(answer);
+            if (response != null) {
+                caller.onMessage(response);
             }
             caller.onClose(status, trailers);
         }));
@@ -135,8 +135,8 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
     public void request(int messages) {}
 
     /** The call as its handler knows it. */
-    private final class Answering extends ServerCall<Q, R> {
-        private @Nullable R answer;
+    private final class ResponseCall extends ServerCall<Q, R> {
+        private @Nullable R response;
 
         @Override
         public void request(int messages) {}
@@ -146,13 +146,13 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void sendMessage(R message) {
-            answer = message;
+            response = message;
         }
 
         @Override
         public void close(Status status, Metadata trailers) {
             // As from another process: what caused a failure stays where it happened.
-            end(status.withCause(null), trailers, status.isOk() ? answer : null);
+            end(status.withCause(null), trailers, status.isOk() ? response : null);
         }
 
         @Override

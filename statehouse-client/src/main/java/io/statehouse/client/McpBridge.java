@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class McpBridge implements AutoCloseable {
     /** How long a subscription that was cancelled is not noticed while nothing happens. */
-    private static final Duration LOOK_UP = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final int INTERNAL_ERROR = -32603;
 
@@ -35,7 +35,7 @@ public final class McpBridge implements AutoCloseable {
     private final CallSender caller;
     private final UuidV7 ids;
     private final Consumer<String> out;
-    private final Map<String, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
     /** The ids of the requests that subscribe and are not cancelled, as JSON. */
     private final Set<String> subscribed = ConcurrentHashMap.newKeySet();
@@ -69,10 +69,10 @@ public final class McpBridge implements AutoCloseable {
                 .setJson(ByteString.copyFromUtf8(message))
                 .setTxnId(transactionId)
                 .build();
-        var answer = caller.write(McpServiceGrpc.getHandleMcpMethod(), request, transactionId);
-        var told = answer.whenComplete((response, failure) -> {
+        var result = caller.write(McpServiceGrpc.getHandleMcpMethod(), request, transactionId);
+        var reported = result.whenComplete((response, failure) -> {
             if (failure == null) {
-                answer(id, response);
+                respond(id, response);
             } else if (read.get("id") != null) {
                 subscribed.remove(id);
                 send(refusal(id, failure));
@@ -80,8 +80,8 @@ public final class McpBridge implements AutoCloseable {
                 refuseBatch(message, failure);
             }
         });
-        underWay.put(transactionId, told);
-        var unused = told.whenComplete((response, failure) -> underWay.remove(transactionId));
+        inFlight.put(transactionId, reported);
+        var unused = reported.whenComplete((response, failure) -> inFlight.remove(transactionId));
     }
 
     /** The node says what is wrong with a message that cannot be read. */
@@ -112,7 +112,7 @@ public final class McpBridge implements AutoCloseable {
         }
     }
 
-    private void answer(String id, McpResponse response) {
+    private void respond(String id, McpResponse response) {
         if (!response.hasSubscription()) {
             subscribed.remove(id);
             if (!response.getJson().isEmpty()) {
@@ -144,7 +144,7 @@ public final class McpBridge implements AutoCloseable {
             hasBegun = true;
             send(response.getSubscription().getAcknowledgment().toStringUtf8());
             while (subscribed.contains(id)) {
-                Event event = watch.poll(LOOK_UP);
+                Event event = watch.poll(POLL_INTERVAL);
                 if (event != null && subscribed.contains(id)) {
                     response.getSubscription().getNotificationsList().stream()
                             .filter(notification -> isMeant(notification, event))
@@ -182,8 +182,8 @@ public final class McpBridge implements AutoCloseable {
     /** Waits for all in-flight requests, each bounded by the call timeout, and then ends the subscriptions. */
     @Override
     public void close() {
-        for (CompletableFuture<?> told : underWay.values()) {
-            var unused = told.handle((response, failure) -> true).join();
+        for (CompletableFuture<?> reported : inFlight.values()) {
+            var unused = reported.handle((response, failure) -> true).join();
         }
         subscribed.clear();
     }

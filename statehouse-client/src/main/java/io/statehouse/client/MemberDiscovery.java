@@ -28,7 +28,7 @@ final class MemberDiscovery {
     /** While calls are answered. */
     static final Duration EVERY = Duration.ofMinutes(1);
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** After a search in which a node was slow or away. It doubles up to {@link #EVERY}, since some addresses never answer. */
     private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
@@ -46,7 +46,7 @@ final class MemberDiscovery {
     }
 
     /** Said with each answer of a node; begins a search when one is due. */
-    void answered(NodeAddress endpoint) {
+    void onResponse(NodeAddress endpoint) {
         long now = System.nanoTime();
         long due = dueNanos.get();
         if (now - due >= 0 && dueNanos.compareAndSet(due, now + EVERY.toNanos())) {
@@ -68,10 +68,10 @@ final class MemberDiscovery {
 
     /** Whether every node that was asked gave a final answer. */
     private boolean search(NodeAddress known) {
-        Probe asked = probe(known);
-        GetClusterStatusResponse cluster = asked.status();
+        Probe probe = probe(known);
+        GetClusterStatusResponse cluster = probe.status();
         if (cluster == null) {
-            return asked.isFinal();
+            return probe.isFinal();
         }
         boolean isComplete = true;
         List<NodeAddress> found = new ArrayList<>();
@@ -110,7 +110,7 @@ final class MemberDiscovery {
             GetClusterStatusResponse status = ClientCalls.blockingUnaryCall(
                     failover.connections().to(endpoint),
                     ClusterServiceGrpc.getGetClusterStatusMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS),
+                    CallOptions.DEFAULT.withDeadlineAfter(RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS),
                     GetClusterStatusRequest.getDefaultInstance());
             return new Probe(status, true);
         } catch (StatusRuntimeException | IllegalStateException e) {

@@ -55,7 +55,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
     R take() {
         return take(() -> {
             throw new StatehouseException.Unavailable(
-                    name + ": " + endpoint + " sent nothing for " + patience().toMillis() + " ms", null);
+                    name + ": " + endpoint + " sent nothing for " + timeout().toMillis() + " ms", null);
         });
     }
 
@@ -70,10 +70,10 @@ final class NodeStream<Q, R> implements AutoCloseable {
         }
         isBegun = true;
         try {
-            Signal<R> signal = arrived.poll(patience().toNanos(), TimeUnit.NANOSECONDS);
+            Signal<R> signal = arrived.poll(timeout().toNanos(), TimeUnit.NANOSECONDS);
             while (signal == null) {
                 onSilence.run();
-                signal = arrived.poll(patience().toNanos(), TimeUnit.NANOSECONDS);
+                signal = arrived.poll(timeout().toNanos(), TimeUnit.NANOSECONDS);
             }
             if (signal.message() == null) {
                 throw failure(signal);
@@ -85,7 +85,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
         }
     }
 
-    private Duration patience() {
+    private Duration timeout() {
         return caller.options().streamIdleTimeout();
     }
 

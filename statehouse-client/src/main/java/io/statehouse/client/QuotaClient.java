@@ -25,7 +25,7 @@ public final class QuotaClient {
      */
     public NamespaceQuota get(String namespace) {
         var request = GetQuotaRequest.newBuilder().setNamespace(namespace).build();
-        GetQuotaResponse found = caller.await(caller.ask(QuotaServiceGrpc.getGetQuotaMethod(), request, null));
+        GetQuotaResponse found = caller.await(caller.call(QuotaServiceGrpc.getGetQuotaMethod(), request, null));
         return new NamespaceQuota(
                 namespace,
                 found.getQuota().getBytesMax(),

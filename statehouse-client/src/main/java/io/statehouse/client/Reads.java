@@ -38,26 +38,26 @@ final class Reads {
 
     CompletableFuture<String> health() {
         var method = StatehouseServiceGrpc.getHealthMethod();
-        var answer = caller.read(method, HealthRequest.getDefaultInstance(), Read.local());
-        return CallSender.map(answer, HealthResponse::getStatus);
+        var result = caller.read(method, HealthRequest.getDefaultInstance(), Read.local());
+        return CallSender.map(result, HealthResponse::getStatus);
     }
 
     CompletableFuture<ServerVersion> version() {
         var method = StatehouseServiceGrpc.getVersionMethod();
-        var answer = caller.read(method, VersionRequest.getDefaultInstance(), Read.local());
-        return CallSender.map(answer, v -> new ServerVersion(v.getVersion(), v.getGitSha()));
+        var result = caller.read(method, VersionRequest.getDefaultInstance(), Read.local());
+        return CallSender.map(result, v -> new ServerVersion(v.getVersion(), v.getGitSha()));
     }
 
     CompletableFuture<TransactionFate> fate(String transactionId) {
         var request = GetTransactionRequest.newBuilder().setTxnId(transactionId).build();
-        var answer = caller.ask(StatehouseServiceGrpc.getGetTransactionMethod(), request, null);
-        return CallSender.map(answer, fate -> ResponseMapper.fate(transactionId, fate));
+        var result = caller.call(StatehouseServiceGrpc.getGetTransactionMethod(), request, null);
+        return CallSender.map(result, fate -> ResponseMapper.fate(transactionId, fate));
     }
 
     CompletableFuture<Entry> get(StateKey key, Read how) {
         StateKey full = key.in(namespace());
         return CallSender.map(
-                caller.get(request(full, how), how), answer -> ResponseMapper.entry(full, answer, values));
+                caller.get(request(full, how), how), result -> ResponseMapper.entry(full, result, values));
     }
 
     /** The same by a thread that waits, and makes the value of the answer itself: that may take further calls. */
@@ -84,8 +84,8 @@ final class Reads {
                 .setVersion(version)
                 .setOptions(RequestMapper.read(Read.linearizable()))
                 .build();
-        var answer = caller.read(StatehouseServiceGrpc.getGetStateAtVersionMethod(), request, Read.linearizable());
-        return CallSender.map(answer, response -> ResponseMapper.entry(full, response, values));
+        var result = caller.read(StatehouseServiceGrpc.getGetStateAtVersionMethod(), request, Read.linearizable());
+        return CallSender.map(result, response -> ResponseMapper.entry(full, response, values));
     }
 
     CompletableFuture<Page<String>> keys(Range range, @Nullable Page<?> after) {
@@ -98,8 +98,8 @@ final class Reads {
                 .setOptions(options(range, after))
                 .setList(RequestMapper.list(range))
                 .build();
-        var answer = caller.read(StatehouseServiceGrpc.getListKeysMethod(), request, how(range, after));
-        return CallSender.map(answer, response -> {
+        var result = caller.read(StatehouseServiceGrpc.getListKeysMethod(), request, how(range, after));
+        return CallSender.map(result, response -> {
             ResponseMapper.requireApplied(request.getList(), response.getListApplied());
             return new Page<>(response.getKeysList(), response.getReadTs(), response.getNextPageToken());
         });
@@ -110,8 +110,8 @@ final class Reads {
                 .setPageToken(token(after))
                 .setOptions(options(range, after))
                 .build();
-        var answer = caller.read(StatehouseServiceGrpc.getScanPrefixMethod(), request, how(range, after));
-        return CallSender.map(answer, response -> page(request.getList(), response, entry -> entry(entry, response)));
+        var result = caller.read(StatehouseServiceGrpc.getScanPrefixMethod(), request, how(range, after));
+        return CallSender.map(result, response -> page(request.getList(), response, entry -> entry(entry, response)));
     }
 
     Listing<EntryOutline> outlines(Range range, int startBytes) {
@@ -123,8 +123,8 @@ final class Reads {
     private CompletableFuture<Page<EntryOutline>> outline(Range range, int startBytes, @Nullable Page<?> after) {
         var request = request(range).setPageToken(token(after)).setOptions(options(range, after));
         request.getListBuilder().setStartBytes(startBytes);
-        var answer = caller.read(StatehouseServiceGrpc.getScanPrefixMethod(), request.build(), how(range, after));
-        return CallSender.map(answer, response -> page(request.getList(), response, ResponseMapper::outline));
+        var result = caller.read(StatehouseServiceGrpc.getScanPrefixMethod(), request.build(), how(range, after));
+        return CallSender.map(result, response -> page(request.getList(), response, ResponseMapper::outline));
     }
 
     /** Keys and ranges at one moment. Keys whose values are larger together than an answer may be come in several answers. */
@@ -156,8 +156,8 @@ final class Reads {
                     .setKey(full.key()));
         }
         batch.ranges().forEach(range -> request.addScans(request(range)));
-        var answer = caller.read(StatehouseServiceGrpc.getGetStatesMethod(), request.build(), batch.read());
-        return CallSender.map(answer, response -> {
+        var result = caller.read(StatehouseServiceGrpc.getGetStatesMethod(), request.build(), batch.read());
+        return CallSender.map(result, response -> {
             List<Entry> entries = new ArrayList<>();
             for (GetStateResponse entry : response.getGetsList()) {
                 StateKey full = batch.keys().get(entries.size()).in(namespace());
@@ -184,8 +184,9 @@ final class Reads {
         return ResponseMapper.entry(entry, response.getReadTs(), namespace(), values);
     }
 
-    private static <T> Page<T> page(ListOptions asked, ScanPrefixResponse response, Function<StateEntry, T> itemOf) {
-        ResponseMapper.requireApplied(asked, response.getListApplied());
+    private static <T> Page<T> page(
+            ListOptions listOptions, ScanPrefixResponse response, Function<StateEntry, T> itemOf) {
+        ResponseMapper.requireApplied(listOptions, response.getListApplied());
         List<T> items = response.getEntriesList().stream().map(itemOf).toList();
         return new Page<>(items, response.getReadTs(), response.getNextPageToken());
     }
@@ -199,8 +200,8 @@ final class Reads {
                 .setOptions(options(range, after))
                 .setWithoutKept(range.isWithoutKept())
                 .build();
-        var answer = caller.read(StatehouseServiceGrpc.getListAgentsMethod(), request, how(range, after));
-        return CallSender.map(answer, response -> {
+        var result = caller.read(StatehouseServiceGrpc.getListAgentsMethod(), request, how(range, after));
+        return CallSender.map(result, response -> {
             // A release that does not know the field lists them all.
             List<String> ids = response.getAgentIdsList().stream()
                     .filter(id -> !range.isWithoutKept() || !id.startsWith(KEPT))
@@ -213,8 +214,8 @@ final class Reads {
         var request = ListNamespacesRequest.newBuilder()
                 .setOptions(RequestMapper.read(Read.linearizable()))
                 .build();
-        var answer = caller.read(StatehouseServiceGrpc.getListNamespacesMethod(), request, Read.linearizable());
-        return CallSender.map(answer, response -> List.copyOf(response.getNamespacesList()));
+        var result = caller.read(StatehouseServiceGrpc.getListNamespacesMethod(), request, Read.linearizable());
+        return CallSender.map(result, response -> List.copyOf(response.getNamespacesList()));
     }
 
     private String namespace() {

@@ -49,11 +49,11 @@ public record RetryPolicy(Duration initialDelay, Duration maxDelay, int triesMax
      * {@return the backoff before the next attempt}
      *
      * @param round the round of attempts, starting at 0
-     * @param chance the source of jitter
+     * @param random the source of jitter
      */
-    public Duration delay(int round, RandomGenerator chance) {
+    public Duration delay(int round, RandomGenerator random) {
         long doubled = initialDelay.toNanos() << Math.min(Math.max(round, 0), DOUBLINGS_MAX);
         long longest = doubled <= 0 ? maxDelay.toNanos() : Math.min(doubled, maxDelay.toNanos());
-        return Duration.ofNanos(longest - chance.nextLong(longest / 2 + 1));
+        return Duration.ofNanos(longest - random.nextLong(longest / 2 + 1));
     }
 }

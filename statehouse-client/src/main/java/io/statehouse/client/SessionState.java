@@ -33,14 +33,14 @@ public record SessionState(
         long toolCalls,
         long errors) {
     /** The default reducer. */
-    public static final Reducer<SessionState> REDUCER = new Usual();
+    public static final Reducer<SessionState> REDUCER = new DefaultReducer();
 
     /** Creates an instance with immutable copies of the given collections. */
     public SessionState {
         data = Collections.unmodifiableMap(new TreeMap<>(data));
     }
 
-    private static final class Usual implements Reducer<SessionState> {
+    private static final class DefaultReducer implements Reducer<SessionState> {
         @Override
         public SessionState initial() {
             return new SessionState(0, Map.of(), null, 0, BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO, 0, 0);
@@ -51,15 +51,15 @@ public record SessionState(
             Map<String, Json> data = new TreeMap<>(state.data);
             data.put(event.type(), event.payload());
             boolean isLlm = event.type().equals("llm_request") || event.type().equals("llm_response");
-            SessionEvent.Metadata told = event.metadata();
+            SessionEvent.Metadata metadata = event.metadata();
             return new SessionState(
                     event.sequenceNumber(),
                     data,
                     event.timestamp(),
                     state.eventCount + 1,
-                    isLlm ? state.tokensIn.add(BigInteger.valueOf(told.tokensIn())) : state.tokensIn,
-                    isLlm ? state.tokensOut.add(BigInteger.valueOf(told.tokensOut())) : state.tokensOut,
-                    isLlm ? state.costUsd.add(told.costUsd()) : state.costUsd,
+                    isLlm ? state.tokensIn.add(BigInteger.valueOf(metadata.tokensIn())) : state.tokensIn,
+                    isLlm ? state.tokensOut.add(BigInteger.valueOf(metadata.tokensOut())) : state.tokensOut,
+                    isLlm ? state.costUsd.add(metadata.costUsd()) : state.costUsd,
                     state.toolCalls + (event.type().equals("tool_called") ? 1 : 0),
                     state.errors + (event.type().equals("error") ? 1 : 0));
         }

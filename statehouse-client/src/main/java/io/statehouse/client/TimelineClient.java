@@ -89,7 +89,7 @@ public final class TimelineClient {
                 .setNamespace(namespace())
                 .setName(name)
                 .build();
-        return caller.await(main().ask(TimelineServiceGrpc.getGetTimelineMethod(), request, null));
+        return caller.await(main().call(TimelineServiceGrpc.getGetTimelineMethod(), request, null));
     }
 
     /** {@return the namespace's timelines except main, sorted by name} */
@@ -104,8 +104,10 @@ public final class TimelineClient {
 
     private List<Timeline> list(String namespace) {
         var request = ListTimelinesRequest.newBuilder().setNamespace(namespace).build();
-        var answer = caller.await(main().ask(TimelineServiceGrpc.getListTimelinesMethod(), request, null));
-        return answer.getTimelinesList().stream().map(TimelineClient::timeline).toList();
+        var response = caller.await(main().call(TimelineServiceGrpc.getListTimelinesMethod(), request, null));
+        return response.getTimelinesList().stream()
+                .map(TimelineClient::timeline)
+                .toList();
     }
 
     /**
@@ -138,8 +140,8 @@ public final class TimelineClient {
                 .setNamespace(namespace())
                 .setNumber(find(name).getNumber())
                 .build();
-        var answer = caller.await(main().ask(TimelineServiceGrpc.getCompareTimelineMethod(), request, null));
-        return answer.getKeysList().stream()
+        var response = caller.await(main().call(TimelineServiceGrpc.getCompareTimelineMethod(), request, null));
+        return response.getKeysList().stream()
                 .map(key -> new TimelineChange(
                         key.getAgentId(),
                         key.getKey(),

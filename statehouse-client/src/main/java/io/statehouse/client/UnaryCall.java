@@ -35,7 +35,7 @@ record UnaryCall<Q, R>(
         void ended();
 
         /** Takes a try, and tells the hearer once how it ended; false = it does not, and never will. */
-        boolean take(NodeAddress endpoint, Q request, Duration time, Hearer<R> hearer);
+        boolean take(NodeAddress endpoint, Q request, Duration time, Hearer<R> listener);
     }
 
     /** Sends the server what it says that a call lacks. */
@@ -48,7 +48,7 @@ record UnaryCall<Q, R>(
 
     /** Hears how one try ends. */
     interface Hearer<R> {
-        void answered(R answer);
+        void answered(R response);
 
         void failed(AttemptFailure verdict);
 
@@ -95,7 +95,7 @@ record UnaryCall<Q, R>(
         return new UnaryCall<>(method, request, repeating, route, transactionId, only, way, mending, awaited);
     }
 
-    UnaryCall<Q, R> mendedBy(Mending deed) {
+    UnaryCall<Q, R> withUpload(Mending deed) {
         return new UnaryCall<>(method, request, repeating, route, transactionId, only, shortcut, deed, isAwaited);
     }
 

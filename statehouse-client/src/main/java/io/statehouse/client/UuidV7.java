@@ -8,30 +8,30 @@ import java.util.random.RandomGenerator;
 /** Makes ids of RFC 9562 version 7 that never go back: the time to the millisecond, a counter, and chance. */
 final class UuidV7 {
     private static final int COUNTER_BITS = 12;
-    private static final int DRAWN_BYTES = 64 * Long.BYTES;
+    private static final int RANDOM_BYTES = 64 * Long.BYTES;
     private static final long VERSION = 7L << COUNTER_BITS;
     private static final long VARIANT = 1L << 63;
-    private static final long CHANCE = (1L << 62) - 1;
+    private static final long RANDOM_MASK = (1L << 62) - 1;
     private static final long MILLIS_BITS = (1L << 48) - 1;
 
     private final InstantSource clock;
-    private final RandomGenerator chance;
+    private final RandomGenerator random;
 
     // Guarded by this: the time and counter of the last id in one number, so "later" is "larger".
     private long last;
 
     /** What was drawn and not used; guarded by this. To draw for many ids at once costs little more than for one. */
-    private final ByteBuffer drawn = ByteBuffer.allocate(DRAWN_BYTES).limit(0);
+    private final ByteBuffer randomBytes = ByteBuffer.allocate(RANDOM_BYTES).limit(0);
 
-    UuidV7(InstantSource clock, RandomGenerator chance) {
+    UuidV7(InstantSource clock, RandomGenerator random) {
         this.clock = clock;
-        this.chance = chance;
+        this.random = random;
     }
 
     String next() {
         long tick = nextTick();
         long high = ((tick >>> COUNTER_BITS & MILLIS_BITS) << 16) | VERSION | (tick & ((1 << COUNTER_BITS) - 1));
-        long low = VARIANT | (nextChance() & CHANCE);
+        long low = VARIANT | (nextRandom() & RANDOM_MASK);
         return new UUID(high, low).toString();
     }
 
@@ -41,11 +41,11 @@ final class UuidV7 {
         return last;
     }
 
-    private synchronized long nextChance() {
-        if (!drawn.hasRemaining()) {
-            chance.nextBytes(drawn.array());
-            drawn.clear();
+    private synchronized long nextRandom() {
+        if (!randomBytes.hasRemaining()) {
+            random.nextBytes(randomBytes.array());
+            randomBytes.clear();
         }
-        return drawn.getLong();
+        return randomBytes.getLong();
     }
 }

@@ -28,7 +28,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         var watch = new Watch(caller, request);
         try {
             if (!request.hasStartTs()) {
-                watch.look(Long.MAX_VALUE);
+                watch.awaitNext(Long.MAX_VALUE);
             }
             return watch;
         } catch (RuntimeException e) {
@@ -49,7 +49,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
     @Override
     public boolean hasNext() {
         while (next == null) {
-            look(Long.MAX_VALUE);
+            awaitNext(Long.MAX_VALUE);
         }
         return true;
     }
@@ -58,7 +58,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
     @Override
     public Event next() {
         while (next == null) {
-            look(Long.MAX_VALUE);
+            awaitNext(Long.MAX_VALUE);
         }
         return taken(next);
     }
@@ -73,7 +73,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         long deadline = System.nanoTime() + time.toNanos();
         while (next == null) {
             long left = deadline - System.nanoTime();
-            if (!look(Math.max(left, 0)) && left <= 0) {
+            if (!awaitNext(Math.max(left, 0)) && left <= 0) {
                 return null;
             }
         }
@@ -101,7 +101,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
     }
 
     /** Waits for what comes next; false = nothing came within the time. */
-    private boolean look(long nanos) {
+    private boolean awaitNext(long nanos) {
         arrived.requireOpen();
         if (failure != null) {
             throw failure;

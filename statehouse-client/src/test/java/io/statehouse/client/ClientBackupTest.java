@@ -170,7 +170,7 @@ class ClientBackupTest {
     @Test
     void runningBackupAndForeignDirectoryAreLeftAlone() throws IOException {
         script = sound();
-        try (var running = BackupStaging.beside(directory.resolve("b"))) {
+        try (var running = BackupStaging.nextTo(directory.resolve("b"))) {
             assertThatThrownBy(() -> backup(directory.resolve("b"))).hasMessageContaining("another backup");
             assertThat(running.bytes()).isZero();
         }

@@ -64,7 +64,7 @@ class CommitPipeTest {
                 var client = cluster.connect()) {
             // The second small one already shares a call.
             for (int i = 0; i < COMMITS / 20; i++) {
-                client.put("ada", "task", Json.of("x".repeat(Pipe.REQUEST_BYTES_MAX)));
+                client.put("ada", "task", Json.of("x".repeat(MultiplexedStream.REQUEST_BYTES_MAX)));
             }
 
             assertThat(cluster.node(0).streams().commits).hasValue(0);

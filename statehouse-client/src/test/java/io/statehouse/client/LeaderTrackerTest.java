@@ -54,7 +54,7 @@ class LeaderTrackerTest {
     @Test
     void aHintedAddressThatAnsweredOnceMayDieWithoutEndingTrustInHints() {
         tracker.leads(HINTED);
-        tracker.answered(HINTED);
+        tracker.onResponse(HINTED);
 
         assertThat(tracker.failed(HINTED)).isFalse();
 

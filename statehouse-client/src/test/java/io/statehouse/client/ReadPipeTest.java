@@ -192,12 +192,13 @@ class ReadPipeTest {
     }
 
     private static long muchLater() {
-        return System.nanoTime() + Pipe.IDLE_MAX.toNanos() * 2;
+        return System.nanoTime() + MultiplexedStream.IDLE_MAX.toNanos() * 2;
     }
 
-    private static Pipe<GetStateRequest, GetStateResponse, ?, ?> pipe(FakeCluster cluster, Connections connections) {
+    private static MultiplexedStream<GetStateRequest, GetStateResponse, ?, ?> pipe(
+            FakeCluster cluster, Connections connections) {
         var channel = connections.to(NodeAddress.parse(cluster.node(0).address()));
-        return new Pipe<>(PipeKind.READS, channel, Runnable::run, time -> {});
+        return new MultiplexedStream<>(StreamKind.READS, channel, Runnable::run, time -> {});
     }
 
     private static UnaryCall.Hearer<GetStateResponse> hearer(CompletableFuture<GetStateResponse> heard) {

@@ -27,7 +27,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     public static final int SIZE = 3;
 
     /** A port that was free may be taken by another process before it is listened on; then others are tried. */
-    private static final int TRIES_MAX = 3;
+    private static final int ATTEMPTS_MAX = 3;
 
     private final Path directory;
     private final List<Integer> apiPorts;
@@ -49,14 +49,14 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws IllegalStateException if the cluster fails to start
      */
     public static EmbeddedCluster start() {
-        for (int tried = 1; ; tried++) {
+        for (int attempt = 1; ; attempt++) {
             EmbeddedCluster cluster = new EmbeddedCluster(temporary(), EmbeddedStatehouse.freePorts(2 * SIZE));
             try {
                 cluster.startTogether();
                 return cluster;
             } catch (RuntimeException e) {
                 cluster.close();
-                if (tried == TRIES_MAX) {
+                if (attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
             }

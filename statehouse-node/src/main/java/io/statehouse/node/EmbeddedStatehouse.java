@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 public final class EmbeddedStatehouse implements AutoCloseable {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final Duration READY_MAX = Duration.ofSeconds(60);
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final StatehouseNode node;
 
@@ -90,7 +90,7 @@ public final class EmbeddedStatehouse implements AutoCloseable {
             if (System.nanoTime() - end > 0 || Thread.interrupted()) {
                 throw new IllegalStateException(otherwise + " after " + READY_MAX.toSeconds() + " s");
             }
-            LockSupport.parkNanos(LOOK_INTERVAL.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 

@@ -79,7 +79,7 @@ final class LocalMode {
      *
      * @throws StartRefusedException if the node cannot start
      */
-    void serveInForeground(Flags.Wish.Dev dev, PrintStream out) throws InterruptedException {
+    void serveInForeground(Flags.Action.Dev dev, PrintStream out) throws InterruptedException {
         Path data = dev.directory();
         NodeConfig config = LocalSettings.of(data, dev.addresses(), environment, "");
         try {

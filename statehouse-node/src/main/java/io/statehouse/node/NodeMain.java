@@ -49,7 +49,7 @@ public final class NodeMain {
 
     public static void main(String[] arguments) {
         HostNames.resolveAgainSoon();
-        exitWithStdinIfAsked();
+        exitWithStdinIfRequested();
         NodeMain main = new NodeMain(System.out, System.err);
         ExitCode code = main.runInProcess(arguments);
         if (code != ExitCode.OK) {
@@ -81,12 +81,12 @@ public final class NodeMain {
                 return runLocally(() -> new LocalMode(environment, build).serveOnDemand(Path.of(arguments[1])));
             }
             return switch (new Flags("statehoused " + build.version()).parse(arguments, environment)) {
-                case Flags.Wish.Say say -> print(say.text());
-                case Flags.Wish.Dev dev ->
+                case Flags.Action.Print say -> print(say.text());
+                case Flags.Action.Dev dev ->
                     runLocally(() -> new LocalMode(environment, build).serveInForeground(dev, out));
-                case Flags.Wish.PrintConfig config -> printConfig(config.settings());
-                case Flags.Wish.Offline offline -> workOffline(offline.wish());
-                case Flags.Wish.Run run -> awaitStop(run.settings(), configured(run.settings(), build));
+                case Flags.Action.PrintConfig config -> printConfig(config.settings());
+                case Flags.Action.Offline offline -> workOffline(offline.action());
+                case Flags.Action.Run run -> awaitStop(run.settings(), configured(run.settings(), build));
             };
         } catch (ConfigException e) {
             complain(e.getMessage());
@@ -130,10 +130,10 @@ public final class NodeMain {
         }
     }
 
-    private ExitCode workOffline(OfflineCommand wish) {
+    private ExitCode workOffline(OfflineCommand command) {
         NodeLogging.start(NodeConfig.LogFormat.TEXT);
         try {
-            return written(new OfflineWork(out).run(wish));
+            return written(new OfflineWork(out).run(command));
         } catch (StartRefusedException e) {
             complain(e.getMessage());
             return e.exitCode();
@@ -215,7 +215,7 @@ public final class NodeMain {
     }
 
     /** The test fixtures hold the other end of stdin, so that a killed test run leaves no node behind. */
-    private static void exitWithStdinIfAsked() {
+    private static void exitWithStdinIfRequested() {
         if (Boolean.getBoolean("statehouse.exitWithStdin")) {
             Thread.ofPlatform().name("statehouse-stdin").daemon().start(() -> {
                 try {

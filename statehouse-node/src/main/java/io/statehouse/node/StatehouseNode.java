@@ -28,7 +28,7 @@ import io.statehouse.node.history.VersionService;
 import io.statehouse.node.http.HttpServer;
 import io.statehouse.node.limit.DiskGauge;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ApiTls;
@@ -79,7 +79,7 @@ public final class StatehouseNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatehouseNode.class);
     private static final Duration TICK = Duration.ofMillis(200);
     /** Room for what an answer says besides its items. */
-    private static final int ANSWER_HEAD_BYTES = 64 << 10;
+    private static final int RESPONSE_HEADER_BYTES = 64 << 10;
 
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
 
@@ -112,15 +112,15 @@ public final class StatehouseNode implements AutoCloseable {
         timer = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("statehouse-timer").daemon().factory());
         tracing = new Tracing(new SecureRandom(), export(config, build));
-        ApiTls door = ApiTls.of(config.security());
+        ApiTls tls = ApiTls.of(config.security());
         peers = new LeaderForwarding(
                 config.self().id(),
                 config.limits(),
-                door,
+                tls,
                 threads.calls().of(config.self().id()));
         LimitGuard guard = new LimitGuard(config.limits());
         DiskGauge gauge = DiskGauge.of(diskOf(config), config.limits().diskReserveBytes());
-        NodeShares shares = NodeShares.of(config.limits());
+        NodeLimiters shares = NodeLimiters.of(config.limits());
         health = new NodeHealth(log, gauge, shares.calls());
         disk = new DiskWatch(gauge, log, diskOf(config), Halt.ofProcess(), System::nanoTime);
         observe(build, gauge);
@@ -138,14 +138,14 @@ public final class StatehouseNode implements AutoCloseable {
         reducers = Reducers.load(config.agents().reducers());
         AgentEngine engine = new AgentEngine(
                 new Decisions(state, new KeyRemovals(log, threads.feeds()::of), new ValueStarts(log)),
-                new AgentEngine.Foundations(policy, guard, log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
+                new AgentEngine.Dependencies(policy, guard, log.logTime().withZone(ZoneOffset.UTC), new SecureRandom()),
                 reducers,
                 config.agents().isStrict());
         Services services = services(state, core, engine);
         var dependencies =
                 new CallDependencies(log, guard, metrics, policy, shares, tracing, threads.calls(), threads.feeds());
-        grpc = new GrpcServer(grpcSetup(config, door, build), services, peers, dependencies);
-        http = new HttpServer(config, door, services, dependencies, grpc.served());
+        grpc = new GrpcServer(grpcSetup(config, tls, build), services, peers, dependencies);
+        http = new HttpServer(config, tls, services, dependencies, grpc.served());
     }
 
     private static @Nullable Path diskOf(NodeConfig config) {
@@ -165,9 +165,9 @@ public final class StatehouseNode implements AutoCloseable {
                 health);
     }
 
-    private static GrpcServer.Setup grpcSetup(NodeConfig config, @Nullable ApiTls door, BuildInfo build) {
+    private static GrpcServer.Setup grpcSetup(NodeConfig config, @Nullable ApiTls tls, BuildInfo build) {
         return new GrpcServer.Setup(
-                config.apiAddress(), door, config.limits(), config.hasReflection(), build.version(), build.gitSha());
+                config.apiAddress(), tls, config.limits(), config.hasReflection(), build.version(), build.gitSha());
     }
 
     private static @Nullable SpanExport export(NodeConfig config, BuildInfo build) {
@@ -194,7 +194,7 @@ public final class StatehouseNode implements AutoCloseable {
     }
 
     private static Services.Past past(StateService state, StateService.Node core, NodeLimits limits) {
-        int pageBytesMax = limits.responseBytesMax() - ANSWER_HEAD_BYTES;
+        int pageBytesMax = limits.responseBytesMax() - RESPONSE_HEADER_BYTES;
         return new Services.Past(
                 new VersionService(state, core, pageBytesMax),
                 new DiffService(state, core, pageBytesMax),
@@ -221,14 +221,14 @@ public final class StatehouseNode implements AutoCloseable {
     }
 
     private static RaftOptions raftOptions(NodeConfig config) {
-        LogRetention usual = LogRetention.DEFAULT;
+        LogRetention defaults = LogRetention.DEFAULT;
         RaftOptions options = RaftOptions.of(
                         config.self(), config.members(), config.dataDirectory(), config.firstStart())
                 .with(new LogRetention(
                         config.logSegmentBytes(),
-                        usual.purgeBytes(),
+                        defaults.purgeBytes(),
                         config.snapshotInterval(),
-                        usual.entriesKept(),
+                        defaults.entriesKept(),
                         config.limits().diskReserveBytes()));
         return new RaftOptions(
                 options.self(),

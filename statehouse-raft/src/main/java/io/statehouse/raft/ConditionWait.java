@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /** Polls for a condition of Ratis that has no notification. */
 public final class ConditionWait {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private ConditionWait() {}
 
@@ -33,7 +33,7 @@ public final class ConditionWait {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw failure.get();
             }
-            LockSupport.parkNanos(LOOK_EVERY.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 }

@@ -65,7 +65,7 @@ public final class ConnectionFailure {
         }
         Optional<TlsFault> fault = tlsFault(status);
         if (fault.isPresent()) {
-            return fault.get().told(NAMES);
+            return fault.get().describe(NAMES);
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return "it did not respond in time";

@@ -15,9 +15,9 @@ public final class HostNames {
     private static final String SECONDS = "2";
 
     /** Name services take up to half a minute to publish a container. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private HostNames() {}
 
@@ -56,7 +56,7 @@ public final class HostNames {
 
     /** The same until the name leads to where it should, and not to where another container was. */
     public static void await(HostPort own, BooleanSupplier isRight) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         if (isRight.getAsBoolean()) {
             return;
         }
@@ -65,7 +65,8 @@ public final class HostNames {
                 .warn("waiting for this node's host name to resolve to an address of this machine host={}", own.host());
         boolean isWaiting = true;
         while (isWaiting) {
-            isWaiting = System.nanoTime() - deadline < 0 && ConditionWait.isOver(LOOK_EVERY) && !isRight.getAsBoolean();
+            isWaiting =
+                    System.nanoTime() - deadline < 0 && ConditionWait.isOver(POLL_INTERVAL) && !isRight.getAsBoolean();
         }
     }
 }

@@ -20,12 +20,12 @@ public enum Listening {
     /** Resolves the host name anew and tries. */
     public static Listening at(HostPort address) {
         InetSocketAddress resolved = address.resolve();
-        Listening found = tried(resolved);
-        boolean isOurs = !resolved.isUnresolved() && tried(new InetSocketAddress(resolved.getAddress(), 0)) == POSSIBLE;
+        Listening found = probe(resolved);
+        boolean isOurs = !resolved.isUnresolved() && probe(new InetSocketAddress(resolved.getAddress(), 0)) == POSSIBLE;
         return found == POSSIBLE || isOurs ? found : NOT_THIS_MACHINE;
     }
 
-    private static Listening tried(InetSocketAddress address) {
+    private static Listening probe(InetSocketAddress address) {
         try (var socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(address);

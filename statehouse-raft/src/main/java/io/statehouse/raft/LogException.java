@@ -94,9 +94,9 @@ public abstract sealed class LogException extends RuntimeException {
 
     /** The command is of a feature level that not all members know; nothing was proposed. */
     public static final class TooNew extends LogException {
-        public TooNew(int needed, int inForce) {
+        public TooNew(int needed, int active) {
             super(
-                    "this needs feature level " + needed + ", and the cluster uses " + inForce
+                    "this needs feature level " + needed + ", and the cluster uses " + active
                             + " until every member runs a newer release",
                     null);
         }

@@ -20,11 +20,11 @@ public abstract class PeriodicTask implements AutoCloseable {
     }
 
     /** An exception that leaves it ends all looks. */
-    protected abstract void look();
+    protected abstract void poll();
 
     public final void start() {
         var unused =
-                thread.scheduleWithFixedDelay(this::look, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+                thread.scheduleWithFixedDelay(this::poll, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -50,10 +50,10 @@ public final class RatisFailures {
             return new LogException.Unavailable("no majority confirmed in time", root);
         }
         if (root instanceof StatusRuntimeException status) {
-            String said = status.getStatus().getDescription();
+            String reported = status.getStatus().getDescription();
             return new LogException.Unavailable(
                     "the leader did not confirm: "
-                            + (said == null ? status.getStatus().getCode().name() : said),
+                            + (reported == null ? status.getStatus().getCode().name() : reported),
                     root);
         }
         return new LogException.Unavailable("this member could not confirm that its state is current", root);

@@ -35,7 +35,7 @@ public final class StateCopy implements AutoCloseable {
     private final Applied holds;
     private final List<Path> files;
     private final Iterator<Path> rest;
-    private final Consumer<Path> proof;
+    private final Consumer<Path> verifier;
     private final List<FileSum> sums = new ArrayList<>();
 
     /** The open copies that share the files. */
@@ -45,13 +45,13 @@ public final class StateCopy implements AutoCloseable {
     private Map<String, FileSum> offered = Map.of();
     private @Nullable FileOnItsWay open;
 
-    private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> proof, AtomicInteger readers) {
+    private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> verifier, AtomicInteger readers) {
         this.directory = directory;
         this.readers = readers;
         this.holds = holds;
         this.files = files;
         this.rest = files.iterator();
-        this.proof = proof;
+        this.verifier = verifier;
     }
 
     /** What a file was when all of it had been read: a plain name, never a path. */
@@ -76,11 +76,11 @@ public final class StateCopy implements AutoCloseable {
     /**
      * Takes over a directory of plain files.
      *
-     * @param proof throws when a file is damaged; asked about each one right before it is read
+     * @param verifier throws when a file is damaged; asked about each one right before it is read
      */
-    public static StateCopy of(Path directory, Applied holds, Consumer<Path> proof) throws IOException {
+    public static StateCopy of(Path directory, Applied holds, Consumer<Path> verifier) throws IOException {
         try (var files = Files.list(directory)) {
-            return new StateCopy(directory, holds, files.sorted().toList(), proof, new AtomicInteger(1));
+            return new StateCopy(directory, holds, files.sorted().toList(), verifier, new AtomicInteger(1));
         }
     }
 
@@ -113,7 +113,7 @@ public final class StateCopy implements AutoCloseable {
     /** Returns another reader of the same files, from their start. The files are deleted when the last reader is closed. */
     public StateCopy share() {
         readers.incrementAndGet();
-        return new StateCopy(directory, holds, files, proof, readers);
+        return new StateCopy(directory, holds, files, verifier, readers);
     }
 
     public boolean hasSameFiles(StateCopy other) {
@@ -167,7 +167,7 @@ public final class StateCopy implements AutoCloseable {
     }
 
     private FileOnItsWay begin(Path path) throws IOException {
-        proof.accept(path);
+        verifier.accept(path);
         FileSum prefix = offered.get(path.getFileName().toString());
         if (prefix != null && prefix.bytes() <= Files.size(path)) {
             var file = new FileOnItsWay(path);

@@ -26,7 +26,7 @@ public record AccessToken(
         return new AccessToken(name, secretSha256, grants, createdBy, expiresMillis, millis);
     }
 
-    public boolean isInForce(long nowMillis) {
+    public boolean isActive(long nowMillis) {
         return expiresMillis == 0 || nowMillis < expiresMillis;
     }
 }

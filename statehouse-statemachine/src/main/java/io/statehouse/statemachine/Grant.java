@@ -10,7 +10,7 @@ public record Grant(Role role, String namespace) {
     public static final String EVERYWHERE = "*";
 
     /** Whether this is enough to do in a namespace what asks for a role. */
-    public boolean covers(Role asked, String where) {
-        return role.includes(asked) && (namespace.equals(EVERYWHERE) || namespace.equals(where));
+    public boolean covers(Role requested, String where) {
+        return role.includes(requested) && (namespace.equals(EVERYWHERE) || namespace.equals(where));
     }
 }

@@ -12,7 +12,7 @@ public enum Role {
     ADMIN;
 
     /** Whether a caller with this role may do what asks for another one. */
-    public boolean includes(Role asked) {
-        return compareTo(asked) >= 0;
+    public boolean includes(Role requested) {
+        return compareTo(requested) >= 0;
     }
 }

@@ -103,7 +103,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         if (checkpoint.getNodeId().equals(GraphDefinition.START)) {
             runs.begin(threadId, threadId, start(config, checkpoint));
         } else {
-            goOn(config, checkpoint);
+            resume(config, checkpoint);
         }
         return config.checkPointId().isPresent()
                 ? config
@@ -132,7 +132,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         }
     }
 
-    private void goOn(RunnableConfig config, Checkpoint checkpoint) {
+    private void resume(RunnableConfig config, Checkpoint checkpoint) {
         String threadId = threadId(config);
         Run<Known> run = runAt(threadId, checkpoint.getNodeId());
         Known written;

@@ -148,7 +148,7 @@ public final class Conversations {
         }
         long moment = store(id, before, order, run);
         if (!isSaid) {
-            goOnAfterChange(id, request, before, order, moment);
+            resumeAfterChange(id, request, before, order, moment);
         } else if (step != Step.ANSWERS) {
             Question question = run == null ? new Question(moment, Map.of()) : run.known();
             // Earlier messages may have been written anew with it, in the form of a newer framework.
@@ -164,7 +164,7 @@ public final class Conversations {
     }
 
     /** Lets a request that has changed other messages answer its question still, if that is there and nobody else has written. */
-    private void goOnAfterChange(String id, Object request, Outline before, List<Long> order, long moment) {
+    private void resumeAfterChange(String id, Object request, Outline before, List<Long> order, long moment) {
         for (Run<Question> run : possible(id, request)) {
             Question question = run.known();
             int begin = question.begin(order);

@@ -27,7 +27,7 @@ public final class LocalServices implements AutoCloseable {
      * The contexts of the calls under way, which are cancelled when the node closes. Guarded by this, as all below. They have no common
      * parent for that: a context of gRPC keeps what its children listen to it for until it ends itself, so it would keep every call.
      */
-    private final Set<Context.CancellableContext> underWay = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Context.CancellableContext> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private boolean isWithdrawn;
 
@@ -64,12 +64,12 @@ public final class LocalServices implements AutoCloseable {
 
     /** A call begins, whose context is cancelled when the node closes; false = it comes too late and must not be made. */
     public synchronized boolean began(Context.CancellableContext call) {
-        return !isWithdrawn && underWay.add(call);
+        return !isWithdrawn && inFlight.add(call);
     }
 
     /** A call that had begun has ended. */
     public synchronized void ended(Context.CancellableContext call) {
-        underWay.remove(call);
+        inFlight.remove(call);
         notifyAll();
     }
 
@@ -84,7 +84,7 @@ public final class LocalServices implements AutoCloseable {
     /** Waits until no call is under way; false when the time is over before. */
     public synchronized boolean awaitEnd(long nanosMax) throws InterruptedException {
         long end = System.nanoTime() + nanosMax;
-        for (long left = nanosMax; !underWay.isEmpty(); left = end - System.nanoTime()) {
+        for (long left = nanosMax; !inFlight.isEmpty(); left = end - System.nanoTime()) {
             if (left <= 0) {
                 return false;
             }
@@ -99,7 +99,7 @@ public final class LocalServices implements AutoCloseable {
         withdraw();
         List<Context.CancellableContext> cutOff;
         synchronized (this) {
-            cutOff = List.copyOf(underWay);
+            cutOff = List.copyOf(inFlight);
         }
         cutOff.forEach(call -> call.cancel(new IllegalStateException("the node was closed")));
     }

@@ -53,9 +53,9 @@ public record TlsFault(Kind kind, String detail) {
         Optional<TlsFault> found = Optional.empty();
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
-            Optional<TlsFault> told = told(cause);
+            Optional<TlsFault> fault = describe(cause);
             // A cause further down says more: a certificate that has expired is one that cannot be validated.
-            found = told.isPresent() && !isSame(found, told) ? told : found;
+            found = fault.isPresent() && !isSame(found, fault) ? fault : found;
             cause = cause.getCause();
         }
         return found;
@@ -65,7 +65,7 @@ public record TlsFault(Kind kind, String detail) {
         return one.map(TlsFault::kind).equals(other.map(TlsFault::kind));
     }
 
-    private static Optional<TlsFault> told(Throwable cause) {
+    private static Optional<TlsFault> describe(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof CertificateExpiredException) {
             return fault(Kind.EXPIRED, message);
@@ -119,7 +119,7 @@ public record TlsFault(Kind kind, String detail) {
     }
 
     /** The cause and what to do, without the address, in one line. */
-    public String told(Names names) {
+    public String describe(Names names) {
         String certificate = "the certificate of " + names.other();
         return switch (kind) {
             case NO_TLS ->

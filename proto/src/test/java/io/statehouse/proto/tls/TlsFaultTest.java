@@ -40,7 +40,7 @@ class TlsFaultTest {
                 new CertificateException("No subject alternative names matching IP address 10.0.0.1 found"));
 
         assertThat(TlsFault.of(failure)).hasValue(new TlsFault(TlsFault.Kind.OTHER_HOST, "n1, ::1"));
-        assertThat(TlsFault.of(failure).orElseThrow().told(NAMES))
+        assertThat(TlsFault.of(failure).orElseThrow().describe(NAMES))
                 .contains("(n1, ::1)")
                 .hasLineCount(1);
     }

@@ -117,7 +117,7 @@ public final class ApprovalCommand {
             footer = {"", "Example:", "  statehousectl approval show order-7 --wait 5m"})
     static final class Show extends CliCommand {
         /** How long one call waits. */
-        private static final Duration LOOK = Duration.ofSeconds(1);
+        private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
         @Parameters(index = "0", paramLabel = "ID", description = "The approval.")
         String id = "";
@@ -127,8 +127,8 @@ public final class ApprovalCommand {
 
         @Override
         public void run() {
-            Duration patience = wait.isEmpty() ? Duration.ZERO : OptionValues.age(wait, "--wait");
-            String approval = await(System.nanoTime() + patience.toNanos());
+            Duration timeout = wait.isEmpty() ? Duration.ZERO : OptionValues.age(wait, "--wait");
+            String approval = await(System.nanoTime() + timeout.toNanos());
             session.output().lines(session.isJson() ? List.of(approval) : shown(approval));
         }
 
@@ -136,8 +136,8 @@ public final class ApprovalCommand {
             while (true) {
                 long left =
                         Math.max(0, Duration.ofNanos(end - System.nanoTime()).toMillis());
-                var asked = Map.of("id", id, "wait_ms", Math.min(left, LOOK.toMillis()));
-                String approval = session.ask("approval.get", asked);
+                var requested = Map.of("id", id, "wait_ms", Math.min(left, POLL_INTERVAL.toMillis()));
+                String approval = session.prompt("approval.get", requested);
                 if (left == 0 || !JsonText.text(approval, "status").equals("pending")) {
                     return approval;
                 }

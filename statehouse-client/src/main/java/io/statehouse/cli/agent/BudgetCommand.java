@@ -140,7 +140,7 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            List<String> periods = JsonText.elements(session.ask("budget.get", Map.of("budget", budget)));
+            List<String> periods = JsonText.elements(session.prompt("budget.get", Map.of("budget", budget)));
             if (session.isJson()) {
                 session.output().lines(periods);
                 return;
@@ -308,7 +308,7 @@ public final class BudgetCommand {
             params.put("by", by);
             params.put("from", from);
             params.put("to", to);
-            List<String> sums = JsonText.elements(session.ask("budget.usage", params));
+            List<String> sums = JsonText.elements(session.prompt("budget.usage", params));
             List<String> names = Stream.concat(by.stream(), UNITS.stream()).toList();
             list(
                     sums,

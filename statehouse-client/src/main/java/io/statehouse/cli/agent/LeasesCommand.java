@@ -27,7 +27,7 @@ public final class LeasesCommand extends CliCommand {
         List<String> held = new ArrayList<>();
         Range range = Range.of(AGENT).prefix(HELD + prefix).read(session.read());
         for (String key : session.client().keys(range)) {
-            String lease = session.ask("lease.get", Map.of("resource", key.substring(HELD.length())));
+            String lease = session.prompt("lease.get", Map.of("resource", key.substring(HELD.length())));
             // It may have ended since it was listed.
             if (JsonText.field(lease, "held").equals("true")) {
                 held.add(lease);

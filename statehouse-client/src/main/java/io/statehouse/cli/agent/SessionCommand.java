@@ -127,7 +127,7 @@ public final class SessionCommand {
         @Override
         public void run() {
             var stats = new SessionStats(
-                    new EventSessions(session).get(id), session.ask("events.totals", Map.of("id", id)));
+                    new EventSessions(session).get(id), session.prompt("events.totals", Map.of("id", id)));
             if (session.isJson()) {
                 session.output().line(stats.json());
             } else {
@@ -146,7 +146,7 @@ public final class SessionCommand {
 
         @Override
         public void run() {
-            String audit = session.ask("session.audit", Map.of("id", id));
+            String audit = session.prompt("session.audit", Map.of("id", id));
             if (session.isJson()) {
                 session.output().line(JsonText.compact(audit));
             } else {
@@ -194,7 +194,7 @@ public final class SessionCommand {
         /** Each file appears when it is complete: the session last, which says that the others are there. */
         private void write(EventSessions sessions, SessionFiles files, String id) throws IOException {
             // In this order: a snapshot may be older than the events beside it, and never younger.
-            String state = session.ask("events.state", Map.of("id", id));
+            String state = session.prompt("events.state", Map.of("id", id));
             String found = sessions.get(id);
             long events = JsonText.number(found, "event_count");
             var exported = new EventSessions.Span(1, events);

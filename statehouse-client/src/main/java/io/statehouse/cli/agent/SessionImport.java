@@ -45,8 +45,8 @@ final class SessionImport {
         Json session = json(InputText.read(file.toString(), InputStream.nullInputStream()), file.toString());
         String id = text(session, "id", file.toString());
         long events = check(id);
-        Object said = session.toMap().get("event_count");
-        if (said instanceof Long count && count != events) {
+        Object reported = session.toMap().get("event_count");
+        if (reported instanceof Long count && count != events) {
             throw new UsageError(
                     file + " declares " + count + " events, but there are " + events + " in " + files.events(id));
         }

@@ -80,12 +80,12 @@ final class BenchLoad {
                         window.end(),
                         due -> caller((int) (due & Integer.MAX_VALUE)).accept(due));
         };
-        long patience = window.end()
+        long timeout = window.end()
                 - System.nanoTime()
                 + DRAIN_GRACE.toNanos()
                 + clients.get(0).options().callTimeout().toNanos();
         try {
-            load.get(patience, TimeUnit.NANOSECONDS);
+            load.get(timeout, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException("operations are still in flight long after their timeout", e);
         } catch (ExecutionException e) {

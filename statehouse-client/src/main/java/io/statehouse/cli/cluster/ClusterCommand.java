@@ -120,7 +120,7 @@ public final class ClusterCommand {
         public void run() {
             var admin = session.client().admin();
             if (!endpoint.isEmpty()) {
-                tell(admin.takeSnapshot(endpoint));
+                print(admin.takeSnapshot(endpoint));
                 return;
             }
             var members = admin.clusterStatus().members();
@@ -140,7 +140,7 @@ public final class ClusterCommand {
                 return;
             }
             try {
-                tell(admin.takeSnapshot(at));
+                print(admin.takeSnapshot(at));
             } catch (Unavailable e) {
                 // The others may need the space all the more.
                 session.output().failure(node + ": " + e.getMessage());
@@ -148,7 +148,7 @@ public final class ClusterCommand {
             }
         }
 
-        private void tell(SnapshotResult taken) {
+        private void print(SnapshotResult taken) {
             answer(
                     new JsonLine()
                             .text("node_id", taken.nodeId())

@@ -50,15 +50,15 @@ final class JoiningProgress implements AutoCloseable {
     private void run() {
         try {
             while (!isOver.await(1, TimeUnit.SECONDS)) {
-                look();
+                poll();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void look() {
-        members().stream().filter(member -> member.role() == MemberRole.JOINING).forEach(this::say);
+    private void poll() {
+        members().stream().filter(member -> member.role() == MemberRole.JOINING).forEach(this::print);
     }
 
     private List<ClusterMember> members() {
@@ -70,7 +70,7 @@ final class JoiningProgress implements AutoCloseable {
         }
     }
 
-    private void say(ClusterMember member) {
+    private void print(ClusterMember member) {
         Sample now = Sample.of(member);
         Sample earlier = first;
         if (earlier == null || earlier.isCopying != now.isCopying) {

@@ -22,7 +22,7 @@ final class MemberCommands {
 
     /** Asks for a change until it is done: starting a new member, and copying the state to it, may take longer than a call. */
     abstract static class Change extends CliCommand {
-        private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(1);
+        private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
         /** For a host name that does not resolve: a new one is known late in some networks, and a mistyped one never. */
         private static final Duration SUSPECT_WAIT_MAX = Duration.ofMinutes(1);
@@ -37,30 +37,30 @@ final class MemberCommands {
 
         @Override
         public void run() {
-            Duration patience =
+            Duration timeout =
                     OptionValues.isZero(wait, "--wait") ? Duration.ZERO : OptionValues.duration(wait, "--wait");
-            long deadline = System.nanoTime() + patience.toNanos();
+            long deadline = System.nanoTime() + timeout.toNanos();
             long suspectSince = System.nanoTime();
-            String said = "";
+            String reported = "";
             while (true) {
                 try {
-                    askAndTell();
-                    answer(new JsonLine().text("done", what()), told());
+                    sendWithProgress();
+                    answer(new JsonLine().text("done", what()), resultText());
                     return;
                 } catch (StatehouseException e) {
                     long now = System.nanoTime();
                     suspectSince = isSuspect(e) ? suspectSince : now;
                     boolean isOver = now - deadline > 0 || now - suspectSince > SUSPECT_WAIT_MAX.toNanos();
-                    if (isOver || !canStillBeDone(e) || (said.isEmpty() && isNobodyThere(e))) {
+                    if (isOver || !canStillBeDone(e) || (reported.isEmpty() && isNobodyThere(e))) {
                         throw e;
                     }
                     String remark =
                             "not done yet: " + e.getMessage() + (isSuspect(e) ? "; retrying for up to a minute" : "");
-                    if (!remark.equals(said)) {
+                    if (!remark.equals(reported)) {
                         session.output().remark(remark);
-                        said = remark;
+                        reported = remark;
                     }
-                    LockSupport.parkNanos(ASK_AGAIN_AFTER.toNanos());
+                    LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
                 }
             }
         }
@@ -91,22 +91,22 @@ final class MemberCommands {
             }
         }
 
-        private void askAndTell() {
+        private void sendWithProgress() {
             AdminClient admin = session.client().admin();
             var progress = JoiningProgress.watch(session);
             try {
-                ask(admin);
+                request(admin);
             } finally {
                 progress.close();
             }
         }
 
-        abstract void ask(AdminClient admin);
+        abstract void request(AdminClient admin);
 
         abstract String what();
 
         /** What a person is told instead. */
-        String told() {
+        String resultText() {
             return what();
         }
     }
@@ -135,7 +135,7 @@ final class MemberCommands {
         String successor = "";
 
         @Override
-        void ask(AdminClient admin) {
+        void request(AdminClient admin) {
             if (successor.isEmpty()) {
                 admin.replaceMember(node);
             } else {
@@ -163,7 +163,7 @@ final class MemberCommands {
         String newcomer = "";
 
         @Override
-        void ask(AdminClient admin) {
+        void request(AdminClient admin) {
             admin.addMember(member(newcomer));
         }
 
@@ -188,7 +188,7 @@ final class MemberCommands {
         private List<String> members = List.of();
 
         @Override
-        void ask(AdminClient admin) {
+        void request(AdminClient admin) {
             if (members.isEmpty()) {
                 members = admin.clusterStatus().members().stream()
                         .filter(member -> member.role() != MemberRole.JOINING)
@@ -204,7 +204,7 @@ final class MemberCommands {
         }
 
         @Override
-        String told() {
+        String resultText() {
             // A node that waits to be let in knows of no members.
             return members.isEmpty() || members.contains(node)
                     ? what()

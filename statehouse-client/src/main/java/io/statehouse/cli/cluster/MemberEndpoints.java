@@ -22,9 +22,9 @@ public final class MemberEndpoints {
     /** Asks who is at the endpoints that are no member's own address. */
     public static MemberEndpoints of(AdminClient admin, List<String> endpoints, List<ClusterMember> members) {
         var found = new MemberEndpoints();
-        var told = members.stream().map(ClusterMember::apiAddress).toList();
+        var reported = members.stream().map(ClusterMember::apiAddress).toList();
         for (String endpoint : endpoints) {
-            if (told.contains(endpoint)) {
+            if (reported.contains(endpoint)) {
                 continue;
             }
             try {

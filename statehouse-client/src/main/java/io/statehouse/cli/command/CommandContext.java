@@ -116,7 +116,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     /** Asks a method of the agent layer that changes nothing, and returns the JSON that it answers. */
-    public String ask(String method, Map<String, ? extends @Nullable Object> params) {
+    public String prompt(String method, Map<String, ? extends @Nullable Object> params) {
         return client().agentLayer().query(method, params).text();
     }
 
@@ -126,7 +126,7 @@ public final class CommandContext implements AutoCloseable {
         Map<String, Object> next = new HashMap<>(params);
         next.put("after", "");
         do {
-            String page = ask(method, next);
+            String page = prompt(method, next);
             elements.addAll(JsonText.elements(JsonText.field(page, list)));
             next.put("after", JsonText.text(page, "next"));
         } while (!"".equals(next.get("after")));

@@ -130,7 +130,8 @@ public final class ErrorText {
     // What the server's own words say already is not said twice.
     private static String since(Refused refused, String detail, String words) {
         String number = refused.details().get(detail);
-        boolean isSaid = number == null || String.valueOf(refused.getMessage()).contains(number);
-        return isSaid ? "" : words + number + ": ";
+        boolean isReported =
+                number == null || String.valueOf(refused.getMessage()).contains(number);
+        return isReported ? "" : words + number + ": ";
     }
 }

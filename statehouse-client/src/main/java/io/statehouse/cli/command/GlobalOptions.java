@@ -41,7 +41,7 @@ public final class GlobalOptions {
     private static final List<String> ADDRESS_VARIABLES =
             List.of("STATEHOUSE_ADDRESS", "STATEHOUSE_ADDR", "STATEHOUSE_URL");
 
-    private static final Pattern ASKS_FOR_TLS = Pattern.compile("\\b(https|grpcs)://", Pattern.CASE_INSENSITIVE);
+    private static final Pattern TLS_SCHEME = Pattern.compile("\\b(https|grpcs)://", Pattern.CASE_INSENSITIVE);
 
     /** Without a timeout option, an address where nothing listens fails after this time. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -224,7 +224,7 @@ public final class GlobalOptions {
             overruled = overruled.isEmpty() ? text : overruled;
             variables.remove(name);
         }
-        if (ASKS_FOR_TLS.matcher(overruled).find()) {
+        if (TLS_SCHEME.matcher(overruled).find()) {
             variables.put("STATEHOUSE_TLS", "true");
         }
     }

@@ -7,15 +7,15 @@ public final class ProgressOutput {
     private static final long NANOS_BETWEEN = 2_000_000_000L;
 
     private final CommandContext session;
-    private long saidNanos = System.nanoTime();
+    private long printedNanos = System.nanoTime();
 
     public ProgressOutput(CommandContext session) {
         this.session = session;
     }
 
     public void say(Supplier<String> text) {
-        if (session.isWatched() && System.nanoTime() - saidNanos >= NANOS_BETWEEN) {
-            saidNanos = System.nanoTime();
+        if (session.isWatched() && System.nanoTime() - printedNanos >= NANOS_BETWEEN) {
+            printedNanos = System.nanoTime();
             session.output().remark(text.get());
         }
     }

@@ -45,13 +45,13 @@ final class Doctor {
     private static final String CLUSTER = "cluster";
 
     private final List<NodeReport> reports;
-    private final List<NodeExamination> heard;
+    private final List<NodeExamination> received;
     private final List<DoctorFinding> findings = new ArrayList<>();
 
     private Doctor(List<NodeReport> reports) {
         this.reports = reports;
-        this.heard = reports.stream()
-                .map(NodeReport::heard)
+        this.received = reports.stream()
+                .map(NodeReport::examination)
                 .flatMap(Stream::ofNullable)
                 .toList();
     }
@@ -65,12 +65,12 @@ final class Doctor {
         var doctor = new Doctor(reports);
         doctor.reachability();
         for (NodeReport report : reports) {
-            NodeExamination node = report.heard();
+            NodeExamination node = report.examination();
             if (node != null) {
                 doctor.findings.addAll(NodeChecks.of(report.name(), node));
             }
         }
-        if (isWhole && !doctor.heard.isEmpty()) {
+        if (isWhole && !doctor.received.isEmpty()) {
             doctor.leadership();
             doctor.quorum();
             doctor.clocks();
@@ -99,7 +99,7 @@ final class Doctor {
                         report.failure(),
                         "start it; if its disk is lost: statehousectl cluster replace "
                                 + (report.name().equals(report.endpoint()) ? "NODE" : report.name()));
-            } else if (report.isNotAsked()) {
+            } else if (report.isUnreachable()) {
                 found(
                         Severity.WARNING,
                         report.name(),
@@ -142,9 +142,10 @@ final class Doctor {
     }
 
     private void leadership() {
-        long term = heard.stream().mapToLong(node -> node.status().term()).max().orElse(0);
+        long term =
+                received.stream().mapToLong(node -> node.status().term()).max().orElse(0);
         var leaders = new TreeSet<String>();
-        heard.stream()
+        received.stream()
                 .filter(node -> node.status().term() == term)
                 .map(node -> node.status().leaderId())
                 .filter(leader -> !leader.isEmpty())
@@ -198,7 +199,7 @@ final class Doctor {
     }
 
     private ClusterStatus mostInformed() {
-        return heard.stream()
+        return received.stream()
                 .map(NodeExamination::status)
                 .max(Comparator.comparing((ClusterStatus status) -> status.role() == MemberRole.LEADER)
                         .thenComparingLong(ClusterStatus::term))
@@ -207,14 +208,14 @@ final class Doctor {
 
     /** The calls took different time, so no more than what they cannot explain counts. */
     private void clocks() {
-        var first = heard.stream()
+        var first = received.stream()
                 .min(Comparator.comparing(NodeExamination::clockAhead))
                 .orElseThrow();
-        var last = heard.stream()
+        var last = received.stream()
                 .max(Comparator.comparing(NodeExamination::clockAhead))
                 .orElseThrow();
-        Duration doubt = first.callTime().plus(last.callTime()).dividedBy(2);
-        Duration skew = last.clockAhead().minus(first.clockAhead()).minus(doubt);
+        Duration uncertainty = first.callTime().plus(last.callTime()).dividedBy(2);
+        Duration skew = last.clockAhead().minus(first.clockAhead()).minus(uncertainty);
         if (skew.compareTo(SKEW_WARNING) > 0) {
             found(
                     skew.compareTo(SKEW_CRITICAL) > 0 ? Severity.CRITICAL : Severity.WARNING,
@@ -251,7 +252,7 @@ final class Doctor {
                         .toString(),
                 "wait until every node has applied the last change; a node that never does is cut off from the others");
         var names = new TreeSet<String>();
-        heard.forEach(node -> names.addAll(node.settings().keySet()));
+        received.forEach(node -> names.addAll(node.settings().keySet()));
         names.removeAll(OWN_SETTINGS);
         for (String name : names) {
             differ(
@@ -266,7 +267,7 @@ final class Doctor {
     private void differ(
             Severity severity, Check check, String what, Function<NodeExamination, String> value, String advice) {
         Map<String, Set<String>> nodesByValue = new TreeMap<>();
-        heard.forEach(node -> nodesByValue
+        received.forEach(node -> nodesByValue
                 .computeIfAbsent(value.apply(node), any -> new TreeSet<>())
                 .add(node.status().nodeId()));
         if (nodesByValue.size() > 1) {

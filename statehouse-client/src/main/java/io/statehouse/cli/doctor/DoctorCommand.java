@@ -37,14 +37,14 @@ import picocli.CommandLine.Option;
         })
 public final class DoctorCommand extends CliCommand {
     /** A node that needs longer to say how it is counts as one that does not answer. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     @Option(names = "--of", paramLabel = "HOST:PORT", description = "Check only this node.")
     String endpoint = "";
 
     @Override
     public void run() {
-        AdminClient admin = session.client().withTimeout(patience()).admin();
+        AdminClient admin = session.client().withTimeout(timeout()).admin();
         List<NodeReport> reports = endpoint.isEmpty() ? examineAll(admin) : List.of(examine(admin, endpoint, endpoint));
         List<DoctorFinding> findings = new ArrayList<>(Doctor.findings(reports, endpoint.isEmpty()));
         findings.addAll(endpoint.isEmpty() ? forks() : List.of());
@@ -59,7 +59,7 @@ public final class DoctorCommand extends CliCommand {
     }
 
     private List<DoctorFinding> forks() {
-        var client = session.client().withTimeout(patience());
+        var client = session.client().withTimeout(timeout());
         try {
             return ForkChecks.of(
                     client.timelines().listAll(),
@@ -72,7 +72,7 @@ public final class DoctorCommand extends CliCommand {
     }
 
     private List<DoctorFinding> toolCalls() {
-        var client = session.client().withTimeout(patience());
+        var client = session.client().withTimeout(timeout());
         try {
             return ToolChecks.of(
                     client.namespaces(),
@@ -87,9 +87,9 @@ public final class DoctorCommand extends CliCommand {
         }
     }
 
-    private Duration patience() {
-        Duration asked = session.clientOptions().callTimeout();
-        return asked.compareTo(ANSWER_MAX) < 0 ? asked : ANSWER_MAX;
+    private Duration timeout() {
+        Duration requested = session.clientOptions().callTimeout();
+        return requested.compareTo(RESPONSE_TIMEOUT) < 0 ? requested : RESPONSE_TIMEOUT;
     }
 
     /** Looks at the members if a node tells who they are, and at the endpoints that were named otherwise. */
@@ -106,14 +106,14 @@ public final class DoctorCommand extends CliCommand {
         }
         if (reports.stream().anyMatch(NodeReport::isSilent) && isBehindProxy(admin, members, reports)) {
             reports.replaceAll(report -> report.isSilent()
-                    ? NodeReport.notAsked(
+                    ? NodeReport.unreachable(
                             report.name(),
                             report.endpoint(),
                             "no member answers at its advertised address, not"
                                     + " even one that is known to be running; a proxy or firewall may be in between")
                     : report);
         }
-        if (reports.stream().anyMatch(NodeReport::isNotAsked)) {
+        if (reports.stream().anyMatch(NodeReport::isUnreachable)) {
             // One of these may be the member that cannot be asked at its own address.
             endpoints.silent().forEach(each -> reports.add(silent(each, each)));
         }
@@ -129,12 +129,12 @@ public final class DoctorCommand extends CliCommand {
         for (int i = 0; i < members.size(); i++) {
             NodeReport report = reports.get(i);
             String advertised = members.get(i).apiAddress();
-            boolean isAskedThere = report.endpoint().equals(advertised);
-            if (report.isSilent() || (isAskedThere && report.isNotAsked())) {
+            boolean isContactedThere = report.endpoint().equals(advertised);
+            if (report.isSilent() || (isContactedThere && report.isUnreachable())) {
                 continue;
             }
-            NodeReport direct = isAskedThere ? report : examine(admin, members.get(i), advertised);
-            if (!direct.isSilent() && !direct.isNotAsked()) {
+            NodeReport direct = isContactedThere ? report : examine(admin, members.get(i), advertised);
+            if (!direct.isSilent() && !direct.isUnreachable()) {
                 return false;
             }
             isAnyRunning = true;
@@ -156,15 +156,15 @@ public final class DoctorCommand extends CliCommand {
     private NodeReport examine(AdminClient admin, ClusterMember member, String at) {
         String obstacle = MemberEndpoints.obstacle(at);
         if (!obstacle.isEmpty()) {
-            return NodeReport.notAsked(member.nodeId(), at, obstacle);
+            return NodeReport.unreachable(member.nodeId(), at, obstacle);
         }
         NodeReport report = examine(admin, member.nodeId(), at);
-        boolean isAnotherMember = report.heard() != null
+        boolean isAnotherMember = report.examination() != null
                 && !report.name().equals(member.nodeId())
-                && report.heard().status().members().stream()
+                && report.examination().status().members().stream()
                         .anyMatch(known -> known.nodeId().equals(member.nodeId()));
         return isAnotherMember
-                ? NodeReport.notAsked(
+                ? NodeReport.unreachable(
                         member.nodeId(),
                         at,
                         (at.equals(member.apiAddress())
@@ -176,7 +176,7 @@ public final class DoctorCommand extends CliCommand {
 
     private NodeReport examine(AdminClient admin, String name, String at) {
         try {
-            return NodeReport.heard(at, admin.examine(at));
+            return NodeReport.responded(at, admin.examine(at));
         } catch (StatehouseException.Refused e) {
             return NodeReport.refused(name, at, e.code(), String.valueOf(e.getMessage()));
         } catch (StatehouseException e) {
@@ -186,7 +186,7 @@ public final class DoctorCommand extends CliCommand {
 
     private NodeReport silent(String name, String at) {
         return NodeReport.silent(
-                name, at, "does not answer at " + at + " within " + patience().toMillis() + " ms");
+                name, at, "does not answer at " + at + " within " + timeout().toMillis() + " ms");
     }
 
     private void show(List<NodeReport> reports, List<DoctorFinding> findings) {

@@ -30,19 +30,19 @@ public final class InspectCommand extends CliCommand {
     String agent = "";
 
     /** What is shown, all of it as of one commit. */
-    private record Glance(List<String> firstKeys, long keys, long events, Deque<Event> lastEvents, long readTs) {}
+    private record Summary(List<String> firstKeys, long keys, long events, Deque<Event> lastEvents, long readTs) {}
 
     @Override
     public void run() {
-        Glance glance = look();
+        Summary summary = summarize();
         if (session.isJson()) {
-            session.output().line(json(glance));
+            session.output().line(json(summary));
         } else {
-            show(glance);
+            show(summary);
         }
     }
 
-    private Glance look() {
+    private Summary summarize() {
         Listing<String> names = session.client()
                 .keys(Range.of(agent).pageSize(Range.PAGE_SIZE_MAX).read(session.read()));
         List<String> firstKeys = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class InspectCommand extends CliCommand {
             }
         }
         ReplayQuery history = ReplayQuery.of(agent).to(names.readTs()).read(session.read());
-        return new Glance(firstKeys, keys, countEvents(history), lastEvents(history, EVENTS_SHOWN), names.readTs());
+        return new Summary(firstKeys, keys, countEvents(history), lastEvents(history, EVENTS_SHOWN), names.readTs());
     }
 
     private long countEvents(ReplayQuery history) {
@@ -62,37 +62,37 @@ public final class InspectCommand extends CliCommand {
         }
     }
 
-    private void show(Glance glance) {
+    private void show(Summary summary) {
         var output = session.output();
         output.line("=== Agent Inspect: " + agent + " ===");
         output.line("Namespace: " + session.namespace());
-        output.line("Total keys: " + glance.keys());
-        glance.firstKeys().forEach(key -> output.line("  - " + Printable.name(key)));
-        if (glance.keys() > KEYS_SHOWN) {
-            output.line("  ... and " + (glance.keys() - KEYS_SHOWN) + " more");
+        output.line("Total keys: " + summary.keys());
+        summary.firstKeys().forEach(key -> output.line("  - " + Printable.name(key)));
+        if (summary.keys() > KEYS_SHOWN) {
+            output.line("  ... and " + (summary.keys() - KEYS_SHOWN) + " more");
         }
-        output.line("Total events: " + glance.events() + (isCountCut(glance) ? " or more" : ""));
-        if (!glance.lastEvents().isEmpty()) {
+        output.line("Total events: " + summary.events() + (isCountCut(summary) ? " or more" : ""));
+        if (!summary.lastEvents().isEmpty()) {
             output.line("Last events:");
         }
-        glance.lastEvents().forEach(event -> EventLines.brief(event).forEach(line -> output.line("  " + line)));
+        summary.lastEvents().forEach(event -> EventLines.brief(event).forEach(line -> output.line("  " + line)));
     }
 
-    private JsonLine json(Glance glance) {
+    private JsonLine json(Summary summary) {
         return new JsonLine()
                 .text("namespace", session.namespace())
                 .text("agent_id", agent)
-                .number("total_keys", glance.keys())
-                .texts("first_keys", glance.firstKeys())
-                .number("total_events", glance.events())
-                .truth("total_events_is_a_lower_bound", isCountCut(glance))
+                .number("total_keys", summary.keys())
+                .texts("first_keys", summary.firstKeys())
+                .number("total_events", summary.events())
+                .truth("total_events_is_a_lower_bound", isCountCut(summary))
                 .array(
                         "last_events",
-                        glance.lastEvents().stream().map(EventLines::json).toList())
-                .number("read_ts", glance.readTs());
+                        summary.lastEvents().stream().map(EventLines::json).toList())
+                .number("read_ts", summary.readTs());
     }
 
-    private static boolean isCountCut(Glance glance) {
-        return glance.events() == EVENTS_COUNTED_MAX;
+    private static boolean isCountCut(Summary summary) {
+        return summary.events() == EVENTS_COUNTED_MAX;
     }
 }

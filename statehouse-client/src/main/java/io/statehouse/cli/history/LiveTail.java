@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Prints commits as they happen until its output is closed, and survives the loss of nodes. */
 final class LiveTail {
     /** How long a reader that has gone is not noticed while nothing happens. */
-    private static final Duration LOOK_UP = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final CommandContext session;
     private final EventPrinter printer;
@@ -45,7 +45,7 @@ final class LiveTail {
 
     private void print(Watch watch) {
         while (isWanted()) {
-            @Nullable Event event = watch.poll(LOOK_UP);
+            @Nullable Event event = watch.poll(POLL_INTERVAL);
             if (event != null) {
                 isConnected = true;
                 printer.print(event);

@@ -72,7 +72,7 @@ public final class ExportCommand extends CliCommand {
         if (last == null) {
             out.add(lines.header(clusterId, scope, 0, Instant.EPOCH));
         } else {
-            sayWhatIsMissing(client, scope);
+            reportMissing(client, scope);
             out.add(lines.header(clusterId, scope, last.commitTs(), last.committedAt()));
             writeCommits(client, last.commitTs(), lines, out);
         }
@@ -80,7 +80,7 @@ public final class ExportCommand extends CliCommand {
     }
 
     /** The events of a namespace begin where retention has left them, and what a key was given before is in none of them. */
-    private void sayWhatIsMissing(StatehouseClient client, String scope) {
+    private void reportMissing(StatehouseClient client, String scope) {
         if (isOfAll || session.timelineMadeBy() != 0) {
             return;
         }

@@ -46,7 +46,7 @@ class DoctorTest {
 
     @Test
     void whyANodeCannotServeIsToldByItsName() {
-        var well = Objects.requireNonNull(report("n1", Patient.WELL).heard());
+        var well = Objects.requireNonNull(report("n1", Patient.WELL).examination());
         var refusing = new NodeExamination(
                 well.status(),
                 "no room (DISK_FULL)",
@@ -59,7 +59,7 @@ class DoctorTest {
                 well.settings(),
                 well.certificateEndsMillis());
         var reports =
-                List.of(NodeReport.heard("n1:1", refusing), report("n2", Patient.WELL), report("n3", Patient.WELL));
+                List.of(NodeReport.responded("n1:1", refusing), report("n2", Patient.WELL), report("n3", Patient.WELL));
 
         assertThat(Doctor.findings(reports, true)).singleElement().satisfies(finding -> {
             assertThat(finding.check()).isEqualTo(Check.READY);
@@ -201,7 +201,7 @@ class DoctorTest {
                 Map.of("calls.max", patient.value(), "node.id", id),
                 Map.of("tls.cert", certificateEnd),
                 20 * GIB);
-        return NodeReport.heard(id + ":1", heard);
+        return NodeReport.responded(id + ":1", heard);
     }
 
     private static ClusterMember member(String id) {

@@ -138,11 +138,11 @@ public final class ClusterService {
     public <T> CompletableFuture<T> inTime(CallContext caller, CompletableFuture<T> change) {
         return change.copy()
                 .orTimeout(caller.timeLeft().toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure)));
     }
 
     /** For a commit, unavailable means that nothing was applied. A membership change may still complete, so it is unfinished. */
-    private static Throwable told(Throwable failure) {
+    private static Throwable translate(Throwable failure) {
         return switch (Refusals.unwrap(failure)) {
             case TimeoutException late -> Refusals.unfinished("the membership change did not finish in time");
             case LogException.Unavailable unavailable -> Refusals.unfinished(String.valueOf(unavailable.getMessage()));

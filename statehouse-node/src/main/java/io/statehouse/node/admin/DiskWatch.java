@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** If the others are as full, leadership would only wander: each time it waits twice as long. */
     private static final Duration HAND_OVER_PAUSE_MIN = Duration.ofSeconds(5);
@@ -65,20 +65,20 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::lookOnce, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::checkOnce, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void lookOnce() {
+    private void checkOnce() {
         try {
-            look();
+            check();
         } catch (RuntimeException e) {
             // A timer that throws is never called again.
             LOG.error("a periodic check of the disk failed", e);
         }
     }
 
-    void look() {
-        boolean unused = gauge.look();
+    void check() {
+        boolean unused = gauge.measure();
         DiskGauge.Space space = gauge.space();
         if (space.totalBytes() > 0 && space.freeBytes() < RaftOptions.FREE_BYTES_MIN) {
             halt.now(

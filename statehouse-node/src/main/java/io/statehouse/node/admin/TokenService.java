@@ -56,9 +56,9 @@ public final class TokenService {
         }
         List<AccessToken> all = log.query(StateMachine::tokens);
         long now = log.logTime().millis();
-        List<AccessToken> inForce =
-                all.stream().filter(token -> token.isInForce(now)).toList();
-        requireRoom(caller, inForce);
+        List<AccessToken> active =
+                all.stream().filter(token -> token.isActive(now)).toList();
+        requireRoom(caller, active);
         CompletableFuture<Void> room = all.size() < Limits.TOKENS_MAX
                 ? CompletableFuture.completedFuture(null)
                 : forgetExpired(caller, all, now);
@@ -66,14 +66,14 @@ public final class TokenService {
     }
 
     /** As many as one caller may have while others need the rest, if it does not speak for all. */
-    private void requireRoom(CallContext caller, List<AccessToken> inForce) {
+    private void requireRoom(CallContext caller, List<AccessToken> active) {
         if (policy.permits(caller, Role.ADMIN, Grant.EVERYWHERE)) {
             return;
         }
-        long own = inForce.stream().filter(token -> mayRevoke(caller, token)).count();
-        long free = (long) Limits.TOKENS_MAX - inForce.size();
+        long own = active.stream().filter(token -> mayRevoke(caller, token)).count();
+        long free = (long) Limits.TOKENS_MAX - active.size();
         if (own > 0 && own >= Shares.TIMES_FREE * free) {
-            throw CallerRefusals.tokens(own, inForce.size(), Limits.TOKENS_MAX);
+            throw CallerRefusals.tokens(own, active.size(), Limits.TOKENS_MAX);
         }
     }
 
@@ -87,7 +87,7 @@ public final class TokenService {
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.allOf(all.stream()
-                .filter(token -> !token.isInForce(nowMillis))
+                .filter(token -> !token.isActive(nowMillis))
                 .limit(FORGOTTEN_AT_ONCE)
                 .map(token -> {
                     TxnId id = new TxnId("expired-" + token.createdMillis() + "-" + token.secretSha256());

@@ -31,7 +31,7 @@ public final class VerifyService {
     }
 
     /** Begins to prove everything from a commit on, as of now. Close it. */
-    public Proof begin(CallContext caller, CommitTs from) {
+    public Run begin(CallContext caller, CommitTs from) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         int count = running.incrementAndGet();
         try {
@@ -44,7 +44,7 @@ public final class VerifyService {
                 if (from.isAfter(latest)) {
                     throw Refusals.future(from, latest);
                 }
-                return new Proof(machine.verify(from));
+                return new Run(machine.verify(from));
             });
         } catch (RuntimeException e) {
             running.decrementAndGet();
@@ -53,11 +53,11 @@ public final class VerifyService {
     }
 
     /** A proof on its way, for one thread at a time. */
-    public final class Proof implements AutoCloseable {
+    public final class Run implements AutoCloseable {
         private final Verification verification;
         private boolean isClosed;
 
-        private Proof(Verification verification) {
+        private Run(Verification verification) {
             this.verification = verification;
         }
 

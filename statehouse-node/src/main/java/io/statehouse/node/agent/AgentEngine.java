@@ -58,7 +58,7 @@ public final class AgentEngine {
     private static final int ID_BYTES = 16;
 
     private final Decisions decisions;
-    private final Foundations foundations;
+    private final Dependencies dependencies;
     private final SortedMap<String, Method> methods;
 
     /**
@@ -67,19 +67,19 @@ public final class AgentEngine {
      * @param reducers the installed reducers for event sessions
      * @param isStrict whether duplicate usernames and backward status transitions are errors
      */
-    public AgentEngine(Decisions decisions, Foundations foundations, Reducers reducers, boolean isStrict) {
-        this(decisions, foundations, methods(reducers, isStrict));
+    public AgentEngine(Decisions decisions, Dependencies dependencies, Reducers reducers, boolean isStrict) {
+        this(decisions, dependencies, methods(reducers, isStrict));
     }
 
-    private AgentEngine(Decisions decisions, Foundations foundations, SortedMap<String, Method> methods) {
+    private AgentEngine(Decisions decisions, Dependencies dependencies, SortedMap<String, Method> methods) {
         this.decisions = decisions;
-        this.foundations = foundations;
+        this.dependencies = dependencies;
         this.methods = methods;
     }
 
     /** Returns an engine over the same state with other methods. */
     public AgentEngine of(Map<String, Method> others) {
-        return new AgentEngine(decisions, foundations, new TreeMap<>(others));
+        return new AgentEngine(decisions, dependencies, new TreeMap<>(others));
     }
 
     static SortedMap<String, Method> methods(Reducers reducers, boolean isStrict) {
@@ -113,12 +113,12 @@ public final class AgentEngine {
     }
 
     /** Dependencies of the agent layer. */
-    public record Foundations(AccessPolicy policy, LimitGuard guard, Clock clock, RandomGenerator random) {}
+    public record Dependencies(AccessPolicy policy, LimitGuard guard, Clock clock, RandomGenerator random) {}
 
     /** Returns a transaction id for a caller that gave none. */
     public TxnId newTxnId() {
         byte[] bytes = new byte[ID_BYTES];
-        foundations.random().nextBytes(bytes);
+        dependencies.random().nextBytes(bytes);
         return new TxnId(HexFormat.of().formatHex(bytes));
     }
 
@@ -196,8 +196,8 @@ public final class AgentEngine {
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    JsonNode answer = admitted.method().body().run(admitted.context(), admitted.params());
-                    return () -> answer;
+                    JsonNode result = admitted.method().body().run(admitted.context(), admitted.params());
+                    return () -> result;
                 },
                 waiters);
     }
@@ -206,10 +206,10 @@ public final class AgentEngine {
     private record Admitted(Method method, MethodCall context, Params params) {}
 
     private Admitted admit(CallContext caller, Call call, boolean mayWrite) {
-        AccessPolicy policy = foundations.policy();
-        foundations.guard().checkNamespace(call.namespace());
+        AccessPolicy policy = dependencies.policy();
+        dependencies.guard().checkNamespace(call.namespace());
         policy.require(caller, Method.roleOf(mayWrite), call.namespace());
-        foundations.guard().check(call.txnId());
+        dependencies.guard().check(call.txnId());
         Method method = methods.get(call.method());
         if (method == null) {
             throw Refusals.invalid("method", whyUnknown(call.method()));
@@ -229,7 +229,7 @@ public final class AgentEngine {
         MethodCall context = new MethodCall(
                 decisions,
                 new Decisions.Asked(caller, call.timeline(), call.namespace(), call.txnId(), contents),
-                foundations.clock(),
+                dependencies.clock(),
                 this::newTxnId);
         return new Admitted(method, context, params);
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One stream of the audit, appended to its newest file.
  *
- * <p>A line is with the system when {@link #append} returns, so that the end of the process does not lose it; {@link #force} is for
+ * <p>A line is with the system when {@link #append} returns, so that the end of the process does not lose it; {@link #fsync} is for
  * the end of the machine. A last line that such an end cut short was never answered for, and is taken off at the next start.
  *
  * <p>A file whose end is not known any more, because the disk failed in the middle of a line or did not keep one, is not written to
@@ -147,10 +147,10 @@ public final class AuditFile implements AutoCloseable {
      *
      * @throws UncheckedIOException when the disk does not keep it, now or for an earlier line
      */
-    public synchronized void force() {
+    public synchronized void fsync() {
         try {
             requireKnownEnd();
-            force(file);
+            fsync(file);
         } catch (IOException e) {
             throw failed("force", e);
         }
@@ -163,7 +163,7 @@ public final class AuditFile implements AutoCloseable {
     }
 
     /** A system that could not keep a page forgets that it had it, so a second try would succeed and mean nothing. */
-    private void force(RandomAccessFile which) throws IOException {
+    private void fsync(RandomAccessFile which) throws IOException {
         try {
             which.getFD().sync();
         } catch (IOException e) {
@@ -177,7 +177,7 @@ public final class AuditFile implements AutoCloseable {
     }
 
     private void rotate() throws IOException {
-        force(file);
+        fsync(file);
         RandomAccessFile full = file;
         file = begin();
         full.close();

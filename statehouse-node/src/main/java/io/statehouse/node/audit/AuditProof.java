@@ -46,22 +46,22 @@ public final class AuditProof {
      * @throws BrokenException with the file and the line
      */
     public static List<Stream> run(Path path, @Nullable String wanted) throws BrokenException, IOException {
-        var proof = new AuditProof(wanted);
+        var verifier = new AuditProof(wanted);
         List<Stream> found = new ArrayList<>();
         if (Files.isDirectory(path)) {
             for (AuditStream stream : AuditStream.values()) {
                 List<Path> files = AuditFiles.of(path, stream);
                 if (!files.isEmpty()) {
-                    found.add(proof.stream(stream.diskName(), files));
+                    found.add(verifier.stream(stream.diskName(), files));
                 }
             }
         } else {
-            found.add(proof.stream(String.valueOf(path.getFileName()), List.of(path)));
+            found.add(verifier.stream(String.valueOf(path.getFileName()), List.of(path)));
         }
         if (found.isEmpty()) {
             throw new BrokenException(path + " contains no audit log");
         }
-        if (wanted != null && !proof.isWantedSeen) {
+        if (wanted != null && !verifier.isWantedSeen) {
             throw new BrokenException("no line in " + path + " has the chain hash " + wanted
                     + ": lines were truncated, rotated out or rewritten");
         }

@@ -55,7 +55,7 @@ public final class AuditWriter implements AutoCloseable {
             return;
         }
         try {
-            file.force();
+            file.fsync();
         } catch (UncheckedIOException e) {
             written.keySet().forEach(line -> line.place.completeExceptionally(e));
             return;

@@ -95,7 +95,7 @@ public interface AccessPolicy {
     void require(CallContext caller, Role role, @Nullable String namespace, About about);
 
     /** Whether callers must show a token. */
-    default boolean asksForTokens() {
+    default boolean requiresTokens() {
         return false;
     }
 

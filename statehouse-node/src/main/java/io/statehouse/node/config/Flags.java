@@ -110,23 +110,23 @@ public final class Flags {
     }
 
     /** What a command line asks for. */
-    public sealed interface Wish {
-        record Run(Settings settings) implements Wish {}
+    public sealed interface Action {
+        record Run(Settings settings) implements Action {}
 
         /** {@code statehoused dev}, with the addresses that were given as flags. */
-        record Dev(Path directory, Map<Setting, String> addresses, boolean loadsDemo) implements Wish {}
+        record Dev(Path directory, Map<Setting, String> addresses, boolean loadsDemo) implements Action {}
 
-        record PrintConfig(Settings settings) implements Wish {}
+        record PrintConfig(Settings settings) implements Action {}
 
         /** Work on a data directory that no node uses. */
-        record Offline(OfflineCommand wish) implements Wish {}
+        record Offline(OfflineCommand action) implements Action {}
 
         /** Text that answers the command line by itself. */
-        record Say(String text) implements Wish {}
+        record Print(String text) implements Action {}
     }
 
     /** Reads a command line; a {@link ConfigException} says what cannot be understood. */
-    public Wish parse(String[] arguments, Map<String, String> environment) {
+    public Action parse(String[] arguments, Map<String, String> environment) {
         ParseResult result;
         try {
             result = commandLine.parseArgs(arguments);
@@ -134,26 +134,27 @@ public final class Flags {
             throw new ConfigException(e.getMessage() + "; statehoused --help lists what there is");
         }
         if (result.isVersionHelpRequested()) {
-            return new Wish.Say(String.join("\n", commandLine.getCommandSpec().version()));
+            return new Action.Print(
+                    String.join("\n", commandLine.getCommandSpec().version()));
         }
         List<ParseResult> commands = commands(result);
         ParseResult deepest = commands.getLast();
         boolean isHelpWanted = commands.stream().anyMatch(ParseResult::isUsageHelpRequested);
         if (isHelpWanted || deepest.commandSpec().name().equals("config")) {
-            return new Wish.Say(deepest.commandSpec().commandLine().getUsageMessage());
+            return new Action.Print(deepest.commandSpec().commandLine().getUsageMessage());
         }
         if (deepest.commandSpec().name().equals(DEV)) {
-            return devWish(result, deepest);
+            return devAction(result, deepest);
         }
         Settings settings = Settings.resolve(flags(commands), environment, file(commands, environment));
         return switch (deepest.commandSpec().name()) {
-            case NAME -> new Wish.Run(settings);
-            case "print" -> new Wish.PrintConfig(settings);
-            default -> new Wish.Offline(OfflineFlags.wish(deepest, settings));
+            case NAME -> new Action.Run(settings);
+            case "print" -> new Action.PrintConfig(settings);
+            default -> new Action.Offline(OfflineFlags.wish(deepest, settings));
         };
     }
 
-    private static Wish devWish(ParseResult program, ParseResult dev) {
+    private static Action devAction(ParseResult program, ParseResult dev) {
         if (!program.matchedOptions().isEmpty()) {
             throw new ConfigException(program.matchedOptions().getFirst().longestName()
                     + " cannot precede dev; statehoused dev --help lists its flags");
@@ -162,7 +163,7 @@ public final class Flags {
         if (directory.toString().isEmpty()) {
             throw new ConfigException("DIR is blank; name a directory, such as ./state");
         }
-        return new Wish.Dev(directory.toAbsolutePath().normalize(), flags(List.of(dev)), dev.hasMatchedOption(DEMO));
+        return new Action.Dev(directory.toAbsolutePath().normalize(), flags(List.of(dev)), dev.hasMatchedOption(DEMO));
     }
 
     /** The program and the commands named behind it. Each may have flags; of one that is there twice the last counts. */

@@ -24,7 +24,7 @@ abstract class Answer {
     }
 
     /** Said before anything else. */
-    void tell(Listener to) {
+    void notifyListener(Listener to) {
         listener = to;
     }
 

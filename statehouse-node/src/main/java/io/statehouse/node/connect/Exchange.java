@@ -22,7 +22,7 @@ final class Exchange {
     private final Request request;
     private final Response response;
     private final Callback callback;
-    private final AtomicInteger sidesUnderWay = new AtomicInteger(SIDES);
+    private final AtomicInteger openSides = new AtomicInteger(SIDES);
     private volatile boolean isRead;
     private volatile @Nullable Throwable loss;
 
@@ -99,7 +99,7 @@ final class Exchange {
     }
 
     private void leave() {
-        if (sidesUnderWay.decrementAndGet() > 0) {
+        if (openSides.decrementAndGet() > 0) {
             return;
         }
         Throwable failure = loss;

@@ -27,7 +27,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     private static final String LATE = "the call did not finish within its Connect-Timeout-Ms";
 
     private final ServerMethodDefinition<Q, R> served;
-    private final Answer answer;
+    private final Answer responder;
     private final ServerStreamTracer bytes;
     private final Context.CancellableContext context;
     private final Executor executor;
@@ -44,16 +44,16 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     /** @param executor whose threads may wait */
     HttpCall(
             ServerMethodDefinition<Q, R> served,
-            Answer answer,
+            Answer responder,
             ServerStreamTracer bytes,
             Context.CancellableContext context,
             Executor executor) {
         this.served = served;
-        this.answer = answer;
+        this.responder = responder;
         this.bytes = bytes;
         this.context = context;
         this.executor = executor;
-        answer.tell(this);
+        responder.notifyListener(this);
     }
 
     /** Has the interceptors look at the call, before anything is read of its request. */
@@ -108,8 +108,10 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     void endLate() {
         isCancelled = !isClosed.get();
         if (mayBeApplied()) {
-            ServiceException doubt = Refusals.outcomeUnknown(LATE);
-            close(Status.DEADLINE_EXCEEDED.withDescription(doubt.text()), trailers(StatusMapper.toStatus(doubt)));
+            ServiceException unknownOutcome = Refusals.outcomeUnknown(LATE);
+            close(
+                    Status.DEADLINE_EXCEEDED.withDescription(unknownOutcome.text()),
+                    trailers(StatusMapper.toStatus(unknownOutcome)));
         } else {
             close(Status.DEADLINE_EXCEEDED.withDescription(LATE), new Metadata());
         }
@@ -165,7 +167,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     @Override
     public void sendHeaders(Metadata headers) {
         if (!isClosed.get()) {
-            answer.head(headers);
+            responder.head(headers);
         }
     }
 
@@ -175,7 +177,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
             return;
         }
         try {
-            answer.message((Message) message);
+            responder.message((Message) message);
         } catch (RuntimeException e) {
             // The sender may be an unobserved future.
             refuse(e);
@@ -185,7 +187,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     @Override
     public void close(Status status, Metadata trailers) {
         if (isClosed.compareAndSet(false, true)) {
-            answer.end(status, trailers);
+            responder.end(status, trailers);
         }
     }
 
@@ -196,7 +198,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
 
     @Override
     public boolean isReady() {
-        return answer.isReady();
+        return responder.isReady();
     }
 
     @Override

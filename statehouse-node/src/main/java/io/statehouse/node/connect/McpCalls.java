@@ -45,8 +45,9 @@ public record McpCalls(ConnectCalls calls) {
             RequestHead head = head(exchange);
             HttpFields headers = request.getHeaders();
             String namespace = header(headers, NAMESPACE);
-            var answer = new McpAnswer(exchange, false, subscribed -> follow(exchange, subscribed, namespace, null));
-            var body = new ConnectCalls.Body((type, message) -> request(headers, message), answer);
+            var responder =
+                    new McpResponder(exchange, false, subscribed -> follow(exchange, subscribed, namespace, null));
+            var body = new ConnectCalls.Body((type, message) -> request(headers, message), responder);
             calls.begin(McpServiceGrpc.getHandleMcpMethod(), exchange, head, body);
         } catch (HttpRefusal e) {
             exchange.refuse(e);
@@ -91,7 +92,7 @@ public record McpCalls(ConnectCalls calls) {
         calls.make(
                 McpServiceGrpc.getHandleMcpMethod(),
                 exchange,
-                new McpAnswer(exchange, true, subscribed -> follow(exchange, subscribed, last.namespace(), last)),
+                new McpResponder(exchange, true, subscribed -> follow(exchange, subscribed, last.namespace(), last)),
                 again);
     }
 

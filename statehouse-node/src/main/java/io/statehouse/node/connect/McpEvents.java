@@ -52,7 +52,7 @@ final class McpEvents implements Framing {
     private final BitSet due = new BitSet();
 
     private boolean hasBegun;
-    private long saidNanos;
+    private long lastSentNanos;
 
     /**
      * @param response to the request that subscribes
@@ -108,14 +108,14 @@ final class McpEvents implements Framing {
             events.append(beginning(next, news.hasEvent()));
         }
         if (news.hasEvent()) {
-            tell(news.getEvent(), events);
+            sendEvent(news.getEvent(), events);
         }
         if (events.isEmpty() && (!news.hasEvent() || isSilent())) {
             // Clients pass over an id without data, and would go on from the last notification, however old it is.
             events.append(stream == null ? NOTHING : event(id(next, 0), ""));
         }
         if (!events.isEmpty()) {
-            saidNanos = nanos.getAsLong();
+            lastSentNanos = nanos.getAsLong();
         }
         return events.toString().getBytes(StandardCharsets.UTF_8);
     }
@@ -132,20 +132,20 @@ final class McpEvents implements Framing {
 
     /** The watch says nothing of its progress while it has commits to tell of, and these may all be meant for others. */
     private boolean isSilent() {
-        return nanos.getAsLong() - saidNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS);
+        return nanos.getAsLong() - lastSentNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS);
     }
 
     /** An event without a message. Some clients forget the last id when a stream goes on, so it begins with that. */
     private String again(EventId from) {
-        return event(id(from.next(), from.told()), "");
+        return event(id(from.next(), from.sent()), "");
     }
 
-    private String id(long next, int told) {
-        return stream == null ? "" : "id: " + new EventId(next, told, stream) + "\n";
+    private String id(long next, int sent) {
+        return stream == null ? "" : "id: " + new EventId(next, sent, stream) + "\n";
     }
 
     /** Waits until a commit has come whole, and keeps to the order of the subscription: so ids mean the same at every node. */
-    private void tell(ReplayEvent commit, StringBuilder events) {
+    private void sendEvent(ReplayEvent commit, StringBuilder events) {
         List<McpNotification> notifications = response.getSubscription().getNotificationsList();
         for (int i = 0; i < notifications.size(); i++) {
             if (isMeant(notifications.get(i), commit)) {
@@ -156,7 +156,7 @@ final class McpEvents implements Framing {
             return;
         }
         if (last != null && last.next() == commit.getCommitTs()) {
-            due.clear(0, last.told());
+            due.clear(0, last.sent());
         }
         due.stream()
                 .forEach(i -> events.append(event(
@@ -189,7 +189,7 @@ final class McpEvents implements Framing {
         } else if (hasBegun || status.isOk()) {
             events = event("", end);
         } else {
-            events = event("", McpAnswer.refusal(requestId(end), ConnectError.of(status, trailers)));
+            events = event("", McpResponder.refusal(requestId(end), ConnectError.of(status, trailers)));
         }
         return events.getBytes(StandardCharsets.UTF_8);
     }

@@ -37,19 +37,19 @@ final class UnaryAnswer extends Answer {
     void end(Status status, Metadata trailers) {
         Map<String, List<String>> all = new LinkedHashMap<>(Headers.of(headers));
         Headers.of(trailers).forEach((name, values) -> all.put("trailer-" + name, values));
-        byte[] answer = body;
-        if (status.isOk() && answer != null) {
+        byte[] response = body;
+        if (status.isOk() && response != null) {
             exchange.head(HttpStatus.OK_200, "application/" + form.name(), all);
-            if (isGzipTaken && answer.length >= Gzip.BYTES_MIN) {
+            if (isGzipTaken && response.length >= Gzip.BYTES_MIN) {
                 exchange.header(HttpHeader.CONTENT_ENCODING.asString(), Gzip.NAME);
-                answer = Gzip.compress(answer);
+                response = Gzip.compress(response);
             }
         } else {
             ConnectError error =
                     ConnectError.of(status.isOk() ? Status.INTERNAL.withDescription("no response") : status, trailers);
             exchange.head(error.httpStatus(), "application/json", all);
-            answer = error.line();
+            response = error.line();
         }
-        exchange.write(true, answer, listener::over);
+        exchange.write(true, response, listener::over);
     }
 }

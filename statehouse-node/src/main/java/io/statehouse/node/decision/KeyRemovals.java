@@ -83,8 +83,8 @@ public final class KeyRemovals {
         var unused = wait.end().whenComplete((done, failure) -> own.remove(wait));
         own.begin();
         // The looks after commits may have passed the one that took the value away.
-        CompletableFuture<Void> look = CompletableFuture.runAsync(() -> own.completeIfGone(List.of(key)), first);
-        unused = look.whenComplete((done, failure) -> {
+        CompletableFuture<Void> poll = CompletableFuture.runAsync(() -> own.completeIfGone(List.of(key)), first);
+        unused = poll.whenComplete((done, failure) -> {
             if (failure != null) {
                 wait.end().completeExceptionally(failure);
             }
@@ -106,7 +106,7 @@ public final class KeyRemovals {
         /** Guarded by this, as all below. */
         private final Map<Key, Set<Wait>> byKey = new HashMap<>();
 
-        private boolean isLooking;
+        private boolean isPolling;
 
         private Waits(String caller) {
             this.caller = caller;
@@ -124,17 +124,17 @@ public final class KeyRemovals {
 
         private void begin() {
             if (isFirst()) {
-                threads.apply(caller).execute(this::look);
+                threads.apply(caller).execute(this::poll);
             }
         }
 
         private synchronized boolean isFirst() {
-            boolean isFirst = !isLooking;
-            isLooking = true;
+            boolean isFirst = !isPolling;
+            isPolling = true;
             return isFirst;
         }
 
-        private void look() {
+        private void poll() {
             try {
                 long beganNanos = System.nanoTime();
                 CommitTs seen = log.query(machine -> machine.view().at());
@@ -146,7 +146,7 @@ public final class KeyRemovals {
                     completeIfGone(keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)));
                 }
                 long endNanos = System.nanoTime();
-                lookAfter(seen, endNanos + Math.max(REST_NANOS_MIN, REST_TIMES * (endNanos - beganNanos)));
+                pollAfter(seen, endNanos + Math.max(REST_NANOS_MIN, REST_TIMES * (endNanos - beganNanos)));
             } catch (RuntimeException e) {
                 fail(e);
             }
@@ -161,12 +161,12 @@ public final class KeyRemovals {
             return callers.computeIfPresent(caller, (same, own) -> own.keys().isEmpty() ? null : own) == null;
         }
 
-        private void lookAfter(CommitTs seen, long earliestNanos) {
+        private void pollAfter(CommitTs seen, long earliestNanos) {
             var unused = log.awaitApplied(seen.next()).whenComplete((applied, failure) -> {
                 if (failure == null) {
                     long leftNanos = Math.max(0, earliestNanos - System.nanoTime());
                     CompletableFuture.delayedExecutor(leftNanos, TimeUnit.NANOSECONDS, threads.apply(caller))
-                            .execute(this::look);
+                            .execute(this::poll);
                 } else {
                     fail(failure);
                 }

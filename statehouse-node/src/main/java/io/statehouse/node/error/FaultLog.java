@@ -41,7 +41,7 @@ public final class FaultLog {
             return now - sinceNanos >= INTERVAL_NANOS;
         }
 
-        private void tellHeldBack(String kind) {
+        private void logSuppressed(String kind) {
             if (repeated > REPEATED_MAX) {
                 log.error("repeats of a fault were not logged fault=\"{}\" more={}", kind, repeated - REPEATED_MAX);
             }
@@ -62,7 +62,7 @@ public final class FaultLog {
                 return new Known(log, known.sinceNanos, known.repeated + 1);
             }
             if (known != null) {
-                known.tellHeldBack(same);
+                known.logSuppressed(same);
             }
             log.error("{}", what, cause);
             return new Known(log, now, 0);
@@ -77,7 +77,7 @@ public final class FaultLog {
                 if (!known.isOver(now)) {
                     return known;
                 }
-                known.tellHeldBack(same);
+                known.logSuppressed(same);
                 return null;
             });
         }

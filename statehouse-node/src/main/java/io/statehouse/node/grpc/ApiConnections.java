@@ -93,11 +93,11 @@ final class ApiConnections implements AutoCloseable {
                     ? new InetSocketAddress(own.getHostString(), own.getPort())
                     : address;
             ChannelPromise tried = context.newPromise();
-            tried.addListener(done -> tell(bound, done.cause()));
+            tried.addListener(done -> report(bound, done.cause()));
             var unused = context.bind(resolved, tried);
         }
 
-        private static void tell(ChannelPromise bound, @Nullable Throwable failure) {
+        private static void report(ChannelPromise bound, @Nullable Throwable failure) {
             boolean unused = failure == null
                     ? bound.trySuccess()
                     : bound.tryFailure(

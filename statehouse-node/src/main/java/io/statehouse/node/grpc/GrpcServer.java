@@ -20,7 +20,7 @@ import io.statehouse.node.grpc.endpoint.WatchEndpoint;
 import io.statehouse.node.grpc.forward.LeaderForwarding;
 import io.statehouse.node.grpc.stream.OpenStreams;
 import io.statehouse.node.limit.CallThreads;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.node.service.ValueStarts;
@@ -43,7 +43,7 @@ public final class GrpcServer implements AutoCloseable {
 
     private static final Duration KEEP_ALIVE_INTERVAL_MIN = Duration.ofSeconds(5);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(60);
-    private static final Duration KEEP_ALIVE_ANSWER_MAX = Duration.ofSeconds(20);
+    private static final Duration KEEP_ALIVE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Calls calls;
     private final ServedMethods served;
@@ -61,7 +61,7 @@ public final class GrpcServer implements AutoCloseable {
     /** How the server is set up. */
     public record Setup(
             HostPort address,
-            @Nullable ApiTls door,
+            @Nullable ApiTls tls,
             NodeLimits limits,
             boolean hasReflection,
             String version,
@@ -69,7 +69,7 @@ public final class GrpcServer implements AutoCloseable {
 
     public GrpcServer(Setup setup, Services services, LeaderForwarding forwarding, CallDependencies dependencies) {
         NodeLimits limits = setup.limits();
-        NodeShares shares = dependencies.shares();
+        NodeLimiters shares = dependencies.shares();
         int depthMax = limits.core().jsonDepthMax();
         calls = new Calls(limits, dependencies);
         threads = dependencies.threads();
@@ -117,7 +117,7 @@ public final class GrpcServer implements AutoCloseable {
     private static NettyServerBuilder listening(Setup setup, CallDependencies dependencies) {
         HostPort address = setup.address();
         return NettyServerBuilder.forAddress(
-                        new InetSocketAddress(address.host(), address.port()), credentials(setup.door()))
+                        new InetSocketAddress(address.host(), address.port()), credentials(setup.tls()))
                 .executor(dependencies.threads().arrivals())
                 .addStreamTracerFactory(CallBytes.factory(dependencies.shares()))
                 .maxInboundMessageSize(setup.limits().requestBytesMax())
@@ -128,18 +128,18 @@ public final class GrpcServer implements AutoCloseable {
                 .permitKeepAliveTime(KEEP_ALIVE_INTERVAL_MIN.toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static ServerCredentials credentials(@Nullable ApiTls door) {
-        if (door == null) {
+    private static ServerCredentials credentials(@Nullable ApiTls tls) {
+        if (tls == null) {
             return InsecureServerCredentials.create();
         }
         return TlsServerCredentials.newBuilder()
-                .keyManager(door.certificates().keyManager())
-                .trustManager(door.certificates().trustManager())
+                .keyManager(tls.certificates().keyManager())
+                .trustManager(tls.certificates().trustManager())
                 .clientAuth(
-                        door.wantsClientCertificate()
+                        tls.wantsClientCertificate()
                                 ? TlsServerCredentials.ClientAuth.REQUIRE
                                 : TlsServerCredentials.ClientAuth.NONE)
                 .build();

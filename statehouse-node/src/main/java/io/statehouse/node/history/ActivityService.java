@@ -193,7 +193,7 @@ public final class ActivityService {
          * last.
          */
         private long estimate(Journal.Listed listed) {
-            int lookedAtMax = countedMax() / LOOKS;
+            int scannedMax = countedMax() / LOOKS;
             long first = listed.first().value();
             long last = listed.last().value();
             long end = listed.counted().value();
@@ -202,7 +202,7 @@ public final class ActivityService {
             double commits = listed.commits();
             while (end < last) {
                 long start = end + passed;
-                Journal.Listed more = journal.count(between(new CommitTs(start + 1), listed.last()), lookedAtMax);
+                Journal.Listed more = journal.count(between(new CommitTs(start + 1), listed.last()), scannedMax);
                 if (more.commits() == 0) {
                     // Retention has let them go by now.
                     break;

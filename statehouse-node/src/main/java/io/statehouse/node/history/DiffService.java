@@ -125,7 +125,7 @@ public final class DiffService {
         return query.after().key() != null
                 ? state.look(caller, namespace, point, past -> differenceOfKey(past, query))
                 : state.look(caller, namespace, point, past -> new Walk(past, query))
-                        .thenCompose(walk -> state.lookUntilFound(caller, namespace, point, walk::step));
+                        .thenCompose(walk -> state.pollUntilFound(caller, namespace, point, walk::step));
     }
 
     private void check(Side side) {

@@ -26,13 +26,13 @@ public final class ProvenanceService {
 
     private final StateService state;
     private final LimitGuard guard;
-    private final long answerBytesMax;
+    private final long responseBytesMax;
 
-    /** @param answerBytesMax largest sum of values of one answer */
-    public ProvenanceService(StateService state, StateService.Node node, long answerBytesMax) {
+    /** @param responseBytesMax largest sum of values of one answer */
+    public ProvenanceService(StateService state, StateService.Node node, long responseBytesMax) {
         this.state = state;
         this.guard = node.guard();
-        this.answerBytesMax = answerBytesMax;
+        this.responseBytesMax = responseBytesMax;
     }
 
     /** What to explain. */
@@ -148,9 +148,9 @@ public final class ProvenanceService {
     private Explanation explain(StateMachine machine, CommittedTransaction commit, Query query, EventAccess viewer) {
         Provenance provenance = machine.provenance();
         Integer first = query.readsFrom();
-        Provenance.Reads reads = provenance.reads(commit, first == null ? 0 : first, answerBytesMax);
+        Provenance.Reads reads = provenance.reads(commit, first == null ? 0 : first, responseBytesMax);
         if (first == null && reads.next() < commit.readSet().size()) {
-            throw Refusals.limitExceeded("responseBytesMax", answerBytesMax, answerBytesMax + 1);
+            throw Refusals.limitExceeded("responseBytesMax", responseBytesMax, responseBytesMax + 1);
         }
         Provenance.Position from = query.readersFrom();
         if (from == null) {

@@ -91,8 +91,9 @@ public final class RevertService {
         /** Whether a commit is what this asks for. Those of earlier releases do not say where they were, but what they changed. */
         private boolean isMadeBy(CommittedTransaction commit) {
             List<CommitOrigin.Label> labels = commit.origin().labels();
-            boolean saysWhere = labels.stream().anyMatch(label -> label.name().equals(NAMESPACE_LABEL));
-            boolean isHere = saysWhere
+            boolean includesNamespace =
+                    labels.stream().anyMatch(label -> label.name().equals(NAMESPACE_LABEL));
+            boolean isHere = includesNamespace
                     ? labels.contains(namespaceLabel())
                     : commit.events().stream()
                             .allMatch(event -> event.key().agent().equals(agent));
@@ -119,14 +120,14 @@ public final class RevertService {
         check(request);
         // It may be larger than what one node sends to another.
         CompletableFuture<Void> place = mayBeLarge() ? state.leading() : CompletableFuture.completedFuture(null);
-        return place.thenCompose(leading -> look(caller, request)
+        return place.thenCompose(leading -> readAndBegin(caller, request)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                                 state.told(caller, request.txnId(), Refusals.of(failure)))))
                 .thenCompose(begun -> switch (begun) {
                     case Known known -> CompletableFuture.completedFuture(known.reverted());
                     case Compared compared -> commit(caller, request, compared);
                     case Comparison comparison ->
-                        state.lookUntilFound(
+                        state.pollUntilFound(
                                         caller,
                                         request.agent().namespace(),
                                         ReadPoint.present(new ReadPoint.Freshness.AtLeast(comparison.present)),
@@ -154,7 +155,7 @@ public final class RevertService {
         }
     }
 
-    private CompletableFuture<Begun> look(CallContext caller, Request request) {
+    private CompletableFuture<Begun> readAndBegin(CallContext caller, Request request) {
         return state.look(caller, request.agent().namespace(), ReadPoint.NOW, past -> begin(past, request));
     }
 
@@ -322,7 +323,7 @@ public final class RevertService {
         if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);
         }
-        return look(caller, request)
+        return readAndBegin(caller, request)
                 .thenCompose(begun -> begun instanceof Known known
                         ? CompletableFuture.completedFuture(known.reverted())
                         : CompletableFuture.failedFuture(failure));

@@ -81,10 +81,10 @@ public final class WatchCursor {
             }
         }
         size.follow(seen.page, matched, Long.MAX_VALUE);
-        CommitTs goesOn = seen.page.next();
-        isAtEnd = goesOn == null;
-        if (goesOn != null) {
-            next = goesOn;
+        CommitTs resumeAt = seen.page.next();
+        isAtEnd = resumeAt == null;
+        if (resumeAt != null) {
+            next = resumeAt;
         } else if (!next.isAfter(seen.last)) {
             next = seen.last.next();
         }

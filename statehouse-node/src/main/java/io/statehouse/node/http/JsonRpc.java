@@ -29,7 +29,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
     /** After so much in the answers of a batch its other requests are not run. */
-    static final int ANSWERS_CHARS_MAX = 8 << 20;
+    static final int RESPONSES_CHARS_MAX = 8 << 20;
 
     private static final int PARSE_ERROR = -32700;
     private static final int INVALID_REQUEST = -32600;
@@ -48,7 +48,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
     record Reply(boolean isReadable, @Nullable String text) {}
 
     /** @param callers makes the caller of a request, by whether it may change state, or refuses it */
-    Reply answer(byte[] body, Function<Boolean, CallContext> callers) {
+    Reply respond(byte[] body, Function<Boolean, CallContext> callers) {
         JsonNode parsed;
         try {
             parsed = JsonParser.parse(TextInput.utf8(body), depthMax);
@@ -56,8 +56,8 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return new Reply(false, JsonWriter.text(error(new JsonNull(), PARSE_ERROR, "Parse error", e.getMessage())));
         }
         if (!(parsed instanceof JsonArray batch)) {
-            JsonNode answer = one(parsed, callers, 0);
-            return new Reply(true, answer == null ? null : JsonWriter.text(answer));
+            JsonNode response = one(parsed, callers, 0);
+            return new Reply(true, response == null ? null : JsonWriter.text(response));
         }
         if (batch.items().isEmpty() || batch.items().size() > BATCH_MAX) {
             String why = "a batch must have 1 to " + BATCH_MAX + " requests, not "
@@ -65,18 +65,19 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return new Reply(true, JsonWriter.text(error(new JsonNull(), INVALID_REQUEST, "Invalid Request", why)));
         }
         // Each is text as soon as it is there: what a value takes in memory is many times its text.
-        var answers = new StringBuilder();
+        var responses = new StringBuilder();
         for (JsonNode request : batch.items()) {
-            JsonNode answer = one(request, callers, answers.length());
-            if (answer != null) {
-                answers.append(answers.isEmpty() ? '[' : ',').append(JsonWriter.text(answer));
+            JsonNode response = one(request, callers, responses.length());
+            if (response != null) {
+                responses.append(responses.isEmpty() ? '[' : ',').append(JsonWriter.text(response));
             }
         }
-        return new Reply(true, answers.isEmpty() ? null : answers.append(']').toString());
+        return new Reply(
+                true, responses.isEmpty() ? null : responses.append(']').toString());
     }
 
-    /** @param answered how many characters the answers before this one in the batch have */
-    private @Nullable JsonNode one(JsonNode request, Function<Boolean, CallContext> callers, int answered) {
+    /** @param charsSoFar how many characters the answers before this one in the batch have */
+    private @Nullable JsonNode one(JsonNode request, Function<Boolean, CallContext> callers, int charsSoFar) {
         if (!(request instanceof JsonObject object)) {
             return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "a request must be an object");
         }
@@ -94,10 +95,10 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
         }
         JsonNode params = object.members().getOrDefault("params", new JsonNull());
         // What is not run changes nothing; it can be asked again in a batch of its own.
-        JsonNode answer = answered > ANSWERS_CHARS_MAX
-                ? error(id, Refusals.limitExceeded("answersCharsMax", ANSWERS_CHARS_MAX, answered))
+        JsonNode response = charsSoFar > RESPONSES_CHARS_MAX
+                ? error(id, Refusals.limitExceeded("answersCharsMax", RESPONSES_CHARS_MAX, charsSoFar))
                 : run(id, method.value(), params, callers);
-        return object.members().containsKey("id") ? answer : null;
+        return object.members().containsKey("id") ? response : null;
     }
 
     private JsonNode run(JsonNode id, String method, JsonNode params, Function<Boolean, CallContext> callers) {
@@ -110,7 +111,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             TimelineId timeline = engine.timeline(caller, place.namespace(), place.timeline());
             var call = new AgentEngine.Call(timeline, place.namespace(), method, engine.newTxnId(), params);
             JsonNode result = engine.run(caller, call, mayWrite);
-            return answer(id).with("result", result).toNode();
+            return respond(id).with("result", result).toNode();
         } catch (RuntimeException | Error e) {
             // An error of a method, such as one that a reducer throws, is answered too, or its caller would wait for
             // nothing.
@@ -130,12 +131,12 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
 
     private static JsonNode error(JsonNode id, int code, String message, @Nullable String data) {
         DocumentBuilder error = DocumentBuilder.empty().with("code", code).with("message", message);
-        return answer(id)
+        return respond(id)
                 .with("error", (data == null ? error : error.with("data", data)).toNode())
                 .toNode();
     }
 
-    private static DocumentBuilder answer(JsonNode id) {
+    private static DocumentBuilder respond(JsonNode id) {
         return DocumentBuilder.empty().with("jsonrpc", "2.0").with("id", id);
     }
 }

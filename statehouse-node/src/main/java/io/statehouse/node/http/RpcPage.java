@@ -11,7 +11,7 @@ import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.raft.LogException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -71,7 +71,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
         }
         // A call may take longer than a connection may idle.
         request.addIdleTimeoutListener(late -> false);
-        agents.waiters().execute(() -> answer(request, response, callback));
+        agents.waiters().execute(() -> respond(request, response, callback));
     }
 
     private static boolean isJson(@Nullable String contentType) {
@@ -79,7 +79,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                 && HttpField.stripParameters(contentType).strip().equalsIgnoreCase("application/json");
     }
 
-    private void answer(Request request, Response response, Callback callback) {
+    private void respond(Request request, Response response, Callback callback) {
         try {
             long deadline = System.nanoTime() + limits.callTimeout().toNanos();
             // A caller without a token is refused before its request is read.
@@ -91,7 +91,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                 }
                 byte[] received = body.bytes();
                 var exchange = new Exchange(request, response, callback);
-                agents.waiters().work(caller, () -> answer(exchange, caller, received, deadline));
+                agents.waiters().work(caller, () -> respond(exchange, caller, received, deadline));
             }
         } catch (ServiceException | LogException e) {
             // Tokens lie in the state, which is not open while a node starts.
@@ -109,15 +109,15 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
     private record Exchange(Request request, Response response, Callback callback) {}
 
     /** Takes a place only now that the request has come. */
-    private void answer(Exchange exchange, String caller, byte[] body, long deadline) {
-        NodeShares shares = node.shares();
-        shares.answerBytes().requireRoom(caller);
+    private void respond(Exchange exchange, String caller, byte[] body, long deadline) {
+        NodeLimiters shares = node.shares();
+        shares.responseBytes().requireRoom(caller);
         shares.calls().take(caller, 1);
         JsonRpc.Reply reply;
         try {
             JsonRpc rpc = new JsonRpc(
                     agents.engine(), place(exchange.request()), limits.core().jsonDepthMax());
-            reply = rpc.answer(body, callers(exchange.request(), deadline));
+            reply = rpc.respond(body, callers(exchange.request(), deadline));
         } finally {
             shares.calls().release(caller, 1);
         }
@@ -129,9 +129,9 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
         }
         // What was done must be told, so it is charged without asking.
         long bytes = text.length();
-        shares.answerBytes().add(caller, bytes);
+        shares.responseBytes().add(caller, bytes);
         Callback sent =
-                Callback.from(exchange.callback(), () -> shares.answerBytes().release(caller, bytes));
+                Callback.from(exchange.callback(), () -> shares.responseBytes().release(caller, bytes));
         int status = reply.isReadable() ? HttpStatus.OK_200 : HttpStatus.BAD_REQUEST_400;
         write(exchange.response(), sent, status, JSON, text);
     }

@@ -23,7 +23,7 @@ public final class CallThreads {
 
     // Guarded by this.
     private final Turns urgent;
-    private final Turns usual;
+    private final Turns ordinary;
 
     /** A task that ends by giving these threads one more: its own thread takes that, and no other is woken. */
     private final class Arrival implements Runnable {
@@ -58,7 +58,7 @@ public final class CallThreads {
     public CallThreads(Executor threads, int callerMax) {
         this.threads = threads;
         this.urgent = new Turns(Integer.MAX_VALUE, kept(callerMax));
-        this.usual = new Turns(callerMax + kept(callerMax), callerMax);
+        this.ordinary = new Turns(callerMax + kept(callerMax), callerMax);
     }
 
     /** How many threads it takes: what one caller gets, and half as many each for the others and for what is urgent. */
@@ -72,7 +72,7 @@ public final class CallThreads {
 
     /** What a caller's tasks are given to. */
     public Executor of(String caller) {
-        return task -> execute(usual, caller, task);
+        return task -> execute(ordinary, caller, task);
     }
 
     /** The same for calls of admins and for probes. */
@@ -140,7 +140,7 @@ public final class CallThreads {
             done.of.end(done.line);
         }
         Turn next = urgent.begin();
-        return next == null ? usual.begin() : next;
+        return next == null ? ordinary.begin() : next;
     }
 
     private record Turn(Turns of, Line line, Runnable task) {}

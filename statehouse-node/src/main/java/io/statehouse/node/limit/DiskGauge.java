@@ -26,7 +26,7 @@ public final class DiskGauge {
     /** Measures the free and total space of a disk. */
     @FunctionalInterface
     public interface Probe {
-        Space look(long reserveBytes) throws IOException;
+        Space measure(long reserveBytes) throws IOException;
     }
 
     /**
@@ -61,9 +61,9 @@ public final class DiskGauge {
     }
 
     /** Looks again; true when the disk has become full since the last look. */
-    public boolean look() {
+    public boolean measure() {
         try {
-            space = probe.look(reserveBytes);
+            space = probe.measure(reserveBytes);
         } catch (IOException e) {
             LOG.warn("cannot read the free disk space", e);
             return false;

@@ -20,7 +20,7 @@ public final class Shares {
 
     private final String limit;
     /** What refusals and the log tell: the setting. */
-    private final long told;
+    private final long configuredMax;
 
     private final long max;
     private final AtomicLong taken = new AtomicLong();
@@ -35,9 +35,9 @@ public final class Shares {
         this(limit, max, max);
     }
 
-    private Shares(String limit, long told, long max) {
+    private Shares(String limit, long configuredMax, long max) {
         this.limit = limit;
-        this.told = told;
+        this.configuredMax = configuredMax;
         this.max = max;
         this.log = new LimitLog(limit);
     }
@@ -88,10 +88,10 @@ public final class Shares {
     }
 
     private ServiceException refusal(String caller, long own, long all) {
-        log.reached(caller, told, all, own);
+        log.reached(caller, configuredMax, all, own);
         return all >= max
-                ? Refusals.overloaded(limit, told, all)
-                : CallerRefusals.beyondShare(limit, told, caller, own);
+                ? Refusals.overloaded(limit, configuredMax, all)
+                : CallerRefusals.beyondShare(limit, configuredMax, caller, own);
     }
 
     /** The caller that a connection is charged to. */

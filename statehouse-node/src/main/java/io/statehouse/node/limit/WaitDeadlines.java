@@ -27,7 +27,7 @@ public final class WaitDeadlines implements AutoCloseable {
     private static final int DOUBLINGS_MAX = 5;
 
     /** While a node stops, others may still elect. */
-    private static final Duration LAST_TRIES = Duration.ofSeconds(2);
+    private static final Duration FINAL_RETRY_WINDOW = Duration.ofSeconds(2);
 
     private final RandomGenerator random;
 
@@ -37,7 +37,7 @@ public final class WaitDeadlines implements AutoCloseable {
             TimeUnit.MILLISECONDS,
             TICKS_PER_WHEEL);
 
-    private volatile @Nullable Long triesEndNanos;
+    private volatile @Nullable Long retriesEndNanos;
 
     /** @param random spreads repetitions; used by many threads */
     public WaitDeadlines(RandomGenerator random) {
@@ -52,7 +52,7 @@ public final class WaitDeadlines implements AutoCloseable {
 
     /** Completes after the time; fails with the failure when this node stops and nothing is worth trying any more. */
     public CompletableFuture<Void> pause(Duration time, Throwable failure) {
-        Long end = triesEndNanos;
+        Long end = retriesEndNanos;
         if (end != null && System.nanoTime() - end > 0) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -67,7 +67,7 @@ public final class WaitDeadlines implements AutoCloseable {
 
     /** This node stops: what fails is tried again only for a moment. */
     public void stopping() {
-        triesEndNanos = System.nanoTime() + LAST_TRIES.toNanos();
+        retriesEndNanos = System.nanoTime() + FINAL_RETRY_WINDOW.toNanos();
     }
 
     /** The same wait, failed with a {@link TimeoutException} when it takes longer, and by a refusal after the end. */

@@ -43,19 +43,19 @@ final class AgentResources {
     }
 
     /** The agents of the namespace, without those that the agent layer has for itself. */
-    DocumentBuilder list(McpServer.Asked asked) {
-        String cursor = asked.params().text("cursor");
+    DocumentBuilder list(McpServer.RequestContext context) {
+        String cursor = context.params().text("cursor");
         ListPage<String> page = read(
-                asked,
+                context,
                 view -> OwnAgents.list(
                         view,
-                        asked.timeline(),
-                        asked.namespace(),
+                        context.timeline(),
+                        context.namespace(),
                         new PageRequest("", cursor.isEmpty() ? null : cursor, AGENTS_PER_PAGE, BYTES_MAX)));
         Stream<DocumentBuilder> agents = page.items().stream()
                 .map(agent -> described("uri", ResourceUri.of(agent), agent, "The state of " + agent));
-        DocumentBuilder answer = DocumentBuilder.empty().with("resources", DocumentBuilder.list(agents));
-        return page.next() == null ? answer : answer.with("nextCursor", page.next());
+        DocumentBuilder result = DocumentBuilder.empty().with("resources", DocumentBuilder.list(agents));
+        return page.next() == null ? result : result.with("nextCursor", page.next());
     }
 
     static DocumentBuilder templates() {
@@ -74,12 +74,12 @@ final class AgentResources {
                 .with("mimeType", JSON);
     }
 
-    DocumentBuilder read(McpServer.Asked asked) throws McpError {
-        String uri = asked.params().text("uri");
+    DocumentBuilder read(McpServer.RequestContext context) throws McpError {
+        String uri = context.params().text("uri");
         ResourceUri address = ResourceUri.parse(uri);
         Optional<String> text = address == null || address.agent().isEmpty()
                 ? Optional.empty()
-                : read(asked, view -> Optional.ofNullable(text(view, asked, address)));
+                : read(context, view -> Optional.ofNullable(text(view, context, address)));
         if (text.isEmpty()) {
             throw McpError.noResource(
                     "there is no resource " + uri, DocumentBuilder.empty().with("uri", uri));
@@ -89,8 +89,8 @@ final class AgentResources {
         return DocumentBuilder.empty().with("contents", DocumentBuilder.list(Stream.of(contents)));
     }
 
-    private static @Nullable String text(StateView view, McpServer.Asked asked, ResourceUri address) {
-        Agent agent = SharedAgents.agent(asked.timeline(), asked.namespace(), address.agent());
+    private static @Nullable String text(StateView view, McpServer.RequestContext context, ResourceUri address) {
+        Agent agent = SharedAgents.agent(context.timeline(), context.namespace(), address.agent());
         if (address.key() != null) {
             StoredEntry entry = view.find(agent.key(address.key()));
             JsonBytes value = entry == null ? null : entry.value();
@@ -120,8 +120,8 @@ final class AgentResources {
     }
 
     /** Refuses to go on with a subscription from a commit that this store has not come to, or has left far behind. */
-    void requireRecent(McpServer.Asked asked, long next) throws McpError {
-        long latest = read(asked, view -> view.at().value());
+    void requireRecent(McpServer.RequestContext context, long next) throws McpError {
+        long latest = read(context, view -> view.at().value());
         if (!isRecent(next, latest)) {
             throw McpError.invalid(
                     "the stream cannot resume at commit_ts " + next + ": the latest is " + latest + ", and at most "
@@ -134,8 +134,8 @@ final class AgentResources {
         return next <= latest + 1 && next > latest - MISSED_COMMITS_MAX;
     }
 
-    private <T> T read(McpServer.Asked asked, Function<StateView, T> question) {
-        CallContext caller = asked.caller();
-        return Decisions.await(caller, state.read(caller, asked.namespace(), ReadPoint.NOW, question), false);
+    private <T> T read(McpServer.RequestContext context, Function<StateView, T> question) {
+        CallContext caller = context.caller();
+        return Decisions.await(caller, state.read(caller, context.namespace(), ReadPoint.NOW, question), false);
     }
 }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The id of an event in the stream of a subscription. Any node can go on behind the event with it, so no node remembers streams.
  *
  * @param next the first commit of which the client may not have heard
- * @param told how many notifications, in the order of the subscription, are settled for that commit
+ * @param sent how many notifications, in the order of the subscription, are settled for that commit
  * @param stream what the client has subscribed to, as {@link #stream(int, String, String)} writes it
  */
-public record EventId(long next, int told, String stream) {
+public record EventId(long next, int sent, String stream) {
     /** A client sends it back in a header, and a node takes 8 KiB of headers. */
     private static final int STREAM_CHARS_MAX = 4_000;
 
@@ -133,6 +133,6 @@ public record EventId(long next, int told, String stream) {
     /** As it stands in the stream, and comes back in a header. */
     @Override
     public String toString() {
-        return next + SEPARATOR + told + SEPARATOR + stream;
+        return next + SEPARATOR + sent + SEPARATOR + stream;
     }
 }

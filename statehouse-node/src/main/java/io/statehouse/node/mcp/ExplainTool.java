@@ -33,14 +33,14 @@ record ExplainTool(ProvenanceService provenance) {
     /** Of each later transaction. */
     private static final int KEYS_OF_LATER_MAX = 10;
 
-    JsonNode explain(MethodCall ask, Params params) {
-        Key key = ToolParams.agent(ask, params).key(params.name("key"));
+    JsonNode explain(MethodCall call, Params params) {
+        Key key = ToolParams.agent(call, params).key(params.name("key"));
         Rest rest = Rest.of(ToolParams.text(params, "after"));
-        long asked = rest.version() > 0 ? rest.version() : params.whole("version", 0, Long.MAX_VALUE);
-        long version = asked > 0 ? asked : ask.look(ReadPoint.NOW, view -> newest(view, key));
-        ProvenanceService.Explanation why = ask.await(
+        long requested = rest.version() > 0 ? rest.version() : params.whole("version", 0, Long.MAX_VALUE);
+        long version = requested > 0 ? requested : call.look(ReadPoint.NOW, view -> newest(view, key));
+        ProvenanceService.Explanation why = call.await(
                 provenance.explain(
-                        ask.caller(),
+                        call.caller(),
                         new ProvenanceService.Query(
                                 new Subject.Version(key, version),
                                 ReadPoint.NOW.freshness(),
@@ -52,23 +52,23 @@ record ExplainTool(ProvenanceService provenance) {
                 .filter(event -> event.key().equals(key))
                 .findFirst()
                 .orElseThrow(() -> unknown(key));
-        List<JsonNode> reads = shown(ask, why.reads());
-        DocumentBuilder answer = ChangesTool.shown(ask, why.commit(), made)
+        List<JsonNode> reads = shown(call, why.reads());
+        DocumentBuilder result = ChangesTool.shown(call, why.commit(), made)
                 .with("based_on", DocumentBuilder.list(reads))
                 .with(
                         "led_to",
                         DocumentBuilder.list(why.readers().stream()
                                 .map(reader -> reader.read().txnId())
                                 .distinct()
-                                .flatMap(id -> written(ask, new Subject.Transaction(id)).stream())
+                                .flatMap(id -> written(call, new Subject.Transaction(id)).stream())
                                 .toList()));
-        int told = rest.reads() + reads.size();
+        int listed = rest.reads() + reads.size();
         Provenance.Position later = why.next();
-        if (told >= why.commit().readSet().size() && later == null) {
-            return answer.toNode();
+        if (listed >= why.commit().readSet().size() && later == null) {
+            return result.toNode();
         }
         var end = new Provenance.Position(why.commit().events().size(), CommitTs.ZERO);
-        return answer.with("next", new Rest(version, told, later == null ? end : later).toString())
+        return result.with("next", new Rest(version, listed, later == null ? end : later).toString())
                 .toNode();
     }
 
@@ -105,11 +105,11 @@ record ExplainTool(ProvenanceService provenance) {
     }
 
     /** As many as an answer holds. */
-    private static List<JsonNode> shown(MethodCall ask, List<Provenance.Read> reads) {
+    private static List<JsonNode> shown(MethodCall call, List<Provenance.Read> reads) {
         List<JsonNode> shown = new ArrayList<>();
         int chars = 0;
         for (int index = 0; index < reads.size() && chars < ShownValue.ANSWER_BYTES_MAX; index++) {
-            JsonNode read = shown(ask, reads.get(index));
+            JsonNode read = shown(call, reads.get(index));
             chars += JsonWriter.text(read).length();
             shown.add(read);
         }
@@ -132,18 +132,19 @@ record ExplainTool(ProvenanceService provenance) {
                 Map.of("key", key.name()));
     }
 
-    private static JsonNode shown(MethodCall ask, Provenance.Read read) {
+    private static JsonNode shown(MethodCall call, Provenance.Read read) {
         Key key = read.record().key();
         DocumentBuilder shown = DocumentBuilder.empty()
                 .with("key", key.name())
                 .with("version", read.record().version());
         StoredEntry entry = read.entry();
-        return (entry == null ? shown.with("erased", read.isErased()) : ShownValue.add(ask, shown, key, entry.value()))
+        return (entry == null ? shown.with("erased", read.isErased()) : ShownValue.add(call, shown, key, entry.value()))
                 .toNode();
     }
 
-    private List<JsonNode> written(MethodCall ask, Subject later) {
-        CommittedTransaction commit = ask.await(provenance.find(ask.caller(), later, ReadPoint.HERE.freshness()), false)
+    private List<JsonNode> written(MethodCall call, Subject later) {
+        CommittedTransaction commit = call.await(
+                        provenance.find(call.caller(), later, ReadPoint.HERE.freshness()), false)
                 .commit();
         if (commit == null) {
             return List.of();

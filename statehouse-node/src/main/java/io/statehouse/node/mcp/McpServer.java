@@ -74,11 +74,11 @@ public final class McpServer {
             Supplier<String> clusterId) {}
 
     /** @param depthMax deepest nesting of a value */
-    public McpServer(Foundations foundations, int depthMax, String version) {
-        this.agents = foundations.agents();
-        this.tools = new McpTools(foundations.agents(), foundations.history(), foundations.provenance(), depthMax);
-        this.resources = new AgentResources(foundations.state());
-        this.clusterId = foundations.clusterId();
+    public McpServer(Foundations dependencies, int depthMax, String version) {
+        this.agents = dependencies.agents();
+        this.tools = new McpTools(dependencies.agents(), dependencies.history(), dependencies.provenance(), depthMax);
+        this.resources = new AgentResources(dependencies.state());
+        this.clusterId = dependencies.clusterId();
         this.depthMax = depthMax;
         this.self = DocumentBuilder.empty()
                 .with("name", "statehouse")
@@ -119,11 +119,11 @@ public final class McpServer {
      * @param json null = nothing
      * @param subscription what is to be sent before that
      */
-    public record Answer(
+    public record Response(
             @Nullable String json, int httpStatus, @Nullable Subscription subscription) {}
 
     /** A request that is sound so far. */
-    record Asked(
+    record RequestContext(
             CallContext caller,
             TimelineId timeline,
             String namespace,
@@ -143,12 +143,12 @@ public final class McpServer {
     }
 
     /** Answers a message. It may wait. Throws only what has the sender repeat the message. */
-    public Answer answer(CallContext caller, Message message) {
+    public Response respond(CallContext caller, Message message) {
         try {
             JsonNode parsed = parse(message.json());
             return parsed instanceof JsonArray batch
-                    ? answerBatch(caller, message, batch.items())
-                    : answerOne(caller, message, parsed, Position.ALONE);
+                    ? respondToBatch(caller, message, batch.items())
+                    : respondToOne(caller, message, parsed, Position.ALONE);
         } catch (McpError e) {
             return refuse(DocumentBuilder.NULL, e, false);
         } catch (RuntimeException | Error e) {
@@ -164,7 +164,7 @@ public final class McpServer {
     }
 
     /** Runs the requests of a JSON-RPC batch in order, each under a transaction id of its own. */
-    private Answer answerBatch(CallContext caller, Message message, List<JsonNode> requests) throws McpError {
+    private Response respondToBatch(CallContext caller, Message message, List<JsonNode> requests) throws McpError {
         Revision.requireBatches(message.headers());
         if (requests.isEmpty() || requests.size() > BATCH_MAX) {
             throw McpError.malformed(
@@ -174,16 +174,18 @@ public final class McpServer {
         var responses = new StringJoiner(",", "[", "]").setEmptyValue("");
         for (int index = 0; index < requests.size(); index++) {
             Position position = responses.length() > BATCH_CHARS_MAX ? Position.IN_FULL_BATCH : Position.IN_BATCH;
-            String response = answerOne(caller, message.item(index), requests.get(index), position)
+            String response = respondToOne(caller, message.item(index), requests.get(index), position)
                     .json();
             if (response != null) {
                 responses.add(response);
             }
         }
-        return responses.length() == 0 ? new Answer(null, ACCEPTED, null) : new Answer(responses.toString(), OK, null);
+        return responses.length() == 0
+                ? new Response(null, ACCEPTED, null)
+                : new Response(responses.toString(), OK, null);
     }
 
-    private Answer answerOne(CallContext caller, Message message, JsonNode parsed, Position position) {
+    private Response respondToOne(CallContext caller, Message message, JsonNode parsed, Position position) {
         JsonNode id = DocumentBuilder.NULL;
         boolean isOlder = false;
         try {
@@ -200,18 +202,19 @@ public final class McpServer {
             boolean isNewest = Revision.isNewest(method, params, message.headers());
             isOlder = !isNewest;
             requireRunnable(position, isNewest);
-            Asked asked = new Asked(caller, timeline(caller, message), message.namespace(), message.txnId(), params);
+            RequestContext context =
+                    new RequestContext(caller, timeline(caller, message), message.namespace(), message.txnId(), params);
             if (isNewest && method.equals(Subscription.METHOD)) {
                 String present = clusterId.get();
                 if (message.next() != 0) {
                     requireSame(present, params.object("_meta").text(Subscription.CLUSTER_ID));
-                    resources.requireRecent(asked, message.next());
+                    resources.requireRecent(context, message.next());
                 }
                 String end = response(id, Subscription.tagged(id, complete(method, DocumentBuilder.empty())));
-                return new Answer(end, OK, Subscription.of(id, asked, present));
+                return new Response(end, OK, Subscription.of(id, context, present));
             }
-            DocumentBuilder result = result(method, asked, isNewest);
-            return new Answer(response(id, isNewest ? complete(method, result) : result), OK, null);
+            DocumentBuilder result = result(method, context, isNewest);
+            return new Response(response(id, isNewest ? complete(method, result) : result), OK, null);
         } catch (McpError e) {
             return refuse(id, e, isOlder);
         } catch (RuntimeException | Error e) {
@@ -261,9 +264,9 @@ public final class McpServer {
     }
 
     /** Notifications have no answer, and this server asks nothing that a client could respond to. */
-    private static Answer accept(DocumentBuilder message) throws McpError {
+    private static Response accept(DocumentBuilder message) throws McpError {
         if (message.has("method") || message.has("result") || message.has("error")) {
-            return new Answer(null, ACCEPTED, null);
+            return new Response(null, ACCEPTED, null);
         }
         throw McpError.malformed(McpError.INVALID_REQUEST, "method: missing");
     }
@@ -275,14 +278,14 @@ public final class McpServer {
         throw McpError.malformed(McpError.INVALID_REQUEST, "id: neither a string nor a number");
     }
 
-    private DocumentBuilder result(String method, Asked asked, boolean isNewest) throws McpError {
+    private DocumentBuilder result(String method, RequestContext context, boolean isNewest) throws McpError {
         return switch (method) {
             case "tools/list" -> DocumentBuilder.empty().with("tools", tools.descriptions());
-            case "tools/call" -> tools.call(asked);
-            case "resources/list" -> resources.list(asked);
+            case "tools/call" -> tools.call(context);
+            case "resources/list" -> resources.list(context);
             case "resources/templates/list" -> AgentResources.templates();
-            case "resources/read" -> resources.read(asked);
-            default -> isNewest ? discover(method) : shakeHands(method, asked.params());
+            case "resources/read" -> resources.read(context);
+            default -> isNewest ? discover(method) : shakeHands(method, context.params());
         };
     }
 
@@ -339,11 +342,12 @@ public final class McpServer {
      * @param isOlder whether the request is of a revision with a handshake. Those clients treat any other status than 200 as a
      *     transport failure, and 404 as the end of their session.
      */
-    private static Answer refuse(JsonNode id, McpError why, boolean isOlder) {
+    private static Response refuse(JsonNode id, McpError why, boolean isOlder) {
         DocumentBuilder response = Subscription.message();
         if (!(id instanceof JsonNull)) {
             response.with("id", id);
         }
-        return new Answer(response.with("error", why.toNode(isOlder)).toText(), isOlder ? OK : why.httpStatus(), null);
+        return new Response(
+                response.with("error", why.toNode(isOlder)).toText(), isOlder ? OK : why.httpStatus(), null);
     }
 }

@@ -83,8 +83,8 @@ final class McpTools {
     }
 
     /** Runs the tool that a request names. A refusal is a result too: the model reads it and does better. */
-    DocumentBuilder call(McpServer.Asked asked) throws McpError {
-        String name = asked.params().text("name");
+    DocumentBuilder call(McpServer.RequestContext context) throws McpError {
+        String name = context.params().text("name");
         Tool tool = tools.get(name);
         if (tool == null) {
             String nearest = Spelling.nearest(name, tools.keySet().stream());
@@ -93,26 +93,26 @@ final class McpTools {
                     DocumentBuilder.empty().with("name", name));
         }
         JsonObject arguments =
-                ToolParams.typed(asked.params().object("arguments").toNode(), tool.arguments(), depthMax);
+                ToolParams.typed(context.params().object("arguments").toNode(), tool.arguments(), depthMax);
         boolean isWrite = tool.method().isWrite();
         try {
             var call = new AgentEngine.Call(
-                    asked.timeline(),
-                    asked.namespace(),
+                    context.timeline(),
+                    context.namespace(),
                     METHOD + name,
-                    asked.txnId() == null ? engine.newTxnId() : asked.txnId(),
+                    context.txnId() == null ? engine.newTxnId() : context.txnId(),
                     arguments);
-            return result(engine.run(asked.caller(), call, isWrite), false);
+            return result(engine.run(context.caller(), call, isWrite), false);
         } catch (RuntimeException | Error e) {
-            ServiceException refusal = McpServer.refusal(e, asked.txnId());
-            DocumentBuilder said =
+            ServiceException refusal = McpServer.refusal(e, context.txnId());
+            DocumentBuilder error =
                     DocumentBuilder.empty().with("error", refusal.kind().name());
-            return result(said.with("message", refusal.text()).toNode(), true);
+            return result(error.with("message", refusal.text()).toNode(), true);
         }
     }
 
-    private static DocumentBuilder result(JsonNode answer, boolean isError) {
-        DocumentBuilder text = DocumentBuilder.empty().with("type", "text").with("text", JsonWriter.text(answer));
+    private static DocumentBuilder result(JsonNode result, boolean isError) {
+        DocumentBuilder text = DocumentBuilder.empty().with("type", "text").with("text", JsonWriter.text(result));
         return DocumentBuilder.empty()
                 .with("content", DocumentBuilder.list(Stream.of(text)))
                 .with("isError", isError);

@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts values under keys, and reads them, now and as they were. */
 final class MemoryTools {
-    private static final int KEYS_USUAL = 50;
+    private static final int KEYS_DEFAULT = 50;
     private static final int KEYS_MAX = 500;
 
     private MemoryTools() {}
 
-    static JsonNode remember(MethodCall ask, Params params) {
-        Key key = ToolParams.agent(ask, params).key(params.name("key"));
+    static JsonNode remember(MethodCall call, Params params) {
+        Key key = ToolParams.agent(call, params).key(params.name("key"));
         JsonNode value = params.requiredAny("value");
         KeyOperation change = value instanceof JsonNull
                 ? new KeyOperation.Delete(key)
                 : new KeyOperation.Put(key, JsonWriter.write(value), 0);
-        return ask.asClient()
+        return call.asClient()
                 .commit(
                         view -> new Decisions.Step.Proposed<>(
                                 List.of(change), conditions(key, params, view), readSet(key.agent(), params, view)),
@@ -77,26 +77,26 @@ final class MemoryTools {
                 .toList();
     }
 
-    static JsonNode recall(MethodCall ask, Params params) {
-        Agent agent = ToolParams.agent(ask, params);
+    static JsonNode recall(MethodCall call, Params params) {
+        Agent agent = ToolParams.agent(call, params);
         String name = ToolParams.text(params, "key");
         String prefix = ToolParams.text(params, "prefix");
         PageRequest request = new PageRequest(
                 prefix == null ? "" : prefix,
                 ToolParams.text(params, "after"),
-                params.limit(KEYS_USUAL, KEYS_MAX),
+                params.limit(KEYS_DEFAULT, KEYS_MAX),
                 ShownValue.ANSWER_BYTES_MAX);
-        return ask.look(
-                ToolParams.point(ask, params, "at"),
-                view -> name == null ? several(ask, view, agent, request) : one(ask, view, agent.key(name)));
+        return call.look(
+                ToolParams.point(call, params, "at"),
+                view -> name == null ? several(call, view, agent, request) : one(call, view, agent.key(name)));
     }
 
-    private static JsonNode one(MethodCall ask, StateView view, Key key) {
+    private static JsonNode one(MethodCall call, StateView view, Key key) {
         StoredEntry entry = view.find(key);
-        return answer(entry == null || entry.isTombstone() ? List.of() : List.of(shown(ask, key, entry)), null);
+        return result(entry == null || entry.isTombstone() ? List.of() : List.of(shown(call, key, entry)), null);
     }
 
-    private static JsonNode several(MethodCall ask, StateView view, Agent agent, PageRequest request) {
+    private static JsonNode several(MethodCall call, StateView view, Agent agent, PageRequest request) {
         ListPage<NamedEntry> page = view.scan(agent, request);
         List<JsonNode> entries = new ArrayList<>();
         String after = request.after();
@@ -105,21 +105,21 @@ final class MemoryTools {
             JsonBytes value = named.entry().value();
             // In the store such a value is small, so the page has room for any number of them.
             if (value != null && value.isInParts() && starts++ == ShownValue.STARTS_MAX) {
-                return answer(entries, after);
+                return result(entries, after);
             }
-            entries.add(shown(ask, agent.key(named.name()), named.entry()));
+            entries.add(shown(call, agent.key(named.name()), named.entry()));
             after = named.name();
         }
-        return answer(entries, page.next());
+        return result(entries, page.next());
     }
 
-    private static JsonNode answer(List<JsonNode> entries, @Nullable String next) {
-        DocumentBuilder answer = DocumentBuilder.empty().with("entries", DocumentBuilder.list(entries));
-        return (next == null ? answer : answer.with("next", next)).toNode();
+    private static JsonNode result(List<JsonNode> entries, @Nullable String next) {
+        DocumentBuilder result = DocumentBuilder.empty().with("entries", DocumentBuilder.list(entries));
+        return (next == null ? result : result.with("next", next)).toNode();
     }
 
-    private static JsonNode shown(MethodCall ask, Key key, StoredEntry entry) {
-        return ShownValue.add(ask, DocumentBuilder.empty().with("key", key.name()), key, entry.value())
+    private static JsonNode shown(MethodCall call, Key key, StoredEntry entry) {
+        return ShownValue.add(call, DocumentBuilder.empty().with("key", key.name()), key, entry.value())
                 .with("version", entry.version())
                 .with("at", DocumentBuilder.time(entry.wallMillis()))
                 .toNode();

@@ -34,8 +34,8 @@ final class Revision {
     }
 
     /** The revision to speak with a client that shakes hands. */
-    static String agreed(String asked) {
-        return WITH_HANDSHAKE.contains(asked) ? asked : WITH_HANDSHAKE.getFirst();
+    static String agreed(String requested) {
+        return WITH_HANDSHAKE.contains(requested) ? requested : WITH_HANDSHAKE.getFirst();
     }
 
     /**

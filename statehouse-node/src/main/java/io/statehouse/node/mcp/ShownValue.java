@@ -23,14 +23,14 @@ final class ShownValue {
     private ShownValue() {}
 
     /** Adds the value of a key; null = it has none. */
-    static DocumentBuilder add(MethodCall ask, DocumentBuilder to, Key key, @Nullable JsonBytes value) {
+    static DocumentBuilder add(MethodCall call, DocumentBuilder to, Key key, @Nullable JsonBytes value) {
         if (value == null) {
             return to.with("forgotten", true);
         }
         if (value.size() <= BYTES_MAX && !value.isInParts()) {
             return to.with("value", DocumentBuilder.node(value));
         }
-        byte[] start = ask.start(key, value, START_BYTES);
+        byte[] start = call.start(key, value, START_BYTES);
         if (start.length > 0) {
             // A character that was cut in two is left out.
             to.with("start", new String(start, StandardCharsets.UTF_8).replaceFirst("\uFFFD$", ""));

@@ -41,10 +41,10 @@ public record Subscription(TimelineId timeline, String acknowledgment, List<Noti
     public record Notification(String agent, @Nullable String key, String json) {}
 
     /** Takes what can be heard of here; of all else the client reads in the acknowledgment that it is not there. */
-    static Subscription of(JsonNode id, McpServer.Asked asked, String clusterId) {
+    static Subscription of(JsonNode id, McpServer.RequestContext context, String clusterId) {
         List<JsonNode> taken = new ArrayList<>();
         List<Notification> notifications = new ArrayList<>();
-        for (JsonNode resource : resources(asked.params())) {
+        for (JsonNode resource : resources(context.params())) {
             ResourceUri address = resource instanceof JsonString uri ? ResourceUri.parse(uri.value()) : null;
             if (address != null) {
                 taken.add(resource);
@@ -61,7 +61,7 @@ public record Subscription(TimelineId timeline, String acknowledgment, List<Noti
         var acknowledged =
                 tagged(id, DocumentBuilder.empty().with("notifications", filter).with("_meta", meta));
         return new Subscription(
-                asked.timeline(),
+                context.timeline(),
                 notification("notifications/subscriptions/acknowledged", acknowledged),
                 notifications);
     }

@@ -95,17 +95,18 @@ final class ToolParams {
     }
 
     /** Whose memory is meant. */
-    static Agent agent(MethodCall ask, Params params) {
+    static Agent agent(MethodCall call, Params params) {
         String agent = text(params, "agent");
-        return ask.agent(agent == null ? SHARED : agent);
+        return call.agent(agent == null ? SHARED : agent);
     }
 
     /** The moment that a time or a commit number names; the present when it is left out. */
-    static ReadPoint point(MethodCall ask, Params params, String name) {
+    static ReadPoint point(MethodCall call, Params params, String name) {
         String text = text(params, name);
         return text == null
                 ? ReadPoint.NOW
-                : new ReadPoint(ReadPoint.NOW.freshness(), moment(name, text, Instant.ofEpochMilli(ask.clockMillis())));
+                : new ReadPoint(
+                        ReadPoint.NOW.freshness(), moment(name, text, Instant.ofEpochMilli(call.clockMillis())));
     }
 
     /** How many changes of the commit that is named were told before. */

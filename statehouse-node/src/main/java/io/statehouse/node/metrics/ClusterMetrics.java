@@ -19,7 +19,7 @@ final class ClusterMetrics {
     private final ReplicatedLog log;
     private final MultiGauge followerLags;
     private volatile @Nullable ClusterView cluster;
-    private volatile LogFigures figures = LogFigures.NONE;
+    private volatile LogFigures statistics = LogFigures.NONE;
 
     ClusterMetrics(MeterRegistry registry, ReplicatedLog log) {
         this.registry = registry;
@@ -115,7 +115,7 @@ final class ClusterMetrics {
     }
 
     private void ofLog(String name, String description, ToDoubleFunction<LogFigures> value) {
-        Gauge.builder(name, () -> value.applyAsDouble(figures))
+        Gauge.builder(name, () -> value.applyAsDouble(statistics))
                 .description(description)
                 .register(registry);
     }
@@ -125,7 +125,7 @@ final class ClusterMetrics {
     }
 
     private void quantile(String quantile, ToDoubleFunction<LogFigures.Spread> value) {
-        Gauge.builder("statehouse.raft.log.flush.recent", () -> value.applyAsDouble(figures.segmentFlush()))
+        Gauge.builder("statehouse.raft.log.flush.recent", () -> value.applyAsDouble(statistics.segmentFlush()))
                 .baseUnit("seconds")
                 .description("Duration of recent flushes of the Raft log")
                 .tag("quantile", quantile)
@@ -133,7 +133,7 @@ final class ClusterMetrics {
     }
 
     private void counter(String name, String description, ToDoubleFunction<LogFigures> value) {
-        FunctionCounter.builder(name, this, self -> value.applyAsDouble(self.figures))
+        FunctionCounter.builder(name, this, self -> value.applyAsDouble(self.statistics))
                 .description(description)
                 .register(registry);
     }
@@ -142,7 +142,7 @@ final class ClusterMetrics {
     void refresh() {
         try {
             ClusterView view = log.cluster();
-            figures = log.figures();
+            statistics = log.figures();
             cluster = view;
             followerLags.register(
                     view.followerLagEntries().entrySet().stream()

@@ -197,12 +197,12 @@ final class AuditLog {
         String what = "who=" + printable(who) + " rpc=" + arrival.rpc() + " peer="
                 + HostPort.withoutPort(arrival.peer()) + " missing=\"" + printable(missing) + "\"";
         if (isFirst(what)) {
-            refuse("denied " + what + told(about) + " trace=" + arrival.trace());
+            refuse("denied " + what + describe(about) + " trace=" + arrival.trace());
         }
     }
 
     /** The id and the key of the first of those that are counted together. Keys are hashed: a known key can be found, none can be read. */
-    private static String told(AccessPolicy.About about) {
+    private static String describe(AccessPolicy.About about) {
         TxnId id = about.txnId();
         Key key = about.key();
         return (id == null ? "" : " txn=" + shortened(id)) + (key == null ? "" : " key_sha256=" + sha256(key));

@@ -109,14 +109,14 @@ public final class TokenPolicy implements AccessPolicy {
                 .orElse(null);
         // Without a token of the name, as long is compared.
         boolean isKnown = isSame(token == null ? NO_SECRET : token.secretSha256(), shown.secretSha256());
-        return isKnown && token != null && isInForce(token)
+        return isKnown && token != null && isActive(token)
                 ? new Authority(shown.name(), shown.secretSha256(), shown.text(), arrival)
                 : null;
     }
 
     /** By log time: a node whose own clock is wrong neither refuses good tokens nor takes expired ones. */
-    private boolean isInForce(AccessToken token) {
-        return token.expiresMillis() == 0 || token.isInForce(log.logTime().millis());
+    private boolean isActive(AccessToken token) {
+        return token.expiresMillis() == 0 || token.isActive(log.logTime().millis());
     }
 
     /** In a time that does not depend on where they differ. */
@@ -143,7 +143,7 @@ public final class TokenPolicy implements AccessPolicy {
     }
 
     @Override
-    public boolean asksForTokens() {
+    public boolean requiresTokens() {
         return true;
     }
 
@@ -198,7 +198,7 @@ public final class TokenPolicy implements AccessPolicy {
             return List.of(new Grant(Role.ADMIN, Grant.EVERYWHERE));
         }
         AccessToken token = tokenOf(authority);
-        return token != null && isInForce(token) ? token.grants() : List.of();
+        return token != null && isActive(token) ? token.grants() : List.of();
     }
 
     @Override

@@ -22,13 +22,14 @@ public record AdvertisedAddresses(Map<String, String> byNode) {
     }
 
     /** The same outcome; a refusal that names the leader names it for clients. */
-    <T> CompletableFuture<T> told(CompletableFuture<T> outcome) {
+    <T> CompletableFuture<T> withAdvertisedAddress(CompletableFuture<T> outcome) {
         return byNode.isEmpty()
                 ? outcome
-                : outcome.exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(failure)));
+                : outcome.exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(withAdvertisedAddress(failure)));
     }
 
-    private Throwable told(Throwable failure) {
+    private Throwable withAdvertisedAddress(Throwable failure) {
         Member leader =
                 Refusals.unwrap(failure) instanceof LogException.NotLeader notLeader ? notLeader.leader() : null;
         return leader == null

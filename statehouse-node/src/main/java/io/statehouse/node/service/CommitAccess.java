@@ -69,7 +69,7 @@ public final class CommitAccess {
             KeyOperation operation,
             List<CommitCondition> conditions,
             CommitSource source) {
-        if (!policy.asksForTokens()) {
+        if (!policy.requiresTokens()) {
             return;
         }
         Key key = operation.key();

@@ -84,10 +84,10 @@ final class LargeValueCheck {
 
     /** The first key whose value lacks a part. Of an id that has its answer nothing is looked at: its parts may be gone. */
     private Optional<Key> firstLacking(CallContext caller, CommitTransaction transaction) {
-        boolean isAnswered = log.query(machine -> machine.fate(transaction.txnId()) != null);
+        boolean hasResponded = log.query(machine -> machine.fate(transaction.txnId()) != null);
         for (KeyOperation operation : transaction.operations()) {
             LargeValue value = operation.largeValue();
-            if (!isAnswered && value != null && !isWhole(caller, operation.key(), value)) {
+            if (!hasResponded && value != null && !isWhole(caller, operation.key(), value)) {
                 return Optional.of(operation.key());
             }
         }

@@ -27,7 +27,7 @@ final class LeaderRoute {
     private static final int HOPS_MAX = 2;
 
     /** What an answer needs to reach its caller in time. */
-    private static final Duration ANSWER_TIME = Duration.ofMillis(100);
+    private static final Duration RESPONSE_TIME = Duration.ofMillis(100);
 
     /** How often it is asked whether a member that owes an answer still leads. */
     private static final Duration REPLACED_CHECK = Duration.ofMillis(500);
@@ -54,12 +54,12 @@ final class LeaderRoute {
     }
 
     private <T> CompletableFuture<T> once(
-            CompletableFuture<T> tried, Function<Member, CompletableFuture<T>> there, int triesLeft) {
-        return tried.exceptionallyCompose(failure -> {
+            CompletableFuture<T> attempt, Function<Member, CompletableFuture<T>> there, int attemptsLeft) {
+        return attempt.exceptionallyCompose(failure -> {
             Member leader = Refusals.of(failure).kind() == ErrorKind.NOT_LEADER ? otherLeader() : null;
-            return leader == null || triesLeft == 0
+            return leader == null || attemptsLeft == 0
                     ? CompletableFuture.failedFuture(failure)
-                    : once(there.apply(leader), there, triesLeft - 1);
+                    : once(there.apply(leader), there, attemptsLeft - 1);
         });
     }
 
@@ -83,7 +83,7 @@ final class LeaderRoute {
     /** Completes when something that failed may be tried again; fails with the failure when it is final, or the time is over. */
     CompletableFuture<Void> pause(CallContext caller, int round, Throwable failure) {
         Duration wait = deadlines.delay(round);
-        boolean isOver = caller.hasHungUp() || caller.timeLeft().compareTo(wait.plus(ANSWER_TIME)) < 0;
+        boolean isOver = caller.hasHungUp() || caller.timeLeft().compareTo(wait.plus(RESPONSE_TIME)) < 0;
         return isOver || !log.isMember() ? CompletableFuture.failedFuture(failure) : deadlines.pause(wait, failure);
     }
 
@@ -97,12 +97,12 @@ final class LeaderRoute {
         private final CallContext caller;
         private final Supplier<CompletableFuture<T>> here;
         private final Function<Member, CompletableFuture<T>> there;
-        private final CompletableFuture<T> answer = new CompletableFuture<>();
+        private final CompletableFuture<T> response = new CompletableFuture<>();
 
         // Written by one try after the other; the end of a try happens before the start of the next one.
         private int hops;
         private int rounds;
-        private @Nullable Throwable doubt;
+        private @Nullable Throwable unknownOutcome;
 
         private Request(
                 CallContext caller, Supplier<CompletableFuture<T>> here, Function<Member, CompletableFuture<T>> there) {
@@ -113,36 +113,36 @@ final class LeaderRoute {
 
         private CompletableFuture<T> after(Throwable failure) {
             failed(failure);
-            return answer;
+            return response;
         }
 
         private void failed(Throwable failure) {
             ErrorKind kind = Refusals.of(failure).kind();
             Member leader = kind == ErrorKind.NOT_LEADER && hops < HOPS_MAX ? otherLeader() : null;
             if (kind == ErrorKind.OUTCOME_UNKNOWN) {
-                doubt = failure;
+                unknownOutcome = failure;
             }
             if (leader != null) {
                 hops++;
-                ask(leader);
-            } else if (isLeaderless(kind) || (doubt != null && isOfThisTry(kind))) {
-                tryLater(failure);
+                send(leader);
+            } else if (isLeaderless(kind) || (unknownOutcome != null && isOfThisAttempt(kind))) {
+                retryLater(failure);
             } else {
                 end(failure);
             }
         }
 
         /** Whether an earlier try may have been applied, and another one may find out. */
-        private static boolean isOfThisTry(ErrorKind kind) {
+        private static boolean isOfThisAttempt(ErrorKind kind) {
             return kind == ErrorKind.OUTCOME_UNKNOWN || kind == ErrorKind.OVERLOADED;
         }
 
-        private void tryLater(Throwable failure) {
+        private void retryLater(Throwable failure) {
             var unused = pause(caller, rounds++, failure)
                     .whenCompleteAsync(
                             (paused, over) -> {
                                 if (over == null) {
-                                    tryAgain(failure);
+                                    retry(failure);
                                 } else {
                                     end(failure);
                                 }
@@ -150,30 +150,30 @@ final class LeaderRoute {
                             caller.threads());
         }
 
-        private void tryAgain(Throwable last) {
+        private void retry(Throwable last) {
             Leadership known = log.leadership();
             Member leader = known.leader();
             if (leader == null) {
-                tryLater(last);
+                retryLater(last);
             } else if (leader.id().equals(known.self().id())) {
                 propose();
             } else {
-                ask(leader);
+                send(leader);
             }
         }
 
         private void propose() {
-            CompletableFuture<T> tried;
+            CompletableFuture<T> attempt;
             try {
-                tried = here.get();
+                attempt = here.get();
             } catch (RuntimeException e) {
                 failed(e);
                 return;
             }
-            var unused = tried.whenComplete(this::tried);
+            var unused = attempt.whenComplete(this::onAttemptEnded);
         }
 
-        private void ask(Member leader) {
+        private void send(Member leader) {
             await(leader, there.apply(leader));
         }
 
@@ -189,7 +189,7 @@ final class LeaderRoute {
                         if (failure instanceof TimeoutException) {
                             caller.threads().execute(() -> awaitUnlessReplaced(leader, reply));
                         } else {
-                            tried(done, failure);
+                            onAttemptEnded(done, failure);
                         }
                     });
         }
@@ -203,9 +203,9 @@ final class LeaderRoute {
             }
         }
 
-        private void tried(@Nullable T done, @Nullable Throwable failure) {
+        private void onAttemptEnded(@Nullable T done, @Nullable Throwable failure) {
             if (failure == null) {
-                answer.complete(done);
+                response.complete(done);
             } else {
                 failed(failure);
             }
@@ -214,7 +214,7 @@ final class LeaderRoute {
         /** A refusal that is no decision speaks of the last try alone. */
         private void end(Throwable failure) {
             boolean isDecided = DECIDED.contains(Refusals.of(failure).kind());
-            answer.completeExceptionally(doubt == null || isDecided ? failure : doubt);
+            response.completeExceptionally(unknownOutcome == null || isDecided ? failure : unknownOutcome);
         }
     }
 }

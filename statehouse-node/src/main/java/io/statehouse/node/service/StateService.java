@@ -130,7 +130,7 @@ public final class StateService {
     /** The leader checks the caller's token itself, and needs its forwarding key to believe that a method made the commit. */
     private CompletableFuture<Reply.Committed> forward(
             Member peer, CallContext caller, CommitTransaction transaction, CommitSource source) {
-        return source == CommitSource.METHOD && policy.asksForTokens()
+        return source == CommitSource.METHOD && policy.requiresTokens()
                 ? forwardingKeys.send(peer, key -> peers.commit(peer, transaction, caller, OptionalLong.of(key)))
                 : peers.commit(peer, transaction, caller, OptionalLong.empty());
     }
@@ -274,19 +274,21 @@ public final class StateService {
 
     /** What a caller may know of a refusal. */
     public ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
-        return fates.told(caller, id, refusal);
+        return fates.forCaller(caller, id, refusal);
     }
 
     /** Has the leader do what this node could not, because it does not lead. What was sent is not sent again. */
     public <T> CompletableFuture<T> onLeader(
             CallContext caller, CompletableFuture<T> here, Function<Member, CompletableFuture<T>> there) {
-        return caller.mayForward() ? leader.once(here, there) : advertised.told(here);
+        return caller.mayForward() ? leader.once(here, there) : advertised.withAdvertisedAddress(here);
     }
 
     /** The same for what has a transaction id: it is repeated under it until there is an answer, or the caller's time is over. */
     public <T> CompletableFuture<T> repeatedOnLeader(
             CallContext caller, Supplier<CompletableFuture<T>> here, Function<Member, CompletableFuture<T>> there) {
-        return caller.mayForward() ? leader.repeated(caller, here, there) : advertised.told(here.get());
+        return caller.mayForward()
+                ? leader.repeated(caller, here, there)
+                : advertised.withAdvertisedAddress(here.get());
     }
 
     /** Answers a question about one namespace's state at a point; {@code *} = about all, null = the question looks by itself what the caller may see. */
@@ -321,29 +323,29 @@ public final class StateService {
             @Nullable String namespace,
             ReadPoint point,
             Function<PastViews, T> question,
-            boolean mayAnswerHere) {
+            boolean mayRespondInline) {
         policy.require(caller, Role.READER, namespace);
-        Function<Void, T> answer = ignored -> {
+        Function<Void, T> response = ignored -> {
             caller.requireWaiting();
             // What was granted before the wait may have been revoked during it.
             policy.require(caller, Role.READER, namespace);
             return log.query(machine -> question.apply(new PastViews(machine)));
         };
         CompletableFuture<Void> fresh = fresh(caller, point);
-        CompletableFuture<T> answered =
-                fresh.thenApplyAsync(answer, mayAnswerHere && fresh.isDone() ? Runnable::run : caller.threads());
+        CompletableFuture<T> responded =
+                fresh.thenApplyAsync(response, mayRespondInline && fresh.isDone() ? Runnable::run : caller.threads());
         if (!mayBeBehind(point)) {
-            return answered;
+            return responded;
         }
         // The timeline that is asked about may be younger, too.
-        return answered.exceptionallyCompose(
+        return responded.exceptionallyCompose(
                 failure -> failure instanceof NoTimelineException || failure.getCause() instanceof NoTimelineException
-                        ? readable(caller, 0).thenApplyAsync(answer, caller.threads())
+                        ? readable(caller, 0).thenApplyAsync(response, caller.threads())
                         : CompletableFuture.failedFuture(failure));
     }
 
     /** Asks one short question after another until one finds the answer; each goes on where the last one ended. */
-    public <T> CompletableFuture<T> lookUntilFound(
+    public <T> CompletableFuture<T> pollUntilFound(
             CallContext caller, String namespace, ReadPoint point, Function<PastViews, Optional<T>> question) {
         if (caller.isLate()) {
             return CompletableFuture.failedFuture(Refusals.notReady("the comparison timed out"));
@@ -351,7 +353,7 @@ public final class StateService {
         return look(caller, namespace, point, question)
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(found.get())
-                        : lookUntilFound(caller, namespace, point, question));
+                        : pollUntilFound(caller, namespace, point, question));
     }
 
     /** Whether a commit that is younger than what is asked for may be missing here. */

@@ -41,7 +41,7 @@ final class TxnOutcomes {
         List<TxnId> ids = owners.all(caller, Role.WRITER, id);
         // An abort is permanent, so none is proposed for a commit that only the index remembers.
         TransactionOutcome remembered = inLedger(ids);
-        if (saysNoCommit(remembered) && orIndexed(ids, remembered) instanceof TransactionOutcome.Committed old) {
+        if (isNotCommitted(remembered) && orIndexed(ids, remembered) instanceof TransactionOutcome.Committed old) {
             return CompletableFuture.completedFuture(shown(caller, id, old));
         }
         List<CompletableFuture<Reply>> replies = ids.stream()
@@ -69,7 +69,7 @@ final class TxnOutcomes {
 
     /** Falls back on the transaction index, which still has a commit after the ledger has dropped its reply. */
     private TransactionOutcome orIndexed(List<TxnId> ids, TransactionOutcome fromLedger) {
-        if (!saysNoCommit(fromLedger)) {
+        if (!isNotCommitted(fromLedger)) {
             return fromLedger;
         }
         return log.query(machine -> {
@@ -85,7 +85,7 @@ final class TxnOutcomes {
      * Returns whether an outcome only means that the ledger has no commit. Earlier releases recorded an abort when an old
      * commit was resolved. Other refusals are definite outcomes of the latest request under the id.
      */
-    private static boolean saysNoCommit(TransactionOutcome outcome) {
+    private static boolean isNotCommitted(TransactionOutcome outcome) {
         return outcome instanceof TransactionOutcome.Unknown
                 || outcome instanceof TransactionOutcome.Aborted
                 || (outcome instanceof TransactionOutcome.Refused refused
@@ -100,7 +100,7 @@ final class TxnOutcomes {
                         isOfUnnamedQuota(refused.why()) && !maySee(caller, Grant.EVERYWHERE)
                                 ? TransactionRefusals.withoutContents(
                                         id, refused.why().kind())
-                                : told(caller, id, refused.why()));
+                                : forCaller(caller, id, refused.why()));
             case TransactionOutcome.Committed committed ->
                 new TransactionOutcome.Committed(committed
                         .reply()
@@ -118,7 +118,7 @@ final class TxnOutcomes {
     }
 
     /** The refusal, without its contents if they are about a namespace that the caller may not read. */
-    ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
+    ServiceException forCaller(CallContext caller, TxnId id, ServiceException refusal) {
         String namespace = refusal.details().get(Refusals.NAMESPACE);
         boolean isAllowed =
                 namespace == null || refusal.kind() == ErrorKind.PERMISSION_DENIED || maySee(caller, namespace);

@@ -30,7 +30,7 @@ public final class TxnOwners {
 
     /** A transaction as it is logged. */
     CommitTransaction owned(CommitTransaction transaction) {
-        return transaction.under(owned(transaction.txnId(), transaction.usualOwner()));
+        return transaction.under(owned(transaction.txnId(), transaction.defaultOwner()));
     }
 
     /** An id that is used for something in a namespace. */
@@ -76,6 +76,6 @@ public final class TxnOwners {
     }
 
     private boolean hasOwners() {
-        return policy.asksForTokens() && log.query(StateMachine::featureLevel) >= FeatureLevel.OWNED_IDS;
+        return policy.requiresTokens() && log.query(StateMachine::featureLevel) >= FeatureLevel.OWNED_IDS;
     }
 }

@@ -71,7 +71,7 @@ final class StagedTransactions {
         record Expired() implements Ended {}
 
         /** Its commit was sent, and no answer came before its time was over. */
-        record Doubtful() implements Ended {}
+        record InDoubt() implements Ended {}
     }
 
     /** What a commit finds under its id. */
@@ -81,7 +81,7 @@ final class StagedTransactions {
         /** Never begun here, or ended longer ago than is remembered. */
         record Unknown() implements Found {}
 
-        record Doubtful() implements Found {}
+        record InDoubt() implements Found {}
     }
 
     private enum Phase {
@@ -191,7 +191,7 @@ final class StagedTransactions {
     private Found ended(TxnId id) {
         return switch (ended.get(id)) {
             case null -> new Found.Unknown();
-            case Ended.Doubtful doubtful -> new Found.Doubtful();
+            case Ended.InDoubt inDoubt -> new Found.InDoubt();
             case Ended how -> throw refusalOf(id, how);
         };
     }
@@ -213,7 +213,7 @@ final class StagedTransactions {
     }
 
     /** It is unknown whether the commit was applied. */
-    void doubt(TxnId id) {
+    void markInDoubt(TxnId id) {
         endCommit(id, true);
     }
 
@@ -284,7 +284,7 @@ final class StagedTransactions {
                 due.remove(staged.due);
                 continue;
             }
-            remove(staged, staged.phase == Phase.IN_DOUBT ? new Ended.Doubtful() : new Ended.Expired());
+            remove(staged, staged.phase == Phase.IN_DOUBT ? new Ended.InDoubt() : new Ended.Expired());
             count++;
         }
         return count;
@@ -306,7 +306,7 @@ final class StagedTransactions {
             case Ended.Committed committed -> TransactionRefusals.alreadyCommitted(id, committed.at());
             case Ended.Aborted aborted -> TransactionRefusals.aborted(id);
             case Ended.Expired expired -> TransactionRefusals.expired(id);
-            case Ended.Doubtful doubtful -> TransactionRefusals.expired(id);
+            case Ended.InDoubt inDoubt -> TransactionRefusals.expired(id);
         };
     }
 

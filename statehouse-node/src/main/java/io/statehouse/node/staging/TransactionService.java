@@ -90,7 +90,7 @@ public final class TransactionService {
         guard.check(id);
         return switch (staged.startCommit(own(caller, id))) {
             case StagedTransactions.Found.Ready ready -> commit(caller, ready.transaction());
-            case StagedTransactions.Found.Doubtful doubtful ->
+            case StagedTransactions.Found.InDoubt inDoubt ->
                 state.resolve(caller, id).thenCompose(fate -> fail(unless(fate, id, TransactionRefusals.expired(id))));
             case StagedTransactions.Found.Unknown unknown -> commitUnknown(caller, id);
         };
@@ -98,15 +98,15 @@ public final class TransactionService {
 
     private CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
         TxnId id = transaction.txnId();
-        CompletableFuture<Reply.Committed> answer;
+        CompletableFuture<Reply.Committed> response;
         try {
             guard.checkSendable(transaction);
-            answer = state.commit(caller, transaction);
+            response = state.commit(caller, transaction);
         } catch (ServiceException refusal) {
             staged.reopen(id);
             throw refusal;
         }
-        return answer.whenComplete((committed, failure) -> {
+        return response.whenComplete((committed, failure) -> {
             if (failure == null) {
                 staged.end(id, new StagedTransactions.Ended.Committed(committed.commitTs()));
             } else {
@@ -142,7 +142,7 @@ public final class TransactionService {
                     FUTURE_POINT -> staged.end(id, new StagedTransactions.Ended.Aborted());
             case OUTCOME_UNKNOWN, STORAGE_ERROR, INTERNAL_ERROR -> {
                 metrics.outcomeUnknown();
-                staged.doubt(id);
+                staged.markInDoubt(id);
             }
         }
     }
@@ -158,7 +158,7 @@ public final class TransactionService {
             return state.resolve(caller, id)
                     .thenCompose(fate -> fail(unless(fate, id, TransactionRefusals.notFound(id))));
         }
-        return state.fate(caller, id).thenCompose(fate -> fail(told(fate, id)));
+        return state.fate(caller, id).thenCompose(fate -> fail(forCaller(fate, id)));
     }
 
     /** The home node cannot be reached: makes sure that nothing more will be applied. */
@@ -178,10 +178,10 @@ public final class TransactionService {
     private static ServiceException unless(TransactionOutcome fate, TxnId id, ServiceException ifAborted) {
         boolean isTooOld = fate instanceof TransactionOutcome.Refused refused
                 && refused.why().kind() == ErrorKind.TXN_ID_EXPIRED;
-        return isTooOld || fate instanceof TransactionOutcome.Aborted ? ifAborted : told(fate, id);
+        return isTooOld || fate instanceof TransactionOutcome.Aborted ? ifAborted : forCaller(fate, id);
     }
 
-    private static ServiceException told(TransactionOutcome fate, TxnId id) {
+    private static ServiceException forCaller(TransactionOutcome fate, TxnId id) {
         return switch (fate) {
             case TransactionOutcome.Committed committed ->
                 TransactionRefusals.alreadyCommitted(id, committed.reply().commitTs());

@@ -170,7 +170,7 @@ public final class MergeService {
     private CompletableFuture<Compared> compared(
             CallContext caller, String namespace, TimelineId timeline, @Nullable String agent) {
         return state.look(caller, namespace, ReadPoint.NOW, past -> begin(past, namespace, timeline, agent))
-                .thenCompose(comparison -> state.lookUntilFound(
+                .thenCompose(comparison -> state.pollUntilFound(
                         caller,
                         namespace,
                         atLeast(comparison.sides()),

@@ -45,17 +45,17 @@ class DiskWatchTest {
 
     private void pass(Duration time) {
         now.addAndGet(time.toNanos());
-        watch.look();
+        watch.check();
     }
 
     @Test
     void aDiskThatFilledWhileTheNodeFollowedIsHandedOverWhenTheNodeLeads() {
         free.set(RESERVE - 1);
-        watch.look();
+        watch.check();
         assertThat(log.handOvers()).isZero();
 
         log.lead();
-        watch.look();
+        watch.check();
 
         assertThat(log.handOvers()).isEqualTo(1);
     }
@@ -64,8 +64,8 @@ class DiskWatchTest {
     void aHandOverIsTriedAgainEachTimeLater() {
         free.set(RESERVE - 1);
         log.lead();
-        watch.look();
-        watch.look();
+        watch.check();
+        watch.check();
         assertThat(log.handOvers()).as("not at every look").isEqualTo(1);
 
         pass(Duration.ofSeconds(5));
@@ -80,12 +80,12 @@ class DiskWatchTest {
     void aDiskThatHadRoomAgainIsHandedOverAtOnce() {
         free.set(RESERVE - 1);
         log.lead();
-        watch.look();
+        watch.check();
         free.set(TOTAL);
-        watch.look();
+        watch.check();
 
         free.set(RESERVE - 1);
-        watch.look();
+        watch.check();
 
         assertThat(log.handOvers()).isEqualTo(2);
     }
@@ -93,18 +93,18 @@ class DiskWatchTest {
     @Test
     void aNodeWithoutRoomToGoOnEnds() {
         free.set(RaftOptions.FREE_BYTES_MIN);
-        watch.look();
+        watch.check();
         assertThat(halts).isEmpty();
 
         free.set(RaftOptions.FREE_BYTES_MIN - 1);
-        watch.look();
+        watch.check();
 
         assertThat(halts).containsExactly(ExitCode.STORAGE_FAILED);
     }
 
     @Test
     void spaceIsKeptForADiskThatIsFullAndNotTakenAgainWhenItWasFreed() throws Exception {
-        watch.look();
+        watch.check();
         assertThat(Ballast.isThere(directory)).as("at the start").isFalse();
 
         pass(Duration.ofMinutes(1));

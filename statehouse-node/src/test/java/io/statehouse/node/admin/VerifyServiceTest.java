@@ -94,7 +94,7 @@ class VerifyServiceTest {
         }
     }
 
-    private static ErrorKind refusal(VerifyService.Proof proof) {
+    private static ErrorKind refusal(VerifyService.Run proof) {
         return Refusals.of(catchThrowable(proof::step)).kind();
     }
 

@@ -185,7 +185,7 @@ class AuditFileTest {
         try (AuditFile audit = open(place(1 << 20, 2))) {
             Thread.currentThread().interrupt();
             audit.append("admitted who=ada");
-            audit.force();
+            audit.fsync();
             assertThat(Thread.interrupted()).isTrue();
             audit.append("admitted who=eve");
         }

@@ -15,26 +15,26 @@ class DiskGaugeTest {
     @Test
     void itIsFullBelowTheReserveAndSaysSoOnce() {
         free.set(RESERVE);
-        assertThat(gauge.look()).isFalse();
+        assertThat(gauge.measure()).isFalse();
         assertThat(gauge.isFull()).isFalse();
 
         free.set(RESERVE - 1);
-        assertThat(gauge.look()).isTrue();
+        assertThat(gauge.measure()).isTrue();
         assertThat(gauge.isFull()).isTrue();
-        assertThat(gauge.look()).as("told already").isFalse();
+        assertThat(gauge.measure()).as("told already").isFalse();
     }
 
     @Test
     void itTakesALittleMoreThanTheReserveToHaveRoomAgain() {
         free.set(RESERVE - 1);
-        gauge.look();
+        gauge.measure();
 
         free.set(RESERVE + 1);
-        gauge.look();
+        gauge.measure();
         assertThat(gauge.isFull()).isTrue();
 
         free.set(RESERVE + (64L << 20));
-        gauge.look();
+        gauge.measure();
         assertThat(gauge.isFull()).isFalse();
     }
 
@@ -42,7 +42,7 @@ class DiskGaugeTest {
     void aStoreInMemoryIsNeverFull() {
         var none = DiskGauge.of(null, RESERVE);
 
-        assertThat(none.look()).isFalse();
+        assertThat(none.measure()).isFalse();
         assertThat(none.isFull()).isFalse();
     }
 }

@@ -169,7 +169,7 @@ class McpTransportTest {
         byte[] before = stream.replace("\"solo\"", "\"before\"").getBytes(StandardCharsets.UTF_8);
         var old = new EventId(
                 last.next(),
-                last.told(),
+                last.sent(),
                 Base64.getUrlEncoder().withoutPadding().encodeToString(before));
 
         assertThat(client.behind(old.toString()).body())

@@ -29,8 +29,8 @@ final class Shipped {
     static NodeConfig config(Map<String, String> environment) {
         assertThat(environment.keySet()).allMatch(name -> name.startsWith("STATEHOUSE_"));
         var wish = new Flags("test").parse(new String[0], environment);
-        assertThat(wish).isInstanceOf(Flags.Wish.Run.class);
-        var config = NodeConfig.from(((Flags.Wish.Run) wish).settings());
+        assertThat(wish).isInstanceOf(Flags.Action.Run.class);
+        var config = NodeConfig.from(((Flags.Action.Run) wish).settings());
         var known = config.shown().keySet();
         assertThat(environment.keySet())
                 .filteredOn(name -> !name.equals("STATEHOUSE_JVM_OPTS"))

@@ -234,7 +234,7 @@ class StagedTransactionsTest {
     void aCommitInDoubtTakesNoMoreChangesAndMayBeSentAgain() {
         TxnId id = begin();
         staged.startCommit(id);
-        staged.doubt(id);
+        staged.markInDoubt(id);
 
         refused(ErrorKind.TXN_ALREADY_COMMITTED, () -> staged.add(id, put("k", 5)));
         assertThat(staged.startCommit(id)).isInstanceOf(Found.Ready.class);
@@ -244,23 +244,23 @@ class StagedTransactionsTest {
     void aDoubtThatOutlivesItsTimeIsForTheLogToEnd() {
         TxnId id = begin();
         staged.startCommit(id);
-        staged.doubt(id);
+        staged.markInDoubt(id);
         pass(TIMEOUT);
 
-        assertThat(staged.startCommit(id)).isInstanceOf(Found.Doubtful.class);
+        assertThat(staged.startCommit(id)).isInstanceOf(Found.InDoubt.class);
     }
 
     @Test
     void aRefusalOfALaterCommitDoesNotEndTheDoubtAboutTheFirst() {
         TxnId id = begin();
         staged.startCommit(id);
-        staged.doubt(id);
+        staged.markInDoubt(id);
         staged.startCommit(id);
         staged.reopen(id);
 
         assertThat(staged.abort(id)).isFalse();
         pass(TIMEOUT);
-        assertThat(staged.startCommit(id)).isInstanceOf(Found.Doubtful.class);
+        assertThat(staged.startCommit(id)).isInstanceOf(Found.InDoubt.class);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TimedCommands extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(TimedCommands.class);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** A digest is logged at the latest so long after a commit: half of the time within which a divergence must be found. */
     private static final Duration DIGEST_EVERY = Duration.ofSeconds(5);
@@ -50,14 +50,14 @@ public final class TimedCommands extends PeriodicTask {
      * @param log takes a command; whether it gets into the log is not of interest, the next one is like it
      */
     public TimedCommands(String memberId, InstantSource clock, Watched watched, Consumer<Command> log) {
-        super(memberId + "-upkeep", LOOK_EVERY, LOOK_EVERY);
+        super(memberId + "-upkeep", POLL_INTERVAL, POLL_INTERVAL);
         this.clock = clock;
         this.watched = watched;
         this.log = log;
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
             if (watched.isLeading()) {
                 logDigest(watched.query(StateMachine::progress));

@@ -94,14 +94,14 @@ public final class OfflineRebuild {
     }
 
     private static Outcome compare(RocksStore original, SnapshotDirectory state) throws IOException {
-        Outcome proven = prove(original);
-        if (proven.difference() != null) {
-            return proven;
+        Outcome verified = prove(original);
+        if (verified.difference() != null) {
+            return verified;
         }
         Path scratch = state.newStaging();
         try (RocksStore made = RocksStore.open(scratch)) {
             String difference = difference(Rebuild.run(original, made));
-            return new Outcome(proven.at(), proven.chainHash(), proven.digest(), difference);
+            return new Outcome(verified.at(), verified.chainHash(), verified.digest(), difference);
         } finally {
             SnapshotDirectory.remove(scratch);
         }

@@ -71,7 +71,7 @@ public final class Salvage {
         }
     }
 
-    /** Takes away a torn record at the end of a log; see {@link OfflineLog#prove}. Returns the last entry. */
+    /** Takes away a torn record at the end of a log; see {@link OfflineLog#verify}. Returns the last entry. */
     public static LogPosition repairLog(Path dataDirectory) {
         Path data = dataDirectory.toAbsolutePath().normalize();
         try {
@@ -79,7 +79,7 @@ public final class Salvage {
             Closeable lock = DiskGuard.lock(data);
             try {
                 SnapshotDirectory state = stateIn(data);
-                return log.prove(state.progressOf(state.requireCurrent()).position());
+                return log.verify(state.progressOf(state.requireCurrent()).position());
             } finally {
                 lock.close();
             }
@@ -121,7 +121,7 @@ public final class Salvage {
     /** Applies the log to the copy of a state, and makes a checkpoint of it. */
     private static Saved finish(OfflineLog log, Path scratch, Path partial) throws IOException {
         try (StateMachine state = StateMachine.open(RocksStore.open(scratch), Limits.DEFAULT)) {
-            LogPosition last = log.prove(state.applied());
+            LogPosition last = log.verify(state.applied());
             log.read(state.applied(), (position, entry) -> apply(state, position, entry));
             LogPosition unused = state.makeDurable();
             state.checkpoint(partial);

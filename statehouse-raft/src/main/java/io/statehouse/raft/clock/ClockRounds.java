@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 /** Asks the other members for their clocks periodically, on followers too: the next leader needs the answers at once. */
 public final class ClockRounds extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(ClockRounds.class);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** Once there is an agreement, so many looks are passed over between two rounds. */
-    private static final int LOOKS_PER_ROUND = 10;
+    private static final int POLLS_PER_ROUND = 10;
 
     /** An answer that took longer says too little about when the clock was read. */
     private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(2);
@@ -25,34 +25,34 @@ public final class ClockRounds extends PeriodicTask {
     private final Supplier<List<Member>> others;
 
     /** Only the thread uses it. */
-    private int looks;
+    private int polls;
 
     /** @param others the other voting members */
     public ClockRounds(String memberId, ClusterClock clock, PeerLink link, Supplier<List<Member>> others) {
-        super(memberId + "-clock", Duration.ZERO, LOOK_EVERY);
+        super(memberId + "-clock", Duration.ZERO, POLL_INTERVAL);
         this.clock = clock;
         this.link = link;
         this.others = others;
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
-            if (!clock.agreed().isDone() || looks % LOOKS_PER_ROUND == 0) {
-                List<Member> asked = others.get();
-                asked.forEach(this::ask);
-                agree(asked);
+            if (!clock.agreed().isDone() || polls % POLLS_PER_ROUND == 0) {
+                List<Member> contacted = others.get();
+                contacted.forEach(this::startRound);
+                agree(contacted);
             }
-            looks++;
+            polls++;
         } catch (RuntimeException e) {
             // An exception that left would end all rounds.
             LOG.warn("the clock comparison failed; it will be retried", e);
         }
     }
 
-    private void ask(Member member) {
+    private void startRound(Member member) {
         if (clock.agreed().isDone()) {
-            askClock(member);
+            requestClock(member);
             return;
         }
         // Those who run know whether the clocks have jumped. Members of earlier releases have no answer.
@@ -61,11 +61,11 @@ public final class ClockRounds extends PeriodicTask {
             if (failure == null && millis > 0) {
                 clock.learnAgreed(member.id(), millis, sent);
             }
-            askClock(member);
+            requestClock(member);
         });
     }
 
-    private void askClock(Member member) {
+    private void requestClock(Member member) {
         long sent = System.nanoTime();
         var unused = link.readClock(member).thenAccept(millis -> {
             long took = System.nanoTime() - sent;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Learns the id of the cluster from the members of a running cluster, for a node with an empty disk. */
 final class ClusterDiscovery {
     /** After it the process ends; nothing was written. */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDiscovery.class);
     private static final Duration ROUND = Duration.ofMillis(500);
@@ -42,14 +42,14 @@ final class ClusterDiscovery {
                 "looking for a running cluster to join member={} asking={}",
                 self.id(),
                 others.stream().map(Member::id).toList());
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            NodeIdentity member = askAll();
+            NodeIdentity member = queryAll();
             if (member != null) {
                 return NodeIdentity.joining(self.id(), IdentityCheck.newIncarnation(), member);
             }
             if (System.nanoTime() - deadline > 0) {
-                throw IdentityCheck.refused("no member of a running cluster responded within " + PATIENCE.toMinutes()
+                throw IdentityCheck.refused("no member of a running cluster responded within " + TIMEOUT.toMinutes()
                         + " minutes; start them, then restart this node. To bootstrap a new cluster, start all"
                         + " members without --join (STATEHOUSE_JOIN)");
             }
@@ -60,17 +60,17 @@ final class ClusterDiscovery {
     }
 
     /** Any member of the cluster; all who answer must be of the same. */
-    private @Nullable NodeIdentity askAll() {
+    private @Nullable NodeIdentity queryAll() {
         NodeIdentity found = null;
         List<String> waiting = new ArrayList<>();
         for (Member member : others) {
-            IdentityText.Answer answer = probe.ask(member);
-            if (answer == null) {
+            IdentityText.Response response = probe.query(member);
+            if (response == null) {
                 continue;
             }
-            NodeIdentity peer = answer.identity();
+            NodeIdentity peer = response.identity();
             if (peer.state() == NodeIdentity.State.FORMING) {
-                if (answer.expected().contains(self.id())) {
+                if (response.expected().contains(self.id())) {
                     waiting.add(peer.nodeId());
                 }
                 continue;

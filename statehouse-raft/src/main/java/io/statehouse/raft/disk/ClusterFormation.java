@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Waits until all founding members of a new cluster are up, and answers their questions on the Raft port meanwhile. */
 final class ClusterFormation {
     /** After it the process ends; what it is stays on disk, so the next start goes on. */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
     private static final Duration ROUND = Duration.ofMillis(100);
@@ -47,37 +47,37 @@ final class ClusterFormation {
         if (expected.size() == 1) {
             return isToJoin(forming) ? null : forming.formedWith(forming.founders());
         }
-        AtomicReference<NodeIdentity> told = new AtomicReference<>(forming);
+        AtomicReference<NodeIdentity> announced = new AtomicReference<>(forming);
         try (FormingPort port =
-                FormingPort.open(self, options.tls(), () -> IdentityText.encode(told.get(), expected))) {
+                FormingPort.open(self, options.tls(), () -> IdentityText.encode(announced.get(), expected))) {
             LOG.info(
                     "forming a new cluster member={} incarnation={} founders={} port={}",
                     self.id(),
                     forming.incarnation(),
                     expected,
                     port.number());
-            return askUntilAllMet(told);
+            return pollUntilAllRespond(announced);
         }
     }
 
-    private @Nullable NodeIdentity askUntilAllMet(AtomicReference<NodeIdentity> told) {
+    private @Nullable NodeIdentity pollUntilAllRespond(AtomicReference<NodeIdentity> announced) {
         long startedNanos = System.nanoTime();
         long reportedNanos = startedNanos;
         while (true) {
-            Map<String, IdentityText.Answer> answers = askAll();
-            if (mayJoin(told.get(), answers)) {
+            Map<String, IdentityText.Response> responses = queryAll();
+            if (mayJoin(announced.get(), responses)) {
                 return null;
             }
-            FormationRound.Outcome outcome = FormationRound.conclude(told.get(), expected, answers);
+            FormationRound.Outcome outcome = FormationRound.conclude(announced.get(), expected, responses);
             switch (outcome) {
                 case FormationRound.Formed formed -> {
                     return formed.identity();
                 }
                 case FormationRound.Waiting waiting -> {
-                    told.set(waiting.self());
+                    announced.set(waiting.self());
                     long now = System.nanoTime();
-                    if (now - startedNanos > PATIENCE.toNanos()) {
-                        throw lostPatience(waiting);
+                    if (now - startedNanos > TIMEOUT.toNanos()) {
+                        throw timedOut(waiting);
                     }
                     if (now - reportedNanos > REPORT.toNanos()) {
                         reportedNanos = now;
@@ -96,30 +96,30 @@ final class ClusterFormation {
         return options.firstStart() == FirstStart.JOIN && forming.seed() == null;
     }
 
-    private boolean mayJoin(NodeIdentity forming, Map<String, IdentityText.Answer> answers) {
+    private boolean mayJoin(NodeIdentity forming, Map<String, IdentityText.Response> responses) {
         return isToJoin(forming)
-                && answers.values().stream()
-                        .map(IdentityText.Answer::identity)
+                && responses.values().stream()
+                        .map(IdentityText.Response::identity)
                         .anyMatch(peer -> peer.state() != NodeIdentity.State.FORMING
                                 && !forming.incarnation().equals(peer.founders().get(self.id())));
     }
 
-    private Map<String, IdentityText.Answer> askAll() {
-        Map<String, IdentityText.Answer> answers = new HashMap<>();
+    private Map<String, IdentityText.Response> queryAll() {
+        Map<String, IdentityText.Response> responses = new HashMap<>();
         for (Member member : options.members()) {
             if (!member.id().equals(self.id())) {
-                IdentityText.Answer answer = probe.ask(member);
-                if (answer != null) {
-                    answers.put(member.id(), answer);
+                IdentityText.Response response = probe.query(member);
+                if (response != null) {
+                    responses.put(member.id(), response);
                 }
             }
         }
-        return answers;
+        return responses;
     }
 
-    private static StartRefusedException lostPatience(FormationRound.Waiting waiting) {
+    private static StartRefusedException timedOut(FormationRound.Waiting waiting) {
         return IdentityCheck.refused(
-                "the founding members " + waiting.missing() + " did not respond within " + PATIENCE.toMinutes()
+                "the founding members " + waiting.missing() + " did not respond within " + TIMEOUT.toMinutes()
                         + " minutes; start them with --init and the same STATEHOUSE_MEMBERS, then restart this node");
     }
 }

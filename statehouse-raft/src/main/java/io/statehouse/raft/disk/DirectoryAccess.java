@@ -57,7 +57,7 @@ final class DirectoryAccess {
         for (String name : WRITTEN) {
             close(directory.resolve(name), excess);
         }
-        tell(directory, isOfGroup);
+        warn(directory, isOfGroup);
     }
 
     private static void close(Path path, int excess) {
@@ -89,7 +89,7 @@ final class DirectoryAccess {
         return (Integer) Files.getAttribute(path, MODE) & PERMISSIONS;
     }
 
-    private static void tell(Path directory, boolean isOfGroup) throws IOException {
+    private static void warn(Path directory, boolean isOfGroup) throws IOException {
         int mode = mode(directory);
         String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
         List<String> open = new ArrayList<>();

@@ -265,8 +265,8 @@ public final class DiskGuard implements AutoCloseable {
 
     /** Asks another node who it is; null when it does not answer in time. */
     public static @Nullable NodeIdentity identityOf(Member node, MemberTls tls) {
-        IdentityText.Answer answer = new IdentityLink(tls).ask(node);
-        return answer == null ? null : answer.identity();
+        IdentityText.Response response = new IdentityLink(tls).query(node);
+        return response == null ? null : response.identity();
     }
 
     /**
@@ -276,13 +276,13 @@ public final class DiskGuard implements AutoCloseable {
      *     may do so later
      */
     public static NodeIdentity identityOfNewcomer(Member node, MemberTls tls) {
-        return new IdentityLink(tls).askNewcomer(node);
+        return new IdentityLink(tls).queryNewcomer(node);
     }
 
     /** Answers peers that still form; to be added to the gRPC server on the Raft port. */
     public ServerServiceDefinition identityService() {
-        byte[] answer = IdentityText.encode(identity, Set.of());
-        return IdentityLink.service(() -> answer);
+        byte[] response = IdentityText.encode(identity, Set.of());
+        return IdentityLink.service(() -> response);
     }
 
     /**
@@ -295,7 +295,7 @@ public final class DiskGuard implements AutoCloseable {
     public void proveLog(LogPosition durable) {
         synchronized (marksLock) {
             try {
-                marks = new LogTailCheck(metadataDirectory(directory, identity), marks, durable).prove();
+                marks = new LogTailCheck(metadataDirectory(directory, identity), marks, durable).verify();
                 marks.write(directory.resolve(MARKS));
             } catch (IOException e) {
                 throw new StartRefusedException(

@@ -40,12 +40,13 @@ final class FormationRound {
     /**
      * @param self forming
      * @param expected all founding members, this one included
-     * @param answers by the id of the member that was asked; absent when it did not answer
+     * @param responses by the id of the member that was asked; absent when it did not answer
      * @throws StartRefusedException when waiting cannot help
      */
-    static Outcome conclude(NodeIdentity self, SortedSet<String> expected, Map<String, IdentityText.Answer> answers) {
-        SortedMap<String, UUID> heard = new TreeMap<>(Map.of(self.nodeId(), self.incarnation()));
-        for (Map.Entry<String, IdentityText.Answer> entry : answers.entrySet()) {
+    static Outcome conclude(
+            NodeIdentity self, SortedSet<String> expected, Map<String, IdentityText.Response> responses) {
+        SortedMap<String, UUID> received = new TreeMap<>(Map.of(self.nodeId(), self.incarnation()));
+        for (Map.Entry<String, IdentityText.Response> entry : responses.entrySet()) {
             NodeIdentity peer = entry.getValue().identity();
             requireSameName(entry.getKey(), peer);
             requireSameSeed(self, peer);
@@ -53,28 +54,28 @@ final class FormationRound {
                 return new Formed(adopt(self, peer));
             }
             requireSameFounders(self, expected, entry.getValue());
-            heard.put(peer.nodeId(), peer.incarnation());
+            received.put(peer.nodeId(), peer.incarnation());
         }
         SortedSet<String> missing = new TreeSet<>(expected);
         missing.remove(self.nodeId());
-        answers.forEach((id, answer) -> {
-            if (answer.identity().founders().equals(heard)) {
+        responses.forEach((id, response) -> {
+            if (response.identity().founders().equals(received)) {
                 missing.remove(id);
             }
         });
-        if (missing.isEmpty() && heard.keySet().equals(expected)) {
-            return new Formed(self.formedWith(heard));
+        if (missing.isEmpty() && received.keySet().equals(expected)) {
+            return new Formed(self.formedWith(received));
         }
-        NodeIdentity told = new NodeIdentity(
-                null, self.nodeId(), self.incarnation(), NodeIdentity.State.FORMING, heard, self.seed());
-        return new Waiting(told, missing);
+        NodeIdentity announced = new NodeIdentity(
+                null, self.nodeId(), self.incarnation(), NodeIdentity.State.FORMING, received, self.seed());
+        return new Waiting(announced, missing);
     }
 
-    private static void requireSameName(String asked, NodeIdentity peer) {
-        if (!asked.equals(peer.nodeId())) {
+    private static void requireSameName(String contacted, NodeIdentity peer) {
+        if (!contacted.equals(peer.nodeId())) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
-                    "the node at the Raft address of member " + asked + " is " + peer.nodeId()
+                    "the node at the Raft address of member " + contacted + " is " + peer.nodeId()
                             + "; check STATEHOUSE_MEMBERS and STATEHOUSE_NODE_ID on both");
         }
     }
@@ -91,12 +92,13 @@ final class FormationRound {
         return seed == null ? "no backup" : "backup " + seed.backup();
     }
 
-    private static void requireSameFounders(NodeIdentity self, SortedSet<String> expected, IdentityText.Answer answer) {
-        if (!answer.expected().equals(expected)) {
+    private static void requireSameFounders(
+            NodeIdentity self, SortedSet<String> expected, IdentityText.Response response) {
+        if (!response.expected().equals(expected)) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,
                     self.nodeId() + " is set to bootstrap a cluster of " + expected + ", but "
-                            + answer.identity().nodeId() + " one of " + answer.expected()
+                            + response.identity().nodeId() + " one of " + response.expected()
                             + "; give all founding members the same STATEHOUSE_MEMBERS");
         }
     }
@@ -106,21 +108,21 @@ final class FormationRound {
         UUID known = peer.founders().get(self.nodeId());
         if (known == null) {
             throw IdentityCheck.refused("cluster " + peer.clusterId() + " is already running and " + self.nodeId()
-                    + " is not one of its founding members " + peer.founders().keySet() + "; " + door(self)
+                    + " is not one of its founding members " + peer.founders().keySet() + "; " + joinAdvice(self)
                     + ", and add it: statehousectl cluster add " + self.nodeId());
         }
         if (!known.equals(self.incarnation())) {
             throw IdentityCheck.refused(peer.nodeId() + " knows " + self.nodeId() + " as incarnation " + known
                     + ", but this data directory is new (incarnation " + self.incarnation()
                     + "): its votes and its part of the log are lost, so it must not vote under the old name."
-                    + " Restore the old directory, or " + door(self)
+                    + " Restore the old directory, or " + joinAdvice(self)
                     + " and admit the node: statehousectl cluster replace " + self.nodeId());
         }
         return self.formedWith(peer.founders());
     }
 
     /** How it comes in after all. */
-    private static String door(NodeIdentity self) {
+    private static String joinAdvice(NodeIdentity self) {
         return self.seed() == null ? "start it with --join" : "empty this one, start it with --join";
     }
 }

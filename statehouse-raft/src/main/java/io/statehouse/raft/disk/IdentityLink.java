@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  * the port is closed, and a peer that asks then asks again.
  */
 final class IdentityLink implements IdentityProbe {
-    static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(IdentityLink.class);
     /** A member that gives its port to Ratis may close a connection now and then. */
     static final int CLOSINGS_MIN = 10;
 
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final Duration PORT_FREE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String SERVICE = "statehouse.raft.Identity";
@@ -62,10 +62,10 @@ final class IdentityLink implements IdentityProbe {
     }
 
     /** Answers with what the supplier says at the moment of the question. */
-    static ServerServiceDefinition service(Supplier<byte[]> answer) {
+    static ServerServiceDefinition service(Supplier<byte[]> response) {
         return ServerServiceDefinition.builder(SERVICE)
                 .addMethod(WHO, ServerCalls.asyncUnaryCall((request, reply) -> {
-                    reply.onNext(answer.get());
+                    reply.onNext(response.get());
                     reply.onCompleted();
                 }))
                 .build();
@@ -79,12 +79,12 @@ final class IdentityLink implements IdentityProbe {
             this.server = server;
         }
 
-        static FormingPort open(Member self, MemberTls tls, Supplier<byte[]> answer) {
+        static FormingPort open(Member self, MemberTls tls, Supplier<byte[]> response) {
             try {
                 return new FormingPort(
                         tls.server(HostPort.parse(self.raftAddress()).resolve())
-                                .maxInboundMessageSize(ANSWER_BYTES_MAX)
-                                .addService(service(answer))
+                                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
+                                .addService(service(response))
                                 .build()
                                 .start());
             } catch (IOException e) {
@@ -130,7 +130,7 @@ final class IdentityLink implements IdentityProbe {
     }
 
     @Override
-    public IdentityText.@Nullable Answer ask(Member peer) {
+    public IdentityText.@Nullable Response query(Member peer) {
         try {
             return call(peer);
         } catch (StatusRuntimeException e) {
@@ -144,7 +144,7 @@ final class IdentityLink implements IdentityProbe {
      *
      * @throws LogException.ChangeRefused when it does not say of which cluster it is; the reason says whether it may do so later
      */
-    NodeIdentity askNewcomer(Member newcomer) {
+    NodeIdentity queryNewcomer(Member newcomer) {
         try {
             NodeIdentity identity = call(newcomer).identity();
             // With what a refused first start left, a node forms until it has heard that the others run.
@@ -179,14 +179,14 @@ final class IdentityLink implements IdentityProbe {
         }
     }
 
-    private IdentityText.Answer call(Member peer) {
+    private IdentityText.Response call(Member peer) {
         // A channel of its own for every question: a kept one would back off longer and longer while the peer is down.
         ManagedChannel channel = tls.channel(peer.raftAddress())
-                .maxInboundMessageSize(ANSWER_BYTES_MAX)
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .build();
         try {
             CallOptions options =
-                    CallOptions.DEFAULT.withDeadlineAfter(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    CallOptions.DEFAULT.withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return IdentityText.decode(ClientCalls.blockingUnaryCall(channel, WHO, options, new byte[0]));
         } catch (UnreadableException e) {
             throw new StartRefusedException(

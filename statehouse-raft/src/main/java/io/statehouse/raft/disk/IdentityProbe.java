@@ -7,5 +7,5 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface IdentityProbe {
     /** Null when it does not answer in time; it may be down, starting, or between forming and running. */
-    IdentityText.@Nullable Answer ask(Member peer);
+    IdentityText.@Nullable Response query(Member peer);
 }

@@ -32,7 +32,7 @@ final class IdentityText {
      *
      * @param expected the members it was configured to found a cluster with
      */
-    record Answer(NodeIdentity identity, SortedSet<String> expected) {}
+    record Response(NodeIdentity identity, SortedSet<String> expected) {}
 
     private IdentityText() {}
 
@@ -56,7 +56,7 @@ final class IdentityText {
         return new ChecksummedLines(KIND, FORMAT, lines).toBytes();
     }
 
-    static Answer decode(byte[] bytes) throws UnreadableException {
+    static Response decode(byte[] bytes) throws UnreadableException {
         ChecksummedLines sealed = ChecksummedLines.parse(bytes, KIND, FORMAT);
         try {
             SortedMap<String, UUID> founders = new TreeMap<>();
@@ -77,7 +77,7 @@ final class IdentityText {
                     NodeIdentity.State.valueOf(sealed.word(STATE)),
                     founders,
                     seed(sealed.find(SEED)));
-            return new Answer(identity, expected);
+            return new Response(identity, expected);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new UnreadableException("it contradicts itself: " + e.getMessage(), false);
         }

@@ -47,7 +47,7 @@ final class LogTailCheck {
      *
      * @return the marks to go on with
      */
-    LogMarks prove() throws IOException {
+    LogMarks verify() throws IOException {
         List<SegmentFile> segments = SegmentFile.list(directory);
         SegmentScan scan = null;
         for (int i = 0; i < segments.size(); i++) {

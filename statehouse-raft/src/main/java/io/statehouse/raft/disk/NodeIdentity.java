@@ -101,8 +101,8 @@ public record NodeIdentity(
 
     /** Who this is to Raft: another one after each loss of the disk, because what was voted and promised is lost with it. */
     public String peerId() {
-        String drawn = incarnation.toString().replace("-", "");
-        return isFounder() ? nodeId : nodeId + Members.OF_INCARNATION + drawn.substring(0, INCARNATION_DIGITS);
+        String generated = incarnation.toString().replace("-", "");
+        return isFounder() ? nodeId : nodeId + Members.OF_INCARNATION + generated.substring(0, INCARNATION_DIGITS);
     }
 
     /** The cluster these founders make, on whichever of them it is computed. */

@@ -64,10 +64,10 @@ public final class OfflineLog {
      * @return the last entry
      * @throws StartRefusedException with the facts; nothing was changed
      */
-    public LogPosition prove(LogPosition durable) throws IOException {
+    public LogPosition verify(LogPosition durable) throws IOException {
         Path marks = directory.resolve(DiskGuard.MARKS);
         LogTailCheck check = new LogTailCheck(segments(), LogMarks.read(marks), durable);
-        check.prove().write(marks);
+        check.verify().write(marks);
         return check.last();
     }
 

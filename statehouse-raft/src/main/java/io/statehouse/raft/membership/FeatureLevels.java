@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /** Enables the commands of a new release once all members run it: a member halts at a command that it does not know. */
 public final class FeatureLevels extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevels.class);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
-    private static final int ASKS_MAX = 5;
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int ATTEMPTS_MAX = 5;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final int own;
     private final PeerLink link;
@@ -44,7 +44,7 @@ public final class FeatureLevels extends PeriodicTask {
             TimedCommands.Watched member,
             ClusterViewReader view,
             Consumer<Command> log) {
-        super(options.self().id() + "-features", LOOK_EVERY, LOOK_EVERY);
+        super(options.self().id() + "-features", POLL_INTERVAL, POLL_INTERVAL);
         this.own = options.featureLevelMax();
         this.known = own;
         this.link = link;
@@ -54,11 +54,11 @@ public final class FeatureLevels extends PeriodicTask {
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
             if (!member.isLeading()) {
                 known = own;
-            } else if (inForce() < own) {
+            } else if (current() < own) {
                 raise();
             }
         } catch (LogException | ExecutionException e) {
@@ -72,14 +72,14 @@ public final class FeatureLevels extends PeriodicTask {
     }
 
     private void raise() throws ExecutionException, InterruptedException {
-        var answers = Members.others(view.division()).stream()
+        var responses = Members.others(view.division()).stream()
                 .map(link::readFeatureLevel)
                 .toList();
         int lowest = own;
         ExecutionException silence = null;
-        for (var answer : answers) {
+        for (var response : responses) {
             try {
-                lowest = Math.min(lowest, answer.get());
+                lowest = Math.min(lowest, response.get());
             } catch (ExecutionException e) {
                 silence = e;
             }
@@ -88,7 +88,7 @@ public final class FeatureLevels extends PeriodicTask {
         if (silence != null) {
             throw silence;
         }
-        if (lowest <= inForce()) {
+        if (lowest <= current()) {
             return;
         }
         // In this order, so that a node that joins later is checked against the new level.
@@ -99,7 +99,7 @@ public final class FeatureLevels extends PeriodicTask {
         }
     }
 
-    private int inForce() {
+    private int current() {
         return member.query(StateMachine::featureLevel);
     }
 
@@ -109,21 +109,21 @@ public final class FeatureLevels extends PeriodicTask {
      */
     public void requireInForce(Command command) {
         int needed = command.neededLevel();
-        if (needed <= FeatureLevel.FIRST || command instanceof RaiseFeatureLevel || needed <= inForce()) {
+        if (needed <= FeatureLevel.FIRST || command instanceof RaiseFeatureLevel || needed <= current()) {
             return;
         }
         if (needed > known) {
-            throw new LogException.TooNew(needed, inForce());
+            throw new LogException.TooNew(needed, current());
         }
         throw new LogException.Unavailable(
-                "this needs feature level " + needed + ", and the cluster uses " + inForce()
+                "this needs feature level " + needed + ", and the cluster uses " + current()
                         + " until every member has reported a higher one",
                 null);
     }
 
     /** Fails when a node could not follow the log that it would be let in to. */
     void requireKnownTo(Member newcomer) {
-        int needed = Math.max(aimed, inForce());
+        int needed = Math.max(aimed, current());
         int known = needed == FeatureLevel.FIRST ? needed : knownTo(newcomer);
         if (known < needed) {
             throw new LogException.ChangeRefused(
@@ -135,12 +135,12 @@ public final class FeatureLevels extends PeriodicTask {
 
     /** The first call over a stale connection to its address fails. */
     private int knownTo(Member newcomer) {
-        for (int ask = 0; ask < ASKS_MAX; ask++) {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             try {
                 return link.readFeatureLevel(newcomer).get();
             } catch (ExecutionException e) {
                 LOG.debug("a joining node did not report its feature level", e);
-                boolean unused = ConditionWait.isOver(ASK_AGAIN_AFTER);
+                boolean unused = ConditionWait.isOver(RETRY_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new LogException.Unavailable("interrupted", e);

@@ -40,9 +40,9 @@ public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
     /** A voter that does not say within this time what it has applied is the last choice. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final long NO_ANSWER = Long.MIN_VALUE;
+    private static final long NO_RESPONSE = Long.MIN_VALUE;
 
     private final RaftServer.Division division;
     private final AppenderRegistry registry;
@@ -128,7 +128,7 @@ public final class LeadershipTransfer {
         var heirs = registry.appenders().values().stream()
                 .filter(appender -> voters.contains(appender.getFollowerId()))
                 .filter(appender -> memberId == null
-                        ? isHeard(appender)
+                        ? isResponsive(appender)
                         : Members.name(appender.getFollowerId()).equals(memberId))
                 .map(this::heir)
                 .toList();
@@ -152,12 +152,12 @@ public final class LeadershipTransfer {
         var applied = link.readApplied(member)
                 .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? appender.heldIndex()
-                        : NO_ANSWER)
-                .completeOnTimeout(NO_ANSWER, ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                        : NO_RESPONSE)
+                .completeOnTimeout(NO_RESPONSE, RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         return new Heir(appender, applied);
     }
 
-    private boolean isHeard(BarrierAppender appender) {
+    private boolean isResponsive(BarrierAppender appender) {
         return appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < timeout.toMillis();
     }
 

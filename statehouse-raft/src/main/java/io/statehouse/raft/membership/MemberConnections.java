@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberConnections extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnections.class);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final RaftOptions options;
     private final PeerLink link;
@@ -48,7 +48,7 @@ public final class MemberConnections extends PeriodicTask {
     private final Map<String, Member> foundAt = new ConcurrentHashMap<>();
 
     /** Who has been told and has not answered yet. */
-    private final Set<Member> asked = ConcurrentHashMap.newKeySet();
+    private final Set<Member> requested = ConcurrentHashMap.newKeySet();
 
     /** The Raft ids of those that are looked for at new addresses at the moment. */
     private final Set<String> checked = ConcurrentHashMap.newKeySet();
@@ -62,7 +62,7 @@ public final class MemberConnections extends PeriodicTask {
             RaftServer.Division division,
             AppenderRegistry registry,
             Membership membership) {
-        super(options.self().id() + "-addresses", Duration.ZERO, LOOK_EVERY);
+        super(options.self().id() + "-addresses", Duration.ZERO, POLL_INTERVAL);
         this.options = options;
         this.link = link;
         this.addresses = link.addresses();
@@ -71,7 +71,7 @@ public final class MemberConnections extends PeriodicTask {
         this.membership = membership;
         var rpc = division.getRaftServer().getServerRpc();
         this.stale = new StaleConnections(
-                this::isHeard,
+                this::isResponsive,
                 peer -> link.isReached(Members.name(peer)),
                 peer -> ServerConnections.renew(rpc, peer),
                 System::nanoTime);
@@ -79,14 +79,14 @@ public final class MemberConnections extends PeriodicTask {
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
             addresses.retain(Members.all(division));
             RaftPeer configured = Members.configured(division, division.getId());
             if (configured != null) {
                 announce(Members.member(configured));
             }
-            stale.look(division.getRaftConf().getCurrentPeers().stream()
+            stale.check(division.getRaftConf().getCurrentPeers().stream()
                     .map(RaftPeer::getId)
                     .filter(peer -> !peer.equals(division.getId()))
                     .toList());
@@ -100,9 +100,9 @@ public final class MemberConnections extends PeriodicTask {
     }
 
     /** A leader needs the answers of its followers; the others need each other only to find a leader. */
-    private boolean isHeard(RaftPeerId peer) {
+    private boolean isResponsive(RaftPeerId peer) {
         return division.getInfo().isLeader()
-                ? registry.isHeard(peer)
+                ? registry.isResponsive(peer)
                 : division.getInfo().getLeaderId() != null;
     }
 
@@ -146,9 +146,9 @@ public final class MemberConnections extends PeriodicTask {
     }
 
     private void announce(Member member, AddressAnnouncement announcement) {
-        if (asked.add(member)) {
+        if (requested.add(member)) {
             var unused = link.announce(member, announcement).whenComplete((isFound, failure) -> {
-                asked.remove(member);
+                requested.remove(member);
                 if (failure == null && isFound) {
                     foundAt.put(member.id(), announcement.member());
                 } else if (failure == null) {
@@ -195,7 +195,7 @@ public final class MemberConnections extends PeriodicTask {
     private void check(Member configured, AddressAnnouncement announcement) {
         Member now = announcement.member();
         try {
-            if (answersAt(now, announcement.peerId())) {
+            if (respondsAt(now, announcement.peerId())) {
                 addresses.learn(configured, now);
                 missed.remove(now.id());
                 LOG.info("a member has moved from={} to={}", configured, now);
@@ -207,7 +207,7 @@ public final class MemberConnections extends PeriodicTask {
         }
     }
 
-    private boolean answersAt(Member member, String peerId) {
+    private boolean respondsAt(Member member, String peerId) {
         try {
             NodeIdentity found = DiskGuard.identityOf(member, options.tls());
             return found != null

@@ -48,10 +48,10 @@ public final class Membership {
     private final AppenderRegistry registry;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
+    private final AtomicReference<@Nullable PendingChange> inFlight = new AtomicReference<>();
 
     /** A change that this leadership has begun. */
-    private record UnderWay(MembershipChange change, long term, CompletableFuture<Void> end) {
+    private record PendingChange(MembershipChange change, long term, CompletableFuture<Void> end) {
         boolean isOver(long present) {
             return end.isDone() || term != present;
         }
@@ -72,11 +72,11 @@ public final class Membership {
         if (!division.getInfo().isLeaderReady()) {
             throw RatisFailures.notLeading(division);
         }
-        var asked = new UnderWay(change, division.getInfo().getCurrentTerm(), new CompletableFuture<>());
+        var requested = new PendingChange(change, division.getInfo().getCurrentTerm(), new CompletableFuture<>());
         var first = Objects.requireNonNull(
-                underWay.updateAndGet(known -> known == null || known.isOver(asked.term()) ? asked : known));
+                inFlight.updateAndGet(known -> known == null || known.isOver(requested.term()) ? requested : known));
         // Each has a future of its own, so this one is in the place only if it was put there now.
-        if (!first.equals(asked)) {
+        if (!first.equals(requested)) {
             if (first.change().equals(change)) {
                 return first.end().copy();
             }
@@ -86,15 +86,15 @@ public final class Membership {
         try {
             var unused = begin(change).whenComplete((done, failure) -> {
                 if (failure == null) {
-                    asked.end().complete(null);
+                    requested.end().complete(null);
                 } else {
-                    asked.end().completeExceptionally(failure);
+                    requested.end().completeExceptionally(failure);
                 }
             });
-            return asked.end().copy();
+            return requested.end().copy();
         } catch (IOException | RuntimeException refusal) {
             // Concurrent requests for the same change get the same answer.
-            asked.end().completeExceptionally(refusal);
+            requested.end().completeExceptionally(refusal);
             throw refusal;
         }
     }
@@ -191,7 +191,7 @@ public final class Membership {
 
     /** The newcomer as it says itself that it is. */
     private RaftPeer introduced(Member newcomer) {
-        NodeIdentity identity = ask(newcomer);
+        NodeIdentity identity = queryIdentity(newcomer);
         if (!identity.nodeId().equals(newcomer.id())) {
             throw new LogException.ChangeRefused(
                     Reason.OTHER_NODE,
@@ -226,7 +226,7 @@ public final class Membership {
         }
     }
 
-    private NodeIdentity ask(Member node) {
+    private NodeIdentity queryIdentity(Member node) {
         try {
             return DiskGuard.identityOfNewcomer(node, tls);
         } catch (StartRefusedException e) {
@@ -265,7 +265,7 @@ public final class Membership {
     /** The changed cluster must be able to work at once, or it would be without a quorum and could not be changed again. */
     private void requireMajority(List<RaftPeer> wanted, List<RaftPeer> voters) {
         long silent = wanted.stream()
-                .filter(peer -> find(peer.getId(), voters) != null && !isHeard(peer.getId()))
+                .filter(peer -> find(peer.getId(), voters) != null && !isResponsive(peer.getId()))
                 .count();
         if (2 * silent >= wanted.size()) {
             throw new LogException.ChangeRefused(
@@ -276,8 +276,8 @@ public final class Membership {
         }
     }
 
-    private boolean isHeard(RaftPeerId id) {
-        return id.equals(division.getId()) || registry.isHeard(id);
+    private boolean isResponsive(RaftPeerId id) {
+        return id.equals(division.getId()) || registry.isResponsive(id);
     }
 
     private CompletableFuture<Void> set(List<RaftPeer> voters, List<RaftPeer> wanted) throws IOException {

@@ -31,7 +31,7 @@ public final class RemovalDetector extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);
 
     /** How often a running member looks whether there is doubt. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Between two rounds of questions to all members. */
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -44,15 +44,15 @@ public final class RemovalDetector extends PeriodicTask {
     private final PeerLink link;
     private final DiskGuard guard;
     private final Halt halt;
-    private final AtomicBoolean isSaid = new AtomicBoolean();
-    private volatile boolean hasHeardOfLeader;
+    private final AtomicBoolean isReported = new AtomicBoolean();
+    private volatile boolean hasSeenLeader;
 
     /** Only the thread uses it. */
     private boolean isAdmitted;
 
     public RemovalDetector(
             RaftOptions options, RaftServer.Division division, PeerLink link, DiskGuard guard, Halt halt) {
-        super(options.self().id() + "-removal-check", LOOK_EVERY, LOOK_EVERY);
+        super(options.self().id() + "-removal-check", POLL_INTERVAL, POLL_INTERVAL);
         this.options = options;
         this.division = division;
         this.link = link;
@@ -62,7 +62,7 @@ public final class RemovalDetector extends PeriodicTask {
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
             boolean isMember = isMember();
             if (isMember && !isAdmitted && isConfigurationApplied()) {
@@ -70,8 +70,8 @@ public final class RemovalDetector extends PeriodicTask {
                 isAdmitted = true;
             }
             boolean isDoubtful = !isMember || division.getInfo().getLeaderId() == null;
-            if (isAdmitted && isDoubtful && ask().contains(false)) {
-                sayRemoved();
+            if (isAdmitted && isDoubtful && send().contains(false)) {
+                reportRemoved();
             }
         } catch (RuntimeException e) {
             LOG.warn(
@@ -86,8 +86,8 @@ public final class RemovalDetector extends PeriodicTask {
      * since it was started. A member that was removed while it was down never hears of a leader.
      */
     public boolean isMember() {
-        hasHeardOfLeader = hasHeardOfLeader || division.getInfo().getLeaderId() != null;
-        return hasHeardOfLeader && Members.configured(division, division.getId()) != null;
+        hasSeenLeader = hasSeenLeader || division.getInfo().getLeaderId() != null;
+        return hasSeenLeader && Members.configured(division, division.getId()) != null;
     }
 
     /** A configuration that is not committed may be rolled back, and a node that was only in it never was a member. */
@@ -97,19 +97,19 @@ public final class RemovalDetector extends PeriodicTask {
 
     /** Called once when the replica is closed. Blocks for a few timeouts of the link at most. */
     public void end() {
-        if (isSaid.get()) {
+        if (isReported.get()) {
             return;
         }
         // A join that was interrupted can end so, too. The node is restarted and can still be let in.
         if (guard.wasAdmitted() && isRemoved()) {
-            sayRemoved();
-        } else if (isSaid.compareAndSet(false, true)) {
+            reportRemoved();
+        } else if (isReported.compareAndSet(false, true)) {
             halt.now(ExitCode.ZOMBIE, "Ratis has closed this replica unexpectedly", null);
         }
     }
 
-    private void sayRemoved() {
-        if (!isSaid.compareAndSet(false, true)) {
+    private void reportRemoved() {
+        if (!isReported.compareAndSet(false, true)) {
             return;
         }
         guard.recordRemoved();
@@ -124,23 +124,23 @@ public final class RemovalDetector extends PeriodicTask {
     private boolean isRemoved() {
         long deadline = System.nanoTime()
                 + options.electionTimeoutMax().multipliedBy(SILENCES_MAX).toNanos();
-        Set<Boolean> answers = ask();
-        while (answers.isEmpty() && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
-            answers = ask();
+        Set<Boolean> responses = send();
+        while (responses.isEmpty() && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
+            responses = send();
         }
-        return answers.contains(false);
+        return responses.contains(false);
     }
 
     /** What leaders say: whether this peer is a member. */
-    private Set<Boolean> ask() {
+    private Set<Boolean> send() {
         String peerId = guard.identity().peerId();
         var questions = others().stream()
                 .map(member -> link.readMembership(member, peerId))
                 .toList();
-        Set<Boolean> answers = new HashSet<>();
+        Set<Boolean> responses = new HashSet<>();
         for (var question : questions) {
             try {
-                answers.add(question.get());
+                responses.add(question.get());
             } catch (ExecutionException e) {
                 LOG.debug("ignoring a member that is not the leader or does not respond", e);
             } catch (InterruptedException e) {
@@ -148,7 +148,7 @@ public final class RemovalDetector extends PeriodicTask {
                 return Set.of();
             }
         }
-        return answers;
+        return responses;
     }
 
     /** Possible leaders: the members of the last known configuration, and those of the settings. */

@@ -15,32 +15,32 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /** Corrects what Ratis answers to leaders and candidates, before it is sent. */
 final class CorrectedAnswers implements ServerInterceptor {
     private final DeposedLeaders deposed;
-    private final ForcedAppends forced;
+    private final ForcedAppends flushed;
 
-    CorrectedAnswers(DeposedLeaders deposed, ForcedAppends forced) {
+    CorrectedAnswers(DeposedLeaders deposed, ForcedAppends flushed) {
         this.deposed = deposed;
-        this.forced = forced;
+        this.flushed = flushed;
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        var answered = new AnsweredCall<>(call);
-        return new SimpleForwardingServerCallListener<>(next.startCall(answered, headers)) {
+        var responded = new CorrectedCall<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(responded, headers)) {
             @Override
             public void onMessage(Q message) {
-                answered.take(message);
+                responded.take(message);
                 super.onMessage(message);
             }
         };
     }
 
     /** A call of one leadership or of one candidate: another one makes a call of its own. */
-    private final class AnsweredCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private final class CorrectedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private volatile long leaderTerm;
         private volatile TermIndexProto candidateEnd = TermIndexProto.getDefaultInstance();
 
-        private AnsweredCall(ServerCall<Q, R> call) {
+        private CorrectedCall(ServerCall<Q, R> call) {
             super(call);
         }
 
@@ -60,7 +60,7 @@ final class CorrectedAnswers implements ServerInterceptor {
 
         private Object corrected(Object message) {
             return switch (message) {
-                case AppendEntriesReplyProto answer -> forced.onceForced(deposed.answer(leaderTerm, answer));
+                case AppendEntriesReplyProto response -> flushed.afterFlush(deposed.response(leaderTerm, response));
                 case RequestVoteReplyProto vote ->
                     DeposedLeaders.vote(candidateEnd, EmptyLogVotes.withoutEmptyPosition(vote));
                 default -> message;

@@ -25,11 +25,11 @@ final class DeposedLeaders {
     }
 
     /** The answer to the leader of a term, or that this member no longer follows it. */
-    AppendEntriesReplyProto answer(long leaderTerm, AppendEntriesReplyProto answer) {
+    AppendEntriesReplyProto response(long leaderTerm, AppendEntriesReplyProto response) {
         long own = currentTerm.getAsLong();
         return own <= leaderTerm
-                ? answer
-                : answer.toBuilder()
+                ? response
+                : response.toBuilder()
                         .setResult(AppendResult.NOT_LEADER)
                         .setTerm(own)
                         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)

@@ -18,32 +18,32 @@ final class ForcedAppends {
     /** About a second. After so many looks at the log the leader has to send again what the disk does not have. */
     static final int LOOKS_MAX = 500;
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
-    private final LongSupplier forcedIndex;
-    private final int looksMax;
+    private final LongSupplier flushIndex;
+    private final int pollsMax;
 
-    /** @param forcedIndex up to where this member's log is on its disk */
-    ForcedAppends(LongSupplier forcedIndex, int looksMax) {
-        this.forcedIndex = forcedIndex;
-        this.looksMax = looksMax;
+    /** @param flushIndex up to where this member's log is on its disk */
+    ForcedAppends(LongSupplier flushIndex, int pollsMax) {
+        this.flushIndex = flushIndex;
+        this.pollsMax = pollsMax;
     }
 
     /** The answer as soon as it is true. */
-    AppendEntriesReplyProto onceForced(AppendEntriesReplyProto answer) {
-        long forced = forcedIndex.getAsLong();
-        for (int looks = 1; forced < answer.getMatchIndex(); looks++) {
-            if (looks >= looksMax || !ConditionWait.isOver(LOOK_EVERY)) {
-                return sendAgain(answer, forced + 1);
+    AppendEntriesReplyProto afterFlush(AppendEntriesReplyProto response) {
+        long flushed = flushIndex.getAsLong();
+        for (int polls = 1; flushed < response.getMatchIndex(); polls++) {
+            if (polls >= pollsMax || !ConditionWait.isOver(POLL_INTERVAL)) {
+                return sendAgain(response, flushed + 1);
             }
-            forced = forcedIndex.getAsLong();
+            flushed = flushIndex.getAsLong();
         }
-        return answer;
+        return response;
     }
 
     /** Were less acknowledged instead, the leader would not ask for the rest before it has a new entry. */
-    private static AppendEntriesReplyProto sendAgain(AppendEntriesReplyProto answer, long fromIndex) {
-        return answer.toBuilder()
+    private static AppendEntriesReplyProto sendAgain(AppendEntriesReplyProto response, long fromIndex) {
+        return response.toBuilder()
                 .setResult(AppendResult.INCONSISTENCY)
                 .setNextIndex(fromIndex)
                 .setMatchIndex(RaftLog.INVALID_LOG_INDEX)

@@ -49,7 +49,7 @@ public final class StaleConnections {
     }
 
     /** By one thread only. */
-    public void look(Collection<RaftPeerId> others) {
+    public void check(Collection<RaftPeerId> others) {
         long now = nanoTime.getAsLong();
         since.keySet().retainAll(others);
         for (RaftPeerId peer : others) {

@@ -14,7 +14,7 @@ public final class BatchInFlight {
     private final List<PendingCommand> commands;
     private final CommitTimes times;
     private final Runnable afterwards;
-    private final AtomicBoolean isAnswered = new AtomicBoolean();
+    private final AtomicBoolean hasResponded = new AtomicBoolean();
     private volatile boolean mayBeInLog;
 
     /** Runs the given act after its callers have been answered. */
@@ -38,22 +38,22 @@ public final class BatchInFlight {
     }
 
     /** Whether the thread that applied the entry may answer: the callers are few and do nothing but tell of their commits. */
-    boolean isAnsweredInline(List<Reply> replies) {
+    boolean isCompletedInline(List<Reply> replies) {
         return commands.size() <= INLINE_MAX
-                && commands.stream().allMatch(PendingCommand::isAnsweredInline)
+                && commands.stream().allMatch(PendingCommand::isCompletedInline)
                 && replies.stream().allMatch(Reply.Committed.class::isInstance);
     }
 
-    void answer(List<Reply> replies) {
-        if (isAnswered.compareAndSet(false, true)) {
+    void respond(List<Reply> replies) {
+        if (hasResponded.compareAndSet(false, true)) {
             PendingCommand.complete(commands, replies);
-            times.answered();
+            times.onResponse();
             afterwards.run();
         }
     }
 
     void fail(Supplier<LogException> reason) {
-        if (isAnswered.compareAndSet(false, true)) {
+        if (hasResponded.compareAndSet(false, true)) {
             commands.forEach(command -> command.reply().completeExceptionally(reason.get()));
             afterwards.run();
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandQueue {
     /** With less room than this the queue is full, though a smaller command may still be taken. */
-    private static final long USUAL_COMMAND_BYTES = 1 << 10;
+    private static final long TYPICAL_COMMAND_BYTES = 1 << 10;
 
     private static final int TIMES_FREE = 3;
 
@@ -41,7 +41,7 @@ public final class CommandQueue {
     private boolean isTaken;
 
     /** Commands that were proposed and are not answered yet. */
-    private int underWay;
+    private int inFlight;
 
     /** The caps of the batch that the proposer waits for. */
     private int commandsAwaited;
@@ -144,7 +144,7 @@ public final class CommandQueue {
     }
 
     private boolean isBatchReady() {
-        return size > 0 && (size >= Math.min(underWay, commandsAwaited) || bytes >= bytesAwaited);
+        return size > 0 && (size >= Math.min(inFlight, commandsAwaited) || bytes >= bytesAwaited);
     }
 
     private void signalIfBatchIsReady() {
@@ -172,10 +172,10 @@ public final class CommandQueue {
     }
 
     /** So many more commands are under way, or fewer. */
-    void countUnderWay(int change) {
+    void countInFlight(int change) {
         lock.lock();
         try {
-            underWay += change;
+            inFlight += change;
             signalIfBatchIsReady();
         } finally {
             lock.unlock();
@@ -232,7 +232,7 @@ public final class CommandQueue {
     boolean isFull() {
         lock.lock();
         try {
-            return size > 0 && bytes + USUAL_COMMAND_BYTES > bytesMax;
+            return size > 0 && bytes + TYPICAL_COMMAND_BYTES > bytesMax;
         } finally {
             lock.unlock();
         }

@@ -42,7 +42,7 @@ final class CommitTimes {
         stage = CommitStage.ofBatch(CommitStage.ANSWER, batch);
     }
 
-    void answered() {
+    void onResponse() {
         end(stage);
     }
 

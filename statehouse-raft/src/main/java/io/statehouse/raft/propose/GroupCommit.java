@@ -63,8 +63,8 @@ public final class GroupCommit implements AutoCloseable {
     public GroupCommit(Wiring wiring, Submission submission, Leadership leadership) {
         this.options = wiring.options();
         this.stamps = wiring.stamps();
-        this.proposerId = wiring.surroundings().random().nextLong();
-        this.observer = wiring.surroundings().observer();
+        this.proposerId = wiring.environment().random().nextLong();
+        this.observer = wiring.environment().observer();
         this.repliesThread = wiring.repliesThread();
         this.submission = submission;
         this.leadership = leadership;
@@ -77,7 +77,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** What a proposer is made of. */
-    public record Wiring(RaftOptions options, LeaderStamp stamps, Surroundings surroundings, Executor repliesThread) {}
+    public record Wiring(RaftOptions options, LeaderStamp stamps, Surroundings environment, Executor repliesThread) {}
 
     public void start() {
         thread.start();
@@ -122,10 +122,10 @@ public final class GroupCommit implements AutoCloseable {
         var times = new CommitTimes(observer, batchId, commands);
         var batch = new BatchInFlight(commands, times, () -> {
             inFlight.remove(batchId);
-            queue.countUnderWay(-commands.size());
+            queue.countInFlight(-commands.size());
             slots.release();
         });
-        queue.countUnderWay(commands.size());
+        queue.countInFlight(commands.size());
         inFlight.put(batchId, batch);
         queue.settled();
         try {
@@ -176,10 +176,10 @@ public final class GroupCommit implements AutoCloseable {
         var batch = inFlight.get(logged.batchId());
         if (batch != null) {
             batch.times().applied();
-            if (batch.isAnsweredInline(replies)) {
-                batch.answer(replies);
+            if (batch.isCompletedInline(replies)) {
+                batch.respond(replies);
             } else {
-                repliesThread.execute(() -> batch.answer(replies));
+                repliesThread.execute(() -> batch.respond(replies));
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * @param caller whose turn it is taken in; empty = this member's own
  * @param bytes no less than the size of the command in a log entry; the caps on batches and on the queue count it
  * @param arrivedNanos when it came, by {@link System#nanoTime}
- * @param isAnsweredInline whether the thread that applies it may complete the reply
+ * @param isCompletedInline whether the thread that applies it may complete the reply
  */
 public record PendingCommand(
         String caller,
@@ -21,7 +21,7 @@ public record PendingCommand(
         int bytes,
         CompletableFuture<Reply> reply,
         long arrivedNanos,
-        boolean isAnsweredInline) {
+        boolean isCompletedInline) {
     /** One that comes now. */
     PendingCommand(String caller, Command command, int bytes, CompletableFuture<Reply> reply) {
         this(caller, command, bytes, reply, System.nanoTime(), false);

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class AnnouncedCommit {
     private final AtomicLong index = new AtomicLong(-1);
 
-    void tell(long commitIndex) {
+    void announce(long commitIndex) {
         index.accumulateAndGet(commitIndex, Math::max);
     }
 

@@ -35,7 +35,7 @@ public final class AppenderRegistry {
     }
 
     /** Has a barrier told of every new appender and, in the thread of the reply, of what a follower answered. */
-    void tell(ReadBarrier barrier) {
+    void attach(ReadBarrier barrier) {
         listener = barrier;
     }
 
@@ -47,16 +47,16 @@ public final class AppenderRegistry {
             }
             appenders.put(appender.getFollowerId(), appender);
         }
-        ReadBarrier told = listener;
-        if (told != null) {
-            told.onAppender(appender);
+        ReadBarrier attached = listener;
+        if (attached != null) {
+            attached.onAppender(appender);
         }
     }
 
     void onReply(LogAppender appender, AppendEntriesReplyProto reply) {
-        ReadBarrier told = listener;
-        if (told != null) {
-            told.onReply(appender, reply);
+        ReadBarrier attached = listener;
+        if (attached != null) {
+            attached.onReply(appender, reply);
         }
     }
 
@@ -87,7 +87,7 @@ public final class AppenderRegistry {
     }
 
     /** Whether a follower has answered lately enough to count for a majority. */
-    public boolean isHeard(RaftPeerId follower) {
+    public boolean isResponsive(RaftPeerId follower) {
         BarrierAppender appender = appenders().get(follower);
         return appender != null
                 && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < silentMax.toMillis();

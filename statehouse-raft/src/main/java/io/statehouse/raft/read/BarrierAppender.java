@@ -18,13 +18,13 @@ public final class BarrierAppender extends GrpcLogAppender {
     private static final long PAUSE_MILLIS = 50;
 
     /** When no entry has taken it along by then, a follower is told by itself up to where is committed. */
-    private static final long COMMIT_TOLD_AFTER_MILLIS = 10;
+    private static final long ANNOUNCE_COMMIT_AFTER_MILLIS = 10;
 
     /** The earliest call that has to go out as a heartbeat soon. */
     private final AtomicLong wantedCall = new AtomicLong(NONE);
 
     private final AppenderRegistry registry;
-    private final AnnouncedCommit told;
+    private final AnnouncedCommit announced;
 
     BarrierAppender(
             RaftServer.Division division, LeaderState leader, FollowerInfo follower, AppenderRegistry registry) {
@@ -36,10 +36,10 @@ public final class BarrierAppender extends GrpcLogAppender {
             LeaderState leader,
             FollowerInfo follower,
             AppenderRegistry registry,
-            AnnouncedCommit told) {
-        super(division, new ObservedLeader(leader, registry, told), follower);
+            AnnouncedCommit announced) {
+        super(division, new ObservedLeader(leader, registry, announced), follower);
         this.registry = registry;
-        this.told = told;
+        this.announced = announced;
     }
 
     /** Neither what a follower has committed nor the end of its answer is a reason to wake, unless there is something to send. */
@@ -86,8 +86,8 @@ public final class BarrierAppender extends GrpcLogAppender {
      */
     @Override
     public long getWaitTimeMs() {
-        long usual = super.getWaitTimeMs();
-        long useful = hasAppendEntries() ? usual : Math.max(usual, getHeartbeatWaitTimeMs());
+        long defaultWait = super.getWaitTimeMs();
+        long useful = hasAppendEntries() ? defaultWait : Math.max(defaultWait, getHeartbeatWaitTimeMs());
         return isSilent() ? Math.max(PAUSE_MILLIS, useful) : useful;
     }
 
@@ -101,21 +101,21 @@ public final class BarrierAppender extends GrpcLogAppender {
      */
     @Override
     public long getHeartbeatWaitTimeMs() {
-        long usual = super.getHeartbeatWaitTimeMs();
-        return hasAppendEntries() || isSilent() ? usual : Math.min(usual, millisUntilToTell());
+        long defaultWait = super.getHeartbeatWaitTimeMs();
+        return hasAppendEntries() || isSilent() ? defaultWait : Math.min(defaultWait, millisUntilAnnouncement());
     }
 
-    private long millisUntilToTell() {
+    private long millisUntilAnnouncement() {
         long committed = getRaftLog().getLastCommittedIndex();
-        boolean isTold = told.covers(committed);
-        if (isTold && getRaftLog().getNextIndex() == committed + 1) {
+        boolean isAnnounced = announced.covers(committed);
+        if (isAnnounced && getRaftLog().getNextIndex() == committed + 1) {
             return Long.MAX_VALUE;
         }
         // There may soon be something to tell.
         boolean isWaiting =
-                isTold || getFollower().getMatchIndex() + 1 < getFollower().getNextIndex();
+                isAnnounced || getFollower().getMatchIndex() + 1 < getFollower().getNextIndex();
         long sinceLast = getFollower().getLastRpcSendTime().elapsedTimeMs();
-        return isWaiting ? COMMIT_TOLD_AFTER_MILLIS : Math.max(0, COMMIT_TOLD_AFTER_MILLIS - sinceLast);
+        return isWaiting ? ANNOUNCE_COMMIT_AFTER_MILLIS : Math.max(0, ANNOUNCE_COMMIT_AFTER_MILLIS - sinceLast);
     }
 
     /**

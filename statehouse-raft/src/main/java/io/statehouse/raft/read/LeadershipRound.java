@@ -29,7 +29,7 @@ final class LeadershipRound {
     private final RaftServer.Division division;
     private final long term;
     private final long commitIndex;
-    private final CompletableFuture<Long> proof = new CompletableFuture<>();
+    private final CompletableFuture<Long> verifier = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
 
     /** Guarded by this: from which call of which appender on a reply counts. */
@@ -48,21 +48,21 @@ final class LeadershipRound {
         this.division = division;
         this.term = division.getInfo().getCurrentTerm();
         if (!leadsStill()) {
-            proof.completeExceptionally(RatisFailures.notLeading(division));
+            verifier.completeExceptionally(RatisFailures.notLeading(division));
         }
         // Read after the check: a leader that is not ready yet may not know what earlier leaders committed.
         this.commitIndex = division.getRaftLog().getLastCommittedIndex();
     }
 
-    CompletableFuture<Long> proof() {
-        return proof;
+    CompletableFuture<Long> confirmation() {
+        return verifier;
     }
 
     /**
      * Asks as many followers as make a majority with this member, in the given order; all of them while the members change.
      * The caller has made sure that their replies reach {@link #onReply}.
      */
-    void ask(List<BarrierAppender> appenders) {
+    void send(List<BarrierAppender> appenders) {
         var configuration = division.getRaftConf();
         var voters =
                 configuration.getCurrentPeers().stream().map(RaftPeer::getId).collect(Collectors.toSet());
@@ -71,40 +71,40 @@ final class LeadershipRound {
         var rest = new ArrayList<BarrierAppender>();
         for (BarrierAppender appender : appenders) {
             if (needed > 0 && (isChanging || voters.contains(appender.getFollowerId()))) {
-                ask(appender);
+                send(appender);
                 needed--;
             } else {
                 rest.add(appender);
             }
         }
         others = List.copyOf(rest);
-        completeWhenProven();
+        completeWhenConfirmed();
     }
 
-    void askOthers() {
-        var notAsked = others;
+    void sendToOthers() {
+        var notContacted = others;
         others = List.of();
-        notAsked.stream().filter(this::isNotAsked).forEach(this::ask);
+        notContacted.stream().filter(this::isNotContacted).forEach(this::send);
     }
 
     void endAfter(Duration timeout) {
         if (System.nanoTime() - startNanos > timeout.toNanos()) {
-            proof.completeExceptionally(
+            verifier.completeExceptionally(
                     new TimeoutException("no majority responded within " + timeout.toMillis() + " ms"));
         }
     }
 
     /** An appender that was made anew has been asked as soon as it was there. */
-    private synchronized boolean isNotAsked(BarrierAppender appender) {
+    private synchronized boolean isNotContacted(BarrierAppender appender) {
         return !sent.containsKey(appender.getFollowerId());
     }
 
     /** Who had answered when the proof was there. */
-    Set<RaftPeerId> provenBy() {
+    Set<RaftPeerId> confirmedBy() {
         return provenBy;
     }
 
-    void ask(BarrierAppender appender) {
+    void send(BarrierAppender appender) {
         synchronized (this) {
             sent.put(appender.getFollowerId(), new Sent(appender, appender.getCallId()));
         }
@@ -115,7 +115,7 @@ final class LeadershipRound {
         boolean isOurs = reply.getTerm() <= term
                 && (reply.getResult() == AppendResult.SUCCESS || reply.getResult() == AppendResult.INCONSISTENCY);
         if (isOurs && acknowledge(appender, reply.getServerReply().getCallId())) {
-            completeWhenProven();
+            completeWhenConfirmed();
         }
     }
 
@@ -127,7 +127,7 @@ final class LeadershipRound {
                 && acknowledged.add(appender.getFollowerId());
     }
 
-    private void completeWhenProven() {
+    private void completeWhenConfirmed() {
         var configuration = division.getRaftConf();
         if (!hasMajority(configuration.getCurrentPeers()) || !hasMajority(configuration.getPreviousPeers())) {
             return;
@@ -136,9 +136,9 @@ final class LeadershipRound {
             synchronized (this) {
                 provenBy = provenBy.isEmpty() ? Set.copyOf(acknowledged) : provenBy;
             }
-            proof.complete(commitIndex);
+            verifier.complete(commitIndex);
         } else {
-            proof.completeExceptionally(RatisFailures.notLeading(division));
+            verifier.completeExceptionally(RatisFailures.notLeading(division));
         }
     }
 

@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /** The leader state of Ratis; passes the replies of followers to the registry and everything else through. */
-record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCommit told) implements LeaderState {
+record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCommit announced) implements LeaderState {
     @Override
     public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
         registry.onReply(appender, reply);
@@ -28,7 +28,7 @@ record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCo
             FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
         var request = leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
         // No more than what the follower is known to have with this request, so it can act upon it.
-        told.tell(request.getLeaderCommit());
+        announced.announce(request.getLeaderCommit());
         return request;
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadBarrier {
     /** Asking a majority costs less than asking all; if it does not answer, the others are asked at the second look. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
     /** In one of so many rounds all followers are asked, to learn which answer first. */
     private static final int ALL_IN_ROUNDS = 64;
@@ -40,13 +40,13 @@ public final class ReadBarrier {
     private volatile @Nullable LeadershipRound round;
 
     private final AtomicInteger roundsStarted = new AtomicInteger();
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicBoolean isPolling = new AtomicBoolean();
 
     public ReadBarrier(Supplier<RaftServer.Division> division, AppenderRegistry registry, Duration roundTimeout) {
         this.division = division;
         this.registry = registry;
         this.roundTimeout = roundTimeout;
-        registry.tell(this);
+        registry.attach(this);
     }
 
     /** A log index that covers every commit acknowledged before this call; fails where this member does not lead. */
@@ -62,7 +62,7 @@ public final class ReadBarrier {
         return rounds.join().whenComplete((index, failure) -> {
             var last = round;
             if (failure == null && last != null) {
-                last.askOthers();
+                last.sendToOthers();
             }
         });
     }
@@ -72,10 +72,10 @@ public final class ReadBarrier {
             var before = round;
             var starting = new LeadershipRound(division.get());
             round = starting;
-            if (!starting.proof().isDone()) {
-                ask(starting, before == null ? Set.of() : before.provenBy());
+            if (!starting.confirmation().isDone()) {
+                sendHeartbeats(starting, before == null ? Set.of() : before.confirmedBy());
             }
-            return starting.proof();
+            return starting.confirmation();
         } catch (RuntimeException e) {
             // Ratis answers with unchecked exceptions while it starts and while it closes.
             return CompletableFuture.failedFuture(new LogException.Unavailable("this member is not running", e));
@@ -83,43 +83,43 @@ public final class ReadBarrier {
     }
 
     /** Those first who answered first the last time. */
-    private void ask(LeadershipRound starting, Set<RaftPeerId> first) {
+    private void sendHeartbeats(LeadershipRound starting, Set<RaftPeerId> first) {
         var appenders = new ArrayList<>(registry.appenders().values());
         appenders.sort(Comparator.comparing(appender -> !first.contains(appender.getFollowerId())));
-        starting.ask(appenders);
+        starting.send(appenders);
         if (roundsStarted.getAndIncrement() % ALL_IN_ROUNDS == 0) {
-            starting.askOthers();
+            starting.sendToOthers();
         }
-        if (isLooking.compareAndSet(false, true)) {
-            lookLater(null);
+        if (isPolling.compareAndSet(false, true)) {
+            schedulePoll(null);
         }
     }
 
     /** One look at a time for however many rounds: it goes on while there are rounds, and sleeps when there are none. */
-    private void lookLater(@Nullable LeadershipRound seen) {
+    private void schedulePoll(@Nullable LeadershipRound seen) {
         var unused = new CompletableFuture<@Nullable LeadershipRound>()
-                .completeOnTimeout(seen, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(this::look);
+                .completeOnTimeout(seen, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(this::poll);
     }
 
-    private void look(@Nullable LeadershipRound seen) {
+    private void poll(@Nullable LeadershipRound seen) {
         var present = round;
-        if (present != null && !present.proof().isDone()) {
-            lookLater(present);
+        if (present != null && !present.confirmation().isDone()) {
+            schedulePoll(present);
             if (present.equals(seen)) {
-                present.askOthers();
+                present.sendToOthers();
             }
             present.endAfter(roundTimeout);
             return;
         }
         if (!Objects.equals(present, seen)) {
-            lookLater(present);
+            schedulePoll(present);
             return;
         }
-        isLooking.set(false);
+        isPolling.set(false);
         // A round may have begun since, and relied on this look.
-        if (!Objects.equals(round, present) && isLooking.compareAndSet(false, true)) {
-            lookLater(null);
+        if (!Objects.equals(round, present) && isPolling.compareAndSet(false, true)) {
+            schedulePoll(null);
         }
     }
 
@@ -127,21 +127,21 @@ public final class ReadBarrier {
     public void onNotLeader() {
         var waiting = round;
         if (waiting != null) {
-            waiting.proof().completeExceptionally(RatisFailures.notLeading(division.get()));
+            waiting.confirmation().completeExceptionally(RatisFailures.notLeading(division.get()));
         }
     }
 
     void onReply(LogAppender appender, AppendEntriesReplyProto reply) {
         var waiting = round;
-        if (waiting != null && !waiting.proof().isDone()) {
+        if (waiting != null && !waiting.confirmation().isDone()) {
             waiting.onReply(appender, reply);
         }
     }
 
     void onAppender(BarrierAppender appender) {
         var waiting = round;
-        if (waiting != null && !waiting.proof().isDone()) {
-            waiting.ask(appender);
+        if (waiting != null && !waiting.confirmation().isDone()) {
+            waiting.send(appender);
         }
     }
 }

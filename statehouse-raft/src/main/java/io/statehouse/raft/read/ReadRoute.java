@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * an index from before is never used again.
  */
 public final class ReadRoute {
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(20);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
     private final Supplier<RaftServer.Division> division;
     private final ReadBarrier barrier;
@@ -55,20 +55,20 @@ public final class ReadRoute {
     }
 
     private CompletableFuture<Long> confirm() {
-        return ask(System.nanoTime() + timeout.toNanos());
+        return send(System.nanoTime() + timeout.toNanos());
     }
 
-    private CompletableFuture<Long> ask(long deadline) {
+    private CompletableFuture<Long> send(long deadline) {
         return askOnce()
                 .exceptionallyCompose(failure -> System.nanoTime() - deadline > 0
                         ? CompletableFuture.failedFuture(failure)
-                        : pause().thenCompose(paused -> ask(deadline)));
+                        : pause().thenCompose(paused -> send(deadline)));
     }
 
     /** Ends also when this member has ended: what is asked then fails by itself. */
     private static CompletableFuture<@Nullable Void> pause() {
         return new CompletableFuture<@Nullable Void>()
-                .completeOnTimeout(null, ASK_AGAIN_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(null, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<Long> askOnce() {

@@ -44,22 +44,22 @@ final class SharedRounds {
         CompletableFuture<Long> waiting = first;
         while (waiting != null) {
             CompletableFuture<Long> present = waiting;
-            CompletableFuture<Long> answer = ask();
-            if (!answer.isDone()) {
-                var unused = answer.whenComplete((index, failure) -> {
-                    CompletableFuture<Long> successor = finish(present, answer);
+            CompletableFuture<Long> response = send();
+            if (!response.isDone()) {
+                var unused = response.whenComplete((index, failure) -> {
+                    CompletableFuture<Long> successor = finish(present, response);
                     if (successor != null) {
                         start(successor);
                     }
                 });
                 return;
             }
-            waiting = finish(present, answer);
+            waiting = finish(present, response);
         }
     }
 
     /** A round that cannot start counts as failed; otherwise its callers would wait for ever. */
-    private CompletableFuture<Long> ask() {
+    private CompletableFuture<Long> send() {
         try {
             return round.get();
         } catch (RuntimeException e) {
@@ -68,14 +68,15 @@ final class SharedRounds {
     }
 
     /** Ends a round, makes the next one the one that runs, and returns it; null when no caller waits for one. */
-    private @Nullable CompletableFuture<Long> finish(CompletableFuture<Long> waiting, CompletableFuture<Long> answer) {
+    private @Nullable CompletableFuture<Long> finish(
+            CompletableFuture<Long> waiting, CompletableFuture<Long> response) {
         CompletableFuture<Long> successor;
         synchronized (this) {
             successor = next;
             running = successor;
             next = null;
         }
-        var unused = answer.whenComplete((index, failure) -> {
+        var unused = response.whenComplete((index, failure) -> {
             if (failure != null) {
                 waiting.completeExceptionally(failure);
             } else {

@@ -79,9 +79,9 @@ final class Readiness {
     }
 
     private boolean hasMajority(Collection<RaftPeer> voters) {
-        long heard = voters.stream()
-                .filter(voter -> voter.getId().equals(division.getId()) || registry.isHeard(voter.getId()))
+        long responsive = voters.stream()
+                .filter(voter -> voter.getId().equals(division.getId()) || registry.isResponsive(voter.getId()))
                 .count();
-        return 2 * heard > voters.size();
+        return 2 * responsive > voters.size();
     }
 }

@@ -25,29 +25,29 @@ final class Watchdog extends PeriodicTask {
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     /** Consecutive checks allowed without apply progress while entries are committed. */
-    private static final int APPLY_LOOKS_MAX = 10;
+    private static final int APPLY_CHECKS_MAX = 10;
 
     /** Additional checks allowed for a bulk commit. Encoding and writing its rows shows no activity, and a restart would repeat it. */
-    private static final int BULK_LOOKS_MAX = 300;
+    private static final int BULK_CHECKS_MAX = 300;
 
     /** Consecutive checks allowed without flush progress. A slow, busy disk may need many seconds. */
-    private static final int FLUSH_LOOKS_MAX = 30;
+    private static final int FLUSH_CHECKS_MAX = 30;
 
     /**
      * Consecutive checks allowed while an installed snapshot is not opened. Ratis opens it when the leader asks again; a new leader whose log
      * reaches back far enough never asks, and Ratis takes no entries either. A restart opens it.
      */
-    private static final int RELOAD_LOOKS_MAX = 30;
+    private static final int RELOAD_CHECKS_MAX = 30;
 
     private final RaftServer.Division division;
     private final Replica replica;
     private final GroupCommit proposals;
     private final RemovalDetector removal;
     private final Halt halt;
-    private final Standstill apply = new Standstill(APPLY_LOOKS_MAX);
-    private final Standstill bulk = new Standstill(BULK_LOOKS_MAX);
-    private final Standstill flush = new Standstill(FLUSH_LOOKS_MAX);
-    private final Standstill reload = new Standstill(RELOAD_LOOKS_MAX);
+    private final StallDetector apply = new StallDetector(APPLY_CHECKS_MAX);
+    private final StallDetector bulk = new StallDetector(BULK_CHECKS_MAX);
+    private final StallDetector flush = new StallDetector(FLUSH_CHECKS_MAX);
+    private final StallDetector reload = new StallDetector(RELOAD_CHECKS_MAX);
     private long lastActivity;
 
     Watchdog(RaftServer.Division division, Replica replica, GroupCommit proposals, RemovalDetector removal, Halt halt) {
@@ -60,11 +60,11 @@ final class Watchdog extends PeriodicTask {
     }
 
     @Override
-    protected void look() {
+    protected void poll() {
         try {
             // Halts by itself when the disk failed in the background, where nothing else may write for long.
             replica.requireHealthy();
-            lookAtMember();
+            checkMember();
         } catch (LogException.Unavailable e) {
             LOG.debug("watchdog check skipped, the state is closed", e);
         } catch (RuntimeException | Error e) {
@@ -72,7 +72,7 @@ final class Watchdog extends PeriodicTask {
         }
     }
 
-    private void lookAtMember() {
+    private void checkMember() {
         if (!division.getInfo().isAlive()) {
             // It may see this before Ratis tells the state machine.
             removal.end();
@@ -81,11 +81,11 @@ final class Watchdog extends PeriodicTask {
         } else if (reload.isFound(replica.isReloadExpected())) {
             halt.now(ExitCode.ZOMBIE, "an installed snapshot was not opened", null);
         } else {
-            lookAtProgress();
+            checkProgress();
         }
     }
 
-    private void lookAtProgress() {
+    private void checkProgress() {
         RaftLog log = division.getRaftLog();
         long applied = replica.entries().reached();
         long committed = log.getLastCommittedIndex();
@@ -99,7 +99,7 @@ final class Watchdog extends PeriodicTask {
             apply.excuse();
         }
         if (apply.isFound(applied, committed)) {
-            String found = "apply has been stuck at index " + applied + " for " + APPLY_LOOKS_MAX * EVERY.toSeconds()
+            String found = "apply has been stuck at index " + applied + " for " + APPLY_CHECKS_MAX * EVERY.toSeconds()
                     + " seconds while " + committed + " is committed";
             if (replica.query(StateMachine::storeFigures).isHoldingWrites()) {
                 // A restart would begin the merge of files anew that writes wait for, and never come to its end.
@@ -114,7 +114,7 @@ final class Watchdog extends PeriodicTask {
         } else if (flush.isFound(log.getFlushIndex(), log.getNextIndex() - 1)) {
             halt.now(
                     ExitCode.STORAGE_FAILED,
-                    "this leader has completed no fsync for " + FLUSH_LOOKS_MAX * EVERY.toSeconds()
+                    "this leader has completed no fsync for " + FLUSH_CHECKS_MAX * EVERY.toSeconds()
                             + " seconds, and the other members can continue without it",
                     null);
         }

@@ -104,9 +104,7 @@ public final class SettingsCheck {
                 Log.WRITE_BUFFER_SIZE_KEY,
                 "cannot hold the largest entry");
         require(
-                GrpcConfigKeys.messageSizeMax(properties, SettingsCheck::sayNothing)
-                                .getSize()
-                        >= 2 * entry,
+                GrpcConfigKeys.messageSizeMax(properties, SettingsCheck::ignore).getSize() >= 2 * entry,
                 GrpcConfigKeys.MESSAGE_SIZE_MAX_KEY,
                 "cannot carry the largest append");
         require(
@@ -139,7 +137,7 @@ public final class SettingsCheck {
                 "must be positive");
     }
 
-    private static void sayNothing(String line) {
+    private static void ignore(String line) {
         // Ratis would log each setting it reads, a second time.
     }
 

@@ -25,9 +25,9 @@ final class ShownCertificates extends X509ExtendedKeyManager {
         return alias == null ? null : now.generation() + String.valueOf(OF_ALIAS) + alias;
     }
 
-    private <T> @Nullable T find(String generation, Function<X509ExtendedKeyManager, @Nullable T> look) {
+    private <T> @Nullable T find(String generation, Function<X509ExtendedKeyManager, @Nullable T> lookup) {
         LoadedCertificates loaded = certificates.of(Long.parseLong(generation));
-        return loaded == null ? null : look.apply(loaded.keys());
+        return loaded == null ? null : lookup.apply(loaded.keys());
     }
 
     @Override

@@ -23,7 +23,7 @@ class TimedCommandsTest {
             }
         };
         try (var upkeep = new TimedCommands("n1", () -> Instant.EPOCH, failing, command -> {})) {
-            assertThatCode(upkeep::look).doesNotThrowAnyException();
+            assertThatCode(upkeep::poll).doesNotThrowAnyException();
         }
     }
 }

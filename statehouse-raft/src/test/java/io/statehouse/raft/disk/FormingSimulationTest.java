@@ -33,7 +33,7 @@ class FormingSimulationTest {
         private NodeIdentity told;
         private @Nullable NodeIdentity concluded;
         private List<String> unasked = new ArrayList<>();
-        private final Map<String, IdentityText.Answer> answers = new HashMap<>();
+        private final Map<String, IdentityText.Response> answers = new HashMap<>();
         private boolean isRefused;
 
         Founder(String id, Random random) {
@@ -75,7 +75,7 @@ class FormingSimulationTest {
             if (!unasked.isEmpty()) {
                 Founder peer = Objects.requireNonNull(all.get(unasked.remove(random.nextInt(unasked.size()))));
                 if (!peer.isRefused) {
-                    answers.put(peer.id, new IdentityText.Answer(peer.told, expected));
+                    answers.put(peer.id, new IdentityText.Response(peer.told, expected));
                 }
                 return;
             }

@@ -204,7 +204,7 @@ class FormingTest {
             if (left.getAndDecrement() == 0) {
                 throw new IllegalStateException("died");
             }
-            return link.ask(peer);
+            return link.query(peer);
         };
     }
 

@@ -32,15 +32,15 @@ class IdentityLinkTest {
             var member = new Member("n2", "127.0.0.1:" + server.getLocalPort(), "127.0.0.1:1");
 
             for (int time = 1; time < IdentityLink.CLOSINGS_MIN; time++) {
-                assertThat(link.ask(member)).isNull();
+                assertThat(link.query(member)).isNull();
             }
             assertThat(said.list).isEmpty();
             for (int time = 0; time < IdentityLink.CLOSINGS_MIN; time++) {
-                assertThat(link.ask(member)).isNull();
+                assertThat(link.query(member)).isNull();
             }
 
             // Behind a port that Docker forwards, a node that starts does the same.
-            assertThatThrownBy(() -> link.askNewcomer(member))
+            assertThatThrownBy(() -> link.queryNewcomer(member))
                     .isInstanceOfSatisfying(
                             LogException.ChangeRefused.class,
                             refused -> assertThat(refused.reason()).isEqualTo(LogException.Reason.SUSPECT_ADDRESS));
@@ -62,7 +62,7 @@ class IdentityLinkTest {
         try (var port = IdentityLink.FormingPort.open(self, MemberTls.NONE, () -> answer)) {
             var member = new Member("n2", "127.0.0.1:" + port.number(), "127.0.0.1:1");
 
-            assertThatThrownBy(() -> new IdentityLink(MemberTls.NONE).askNewcomer(member))
+            assertThatThrownBy(() -> new IdentityLink(MemberTls.NONE).queryNewcomer(member))
                     .isInstanceOfSatisfying(
                             LogException.ChangeRefused.class,
                             refused -> assertThat(refused.reason()).isEqualTo(LogException.Reason.UNREACHABLE));

@@ -54,7 +54,7 @@ class ElectionTurnsTest {
     }
 
     private static long timeout(String self, String leader, List<String> voters, double chance) {
-        return ElectionTurns.timeoutMs(
-                ElectionTurns.rank(self, leader, voters), ElectionTurns.turns(leader, voters), MIN_MS, MAX_MS, chance);
+        return ElectionOrder.timeoutMs(
+                ElectionOrder.rank(self, leader, voters), ElectionOrder.turns(leader, voters), MIN_MS, MAX_MS, chance);
     }
 }

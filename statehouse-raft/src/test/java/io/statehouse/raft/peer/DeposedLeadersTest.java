@@ -19,7 +19,7 @@ class DeposedLeadersTest {
 
     @Test
     void whoHasVotedForAnotherSinceAcknowledgesNoEntries() {
-        var answer = new DeposedLeaders(() -> TERM + 1).answer(TERM, ANSWER);
+        var answer = new DeposedLeaders(() -> TERM + 1).response(TERM, ANSWER);
 
         assertThat(answer.getResult()).isEqualTo(AppendResult.NOT_LEADER);
         assertThat(answer.getTerm()).isEqualTo(TERM + 1);
@@ -31,7 +31,7 @@ class DeposedLeadersTest {
     void theLeaderOfTheTermHearsWhatWasTaken() {
         var answer = ANSWER.toBuilder().setTerm(TERM - 1).build();
 
-        assertThat(new DeposedLeaders(() -> TERM).answer(TERM, answer)).isEqualTo(answer);
+        assertThat(new DeposedLeaders(() -> TERM).response(TERM, answer)).isEqualTo(answer);
     }
 
     /** The vote was decided before they were in the log. */

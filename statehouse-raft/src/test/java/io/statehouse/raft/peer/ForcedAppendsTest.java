@@ -18,13 +18,13 @@ class ForcedAppendsTest {
         // One entry more at each look.
         var appends = new ForcedAppends(disk::incrementAndGet, LOOKS_MAX);
 
-        assertThat(appends.onceForced(ANSWER)).isEqualTo(ANSWER);
+        assertThat(appends.afterFlush(ANSWER)).isEqualTo(ANSWER);
         assertThat(disk).hasValue(ANSWER.getMatchIndex());
     }
 
     @Test
     void onADiskThatHangsTheLeaderHasToSendAgainWhatIsNotThere() {
-        var answer = new ForcedAppends(() -> 5, LOOKS_MAX).onceForced(ANSWER);
+        var answer = new ForcedAppends(() -> 5, LOOKS_MAX).afterFlush(ANSWER);
 
         assertThat(answer.getResult()).isEqualTo(AppendResult.INCONSISTENCY);
         assertThat(answer.getNextIndex()).isEqualTo(6);
@@ -35,6 +35,6 @@ class ForcedAppendsTest {
     void anAnswerToAHeartbeatWaitsForNothing() {
         var heartbeat = ANSWER.toBuilder().setMatchIndex(-1).build();
 
-        assertThat(new ForcedAppends(() -> -1, LOOKS_MAX).onceForced(heartbeat)).isEqualTo(heartbeat);
+        assertThat(new ForcedAppends(() -> -1, LOOKS_MAX).afterFlush(heartbeat)).isEqualTo(heartbeat);
     }
 }

@@ -39,14 +39,14 @@ class StaleConnectionsTest {
         List<RaftPeerId> renewed = new ArrayList<>();
         var connections = new StaleConnections(HEARD::equals, peer -> !peer.equals(GONE), renewed::add, now::get);
 
-        connections.look(List.of(HEARD, SILENT, GONE));
+        connections.check(List.of(HEARD, SILENT, GONE));
         now.addAndGet(StaleConnections.SILENT_MAX.toNanos());
-        connections.look(List.of(HEARD, SILENT, GONE));
+        connections.check(List.of(HEARD, SILENT, GONE));
         assertThat(renewed).isEmpty();
 
         now.addAndGet(Duration.ofSeconds(1).toNanos());
-        connections.look(List.of(HEARD, SILENT, GONE));
-        connections.look(List.of(HEARD, SILENT, GONE));
+        connections.check(List.of(HEARD, SILENT, GONE));
+        connections.check(List.of(HEARD, SILENT, GONE));
         assertThat(renewed).containsExactly(SILENT);
     }
 

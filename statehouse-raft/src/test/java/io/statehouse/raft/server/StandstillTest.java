@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class StandstillTest {
-    private final Standstill standstill = new Standstill(2);
+    private final StallDetector standstill = new StallDetector(2);
 
     @Test
     void whatStandsBelowItsDueAtSoManyLooksIsFound() {

@@ -84,7 +84,7 @@ public record CommitTransaction(
     }
 
     /** What its id belongs to where ids have owners: the namespace of the first key that it changes, else of the first that it looks at. */
-    public String usualOwner() {
+    public String defaultOwner() {
         if (!operations.isEmpty()) {
             return operations.getFirst().key().agent().namespace();
         }
@@ -101,12 +101,12 @@ public record CommitTransaction(
         if (!txnId.isCommon()) {
             return txnId.owner();
         }
-        return operations.isEmpty() ? NO_NAMESPACE : usualOwner();
+        return operations.isEmpty() ? NO_NAMESPACE : defaultOwner();
     }
 
     /** Whether its events tell which version each operation made. */
-    public boolean isToldByEvents() {
-        return operations.stream().allMatch(KeyOperation::isToldByEvents);
+    public boolean isDerivableFromEvents() {
+        return operations.stream().allMatch(KeyOperation::isDerivableFromEvents);
     }
 
     @Override

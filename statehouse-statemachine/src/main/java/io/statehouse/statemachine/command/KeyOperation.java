@@ -42,7 +42,7 @@ public sealed interface KeyOperation {
     }
 
     /** Whether its events alone tell which version it made. */
-    default boolean isToldByEvents() {
+    default boolean isDerivableFromEvents() {
         return true;
     }
 
@@ -131,7 +131,7 @@ public sealed interface KeyOperation {
         }
 
         @Override
-        public boolean isToldByEvents() {
+        public boolean isDerivableFromEvents() {
             return false;
         }
     }
@@ -144,7 +144,7 @@ public sealed interface KeyOperation {
         }
 
         @Override
-        public boolean isToldByEvents() {
+        public boolean isDerivableFromEvents() {
             return false;
         }
     }
@@ -167,7 +167,7 @@ public sealed interface KeyOperation {
         }
 
         @Override
-        public boolean isToldByEvents() {
+        public boolean isDerivableFromEvents() {
             return false;
         }
 

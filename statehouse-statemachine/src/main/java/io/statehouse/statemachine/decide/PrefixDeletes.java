@@ -58,8 +58,8 @@ final class PrefixDeletes {
         // No more is read than can be paid for; one more than there is room for passes the bound of the entry.
         int read = (int) Math.min(max, work.entryRoom() / perKey);
         KeyHeads.Found found = heads.keysOf(all.agent(), all.prefix(), read + 1);
-        work.spend((long) perKey * found.looks() + (long) WORK_BYTES_PER_EVENT * made.size());
-        atMost("prefixKeysMax", max, found.looks());
+        work.spend((long) perKey * found.probes() + (long) WORK_BYTES_PER_EVENT * made.size());
+        atMost("prefixKeysMax", max, found.probes());
         Set<Key> keys = new LinkedHashSet<>(found.keys());
         for (KeyEvent event : made) {
             Key key = event.key();

@@ -38,10 +38,10 @@ public record CommittedTransaction(
 
     /** Whether an owner has its id. What changed nothing was logged without an owner before there were any, and is everybody's. */
     public boolean isOwnedBy(String asking) {
-        boolean isLook = owner.startsWith(CommitTransaction.NO_NAMESPACE);
+        boolean isReadOnly = owner.startsWith(CommitTransaction.NO_NAMESPACE);
         return owner.equals(asking)
                 || owner.equals(CommitTransaction.NO_NAMESPACE)
-                || (isLook && asking.equals(CommitTransaction.LOOKING_ANYWHERE));
+                || (isReadOnly && asking.equals(CommitTransaction.LOOKING_ANYWHERE));
     }
 
     /** The namespace of the first event. */

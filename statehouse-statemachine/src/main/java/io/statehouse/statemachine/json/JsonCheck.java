@@ -103,7 +103,7 @@ public final class JsonCheck {
             skipSpace();
             value(depth);
             skipSpace();
-        } while (goesOn('}'));
+        } while (continues('}'));
     }
 
     private void array(int depth) throws JsonSyntaxException {
@@ -117,10 +117,10 @@ public final class JsonCheck {
             skipSpace();
             value(depth);
             skipSpace();
-        } while (goesOn(']'));
+        } while (continues(']'));
     }
 
-    private boolean goesOn(char end) throws JsonSyntaxException {
+    private boolean continues(char end) throws JsonSyntaxException {
         if (peek() == end) {
             next++;
             return false;

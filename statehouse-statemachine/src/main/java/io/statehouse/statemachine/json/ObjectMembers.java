@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only {@link #set} changes it. The object keeps this very map, so it must not be called once the object is made.
  */
 final class ObjectMembers extends AbstractMap<String, JsonNode> {
-    private static final int USUAL_MEMBERS = 4;
+    private static final int TYPICAL_MEMBERS = 4;
 
     /** With more members, names are found through a hash table. */
     private static final int SEARCHED_MAX = 8;
@@ -28,7 +28,7 @@ final class ObjectMembers extends AbstractMap<String, JsonNode> {
     private @Nullable Map<String, Integer> positions;
 
     ObjectMembers() {
-        slots = new Object[2 * USUAL_MEMBERS];
+        slots = new Object[2 * TYPICAL_MEMBERS];
     }
 
     ObjectMembers(Map<String, JsonNode> members) {
@@ -55,7 +55,7 @@ final class ObjectMembers extends AbstractMap<String, JsonNode> {
 
     private void add(String name, JsonNode value) {
         if (2 * size == slots.length) {
-            slots = Arrays.copyOf(slots, 2 * Math.max(USUAL_MEMBERS, 2 * size));
+            slots = Arrays.copyOf(slots, 2 * Math.max(TYPICAL_MEMBERS, 2 * size));
         }
         slots[2 * size] = name;
         slots[2 * size + 1] = value;

@@ -65,8 +65,8 @@ public final class Fingerprints {
         };
     }
 
-    private static Fingerprint of(ByteWriter asked) {
-        return Fingerprint.ofBytes(Arrays.copyOf(asked.toSha256(), BYTES));
+    private static Fingerprint of(ByteWriter requested) {
+        return Fingerprint.ofBytes(Arrays.copyOf(requested.toSha256(), BYTES));
     }
 
     private static ByteWriter add(ByteWriter out, SettingCommand setting) {

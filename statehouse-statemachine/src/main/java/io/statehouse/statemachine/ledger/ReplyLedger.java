@@ -64,15 +64,15 @@ public final class ReplyLedger {
     }
 
     /** The answer to a request whose id has a history; null when the id is new. For the executing thread. */
-    public @Nullable Reply answer(Command command, Fingerprint asked, Applied now, Rows rows) {
+    public @Nullable Reply answer(Command command, Fingerprint requested, Applied now, Rows rows) {
         boolean isNew = newIds.isNew(KeyCodec.ofTxn(command.txnId().common()));
         KeptReply kept = isNew ? null : findFirst(command, now.logWallMillis(), rows);
         if (kept == null) {
-            return answerForgotten(command, now, rows);
+            return replyToForgotten(command, now, rows);
         }
-        boolean isOther = !asked.equals(Fingerprint.NOTHING_ASKED)
+        boolean isOther = !requested.equals(Fingerprint.NOTHING_ASKED)
                 && !kept.fingerprint().equals(Fingerprint.NOTHING_ASKED)
-                && !asked.equals(kept.fingerprint());
+                && !requested.equals(kept.fingerprint());
         return isOther ? new Reply.IdReused() : repeated(kept.reply());
     }
 
@@ -80,12 +80,12 @@ public final class ReplyLedger {
         if (command instanceof CommitTransaction commit && commit.txnId().isCommon()) {
             // Its first try may have been sent while ids had owners.
             KeptReply kept = find(commit.txnId(), logWallMillis, rows);
-            return kept == null ? find(commit.txnId().ownedBy(commit.usualOwner()), logWallMillis, rows) : kept;
+            return kept == null ? find(commit.txnId().ownedBy(commit.defaultOwner()), logWallMillis, rows) : kept;
         }
         KeptReply kept = fate(command.txnId(), logWallMillis, rows);
         // What one namespace has aborted ends nothing in the others, so a caller that speaks for all can still abort it
         // there.
-        boolean isForSeveral = command.txnId().isCommon() || isForAllLooks(command.txnId());
+        boolean isForSeveral = command.txnId().isCommon() || isForAllReadOnly(command.txnId());
         boolean isAbortedInOne = command instanceof ResolveTransaction
                 && isForSeveral
                 && kept != null
@@ -106,9 +106,9 @@ public final class ReplyLedger {
         if (id.isCommon()) {
             return findOwned(KeyCodec.ofOwnedTxns(id), logWallMillis, rows);
         }
-        KeptReply look = findLook(id, logWallMillis, rows);
-        if (look != null) {
-            return look;
+        KeptReply readOnly = findReadOnly(id, logWallMillis, rows);
+        if (readOnly != null) {
+            return readOnly;
         }
         KeptReply common = find(id.common(), logWallMillis, rows);
         return common == null || isOfAnother(id.owner(), common.reply(), rows) ? null : common;
@@ -121,13 +121,13 @@ public final class ReplyLedger {
         return kept == null || isForgotten(kept, logWallMillis) ? null : kept;
     }
 
-    private static boolean isForAllLooks(TxnId id) {
+    private static boolean isForAllReadOnly(TxnId id) {
         return id.owner().equals(CommitTransaction.LOOKING_ANYWHERE);
     }
 
     /** Of transactions that change nothing: who reads all namespaces speaks for the owners of all of them. */
-    private @Nullable KeptReply findLook(TxnId id, long logWallMillis, Rows rows) {
-        if (isForAllLooks(id)) {
+    private @Nullable KeptReply findReadOnly(TxnId id, long logWallMillis, Rows rows) {
+        if (isForAllReadOnly(id)) {
             return findOwned(KeyCodec.ofTxn(id.ownedBy(CommitTransaction.NO_NAMESPACE)), logWallMillis, rows);
         }
         return id.owner().startsWith(CommitTransaction.NO_NAMESPACE)
@@ -245,7 +245,7 @@ public final class ReplyLedger {
      * An id without a reply is new when it was just made. Any other may be that of a repetition that comes late, also one that is not
      * old: the clock of its client may be ahead. Only the journal knows.
      */
-    private @Nullable Reply answerForgotten(Command command, Applied now, Rows rows) {
+    private @Nullable Reply replyToForgotten(Command command, Applied now, Rows rows) {
         long madeAt = TimedId.madeAtMillis(command.txnId());
         if (madeAt == TimedId.UNKNOWN) {
             return null;
@@ -260,10 +260,10 @@ public final class ReplyLedger {
         if (first == null) {
             return null;
         }
-        boolean isTold = command instanceof CommitTransaction commit
-                ? commit.isToldByEvents()
+        boolean isDerivable = command instanceof CommitTransaction commit
+                ? commit.isDerivableFromEvents()
                 : command.featureLevel() < FeatureLevel.PREFIX_DELETES;
-        return isTold ? first : new Reply.IdExpired(madeAt, oldestAccepted);
+        return isDerivable ? first : new Reply.IdExpired(madeAt, oldestAccepted);
     }
 
     private boolean isForgotten(KeptReply kept, long logWallMillis) {

@@ -210,7 +210,7 @@ public final class PartUploads {
                 }
             }
         }
-        letGo(over, unit);
+        release(over, unit);
     }
 
     /** Returns the transaction that the parts of a bulk commit hold; null when a part is missing. */
@@ -235,7 +235,7 @@ public final class PartUploads {
                 over.add(place);
             }
         });
-        letGo(over, unit);
+        release(over, unit);
     }
 
     /** Lets go of what has waited too long; also of what was sent while log time was far ahead, which was set back since. */
@@ -243,10 +243,10 @@ public final class PartUploads {
         List<Place> over = new ArrayList<>();
         byTime.headMap(logWallMillis, true).values().forEach(over::addAll);
         byTime.tailMap(logWallMillis + KEPT.toMillis(), false).values().forEach(over::addAll);
-        letGo(over, unit);
+        release(over, unit);
     }
 
-    private void letGo(List<Place> over, WriteUnit unit) {
+    private void release(List<Place> over, WriteUnit unit) {
         if (!over.isEmpty()) {
             over.forEach(this::forget);
             over.forEach(place -> unit.delete(Table.READERS, place.ofUpload()));

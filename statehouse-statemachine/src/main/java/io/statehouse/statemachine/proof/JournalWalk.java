@@ -72,7 +72,7 @@ final class JournalWalk {
                 }
                 byte[] row = cursor.value();
                 JournalRecord record = JournalRecord.read(row);
-                String wrong = prove(at, record);
+                String wrong = verify(at, record);
                 if (record == null || wrong != null) {
                     return new Mismatch(at, String.valueOf(wrong));
                 }
@@ -84,7 +84,7 @@ final class JournalWalk {
         }
     }
 
-    private @Nullable String prove(CommitTs at, @Nullable JournalRecord record) {
+    private @Nullable String verify(CommitTs at, @Nullable JournalRecord record) {
         if (record == null) {
             return "the row of the journal cannot be read";
         }

@@ -19,19 +19,19 @@ public final class Verification implements AutoCloseable {
     private final Snapshot rows;
     private final Applied target;
     private final JournalWalk walk;
-    private final PartProof parts;
-    private final KeyIndexProof keys;
+    private final PartVerifier parts;
+    private final KeyIndexVerifier keys;
     private VersionCount count;
     private boolean isBegun;
     private boolean isSearching;
-    private boolean areFilesProven;
+    private boolean areFilesVerified;
 
     private Verification(Snapshot rows, CommitTs before) {
         this.rows = rows;
         this.target = AppliedCodec.read(rows);
         this.walk = new JournalWalk(rows, target, before);
-        this.parts = new PartProof(rows);
-        this.keys = new KeyIndexProof(rows, target.commitTs());
+        this.parts = new PartVerifier(rows);
+        this.keys = new KeyIndexVerifier(rows, target.commitTs());
         this.count = new VersionCount(rows, false);
     }
 
@@ -56,7 +56,7 @@ public final class Verification implements AutoCloseable {
         }
         Mismatch fault = nextFault(rowsMax);
         byte[] digest = target.digest().toBytes();
-        Verdict verdict = areFilesProven ? new Verdict(null, "", walk.chain(), digest, walk.rewritten()) : null;
+        Verdict verdict = areFilesVerified ? new Verdict(null, "", walk.chain(), digest, walk.rewritten()) : null;
         if (fault != null) {
             verdict = new Verdict(fault.at(), fault.reason(), walk.chain(), digest, walk.rewritten());
         }
@@ -79,7 +79,7 @@ public final class Verification implements AutoCloseable {
             return keys.step(rowsMax);
         }
         if (count.isFinished()) {
-            areFilesProven = !rows.proveNextFile();
+            areFilesVerified = !rows.verifyNextFile();
             return null;
         }
         count.step(rowsMax);

@@ -186,10 +186,10 @@ public final class Quotas {
         for (KeyEvent event : events) {
             Agent agent = event.key().agent();
             Space space = Space.of(agent);
-            boolean counts = isBounded.computeIfAbsent(space, asked -> {
-                byte[] row = rows.get(Table.META, rowOf(asked.timeline, asked.namespace));
+            boolean counts = isBounded.computeIfAbsent(space, requested -> {
+                byte[] row = rows.get(Table.META, rowOf(requested.timeline, requested.namespace));
                 if (row != null) {
-                    changes.put(asked, new Change(QuotaCodec.decode(row)));
+                    changes.put(requested, new Change(QuotaCodec.decode(row)));
                 }
                 return row != null;
             });
@@ -287,8 +287,8 @@ public final class Quotas {
     /** Has all namespaces counted anew, when rows were taken away behind the count. */
     public static void forget(Rows rows, WriteUnit unit) {
         for (Row row : all(rows)) {
-            Usage anew = Usage.uncounted(QuotaCodec.decode(row.value()).quota());
-            unit.put(Table.META, row.key(), QuotaCodec.encode(anew));
+            Usage recounted = Usage.uncounted(QuotaCodec.decode(row.value()).quota());
+            unit.put(Table.META, row.key(), QuotaCodec.encode(recounted));
         }
     }
 

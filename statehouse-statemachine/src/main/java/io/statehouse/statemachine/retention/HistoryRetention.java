@@ -85,14 +85,14 @@ public final class HistoryRetention {
             Retained retained = RetentionCodec.decode(row.value());
             CommitTs pin =
                     featureLevel >= FeatureLevel.BOUNDED_STEPS ? null : LegacyRetentionStep.pinOf(rows, namespace);
-            boolean isLookDue = retained.policy().isCounting()
+            boolean isCheckDue = retained.policy().isCounting()
                     && retained.takes(
                             Pass.LOOK,
                             nextWallMillis(rows, namespace, retained.seen(), pin, logWallMillis),
                             logWallMillis);
             long nextCut = nextWallMillis(rows, namespace, retained.cut(), pin, logWallMillis);
             boolean isCutDue = nextCut != Long.MAX_VALUE && retained.takes(Pass.CUT, nextCut, logWallMillis);
-            if (isLookDue || isCutDue || RetentionStep.isReleaseDue(namespace, retained, rows)) {
+            if (isCheckDue || isCutDue || RetentionStep.isReleaseDue(namespace, retained, rows)) {
                 return true;
             }
         }

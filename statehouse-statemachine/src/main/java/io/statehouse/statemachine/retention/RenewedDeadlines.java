@@ -96,19 +96,19 @@ public final class RenewedDeadlines {
     private byte @Nullable [] walk(byte[] place) {
         byte[] last = place;
         try (Cursor cursor = rows.ascending(Table.DEADLINES, KeyRange.all().startingBehind(place))) {
-            for (int looked = 0; looked < ROWS_MAX && bytes < BYTES_MAX; looked++) {
+            for (int scanned = 0; scanned < ROWS_MAX && bytes < BYTES_MAX; scanned++) {
                 if (!cursor.advance()) {
                     return null;
                 }
                 last = cursor.key();
-                look(KeyCodec.keyOfDeadline(last), KeyCodec.number(last));
+                scan(KeyCodec.keyOfDeadline(last), KeyCodec.number(last));
             }
         }
         return last;
     }
 
     /** A key that was written again since has another deadline, or none. */
-    private void look(Key key, long expiresMillis) {
+    private void scan(Key key, long expiresMillis) {
         if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
             return;
         }

@@ -22,15 +22,15 @@ public interface KeyHeads extends KnownTimelines {
     /**
      * Keys that were found by how their names begin.
      *
-     * @param looks what that cost: one for each key, and a part of one for each name that was passed over
+     * @param probes what that cost: one for each key, and a part of one for each name that was passed over
      */
-    record Found(List<Key> keys, int looks) {}
+    record Found(List<Key> keys, int probes) {}
 
     /**
-     * Returns the agent's keys with a prefix in byte order, as far as {@code looksMax} reaches. Below feature level 10 that includes
+     * Returns the agent's keys with a prefix in byte order, as far as {@code probesMax} reaches. Below feature level 10 that includes
      * deleted keys.
      */
-    Found keysOf(Agent agent, String prefix, int looksMax);
+    Found keysOf(Agent agent, String prefix, int probesMax);
 
     /** What a commit made of the first of an agent's keys that it wrote. */
     record Change(Key key, long version, CommitTs commitTs) {}

@@ -105,7 +105,7 @@ final class RocksSettings implements AutoCloseable {
         tables.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options(false, BLOCK_BYTES)));
         for (Table table : Table.values()) {
             ColumnFamilyOptions options = options(
-                            isAskedForSingleRows(table), table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
+                            hasPointLookups(table), table == Table.VERSIONS ? VERSIONS_BLOCK_BYTES : BLOCK_BYTES)
                     .setCompactionStyle(isUniversal(table) ? CompactionStyle.UNIVERSAL : CompactionStyle.LEVEL);
             if (table == Table.JOURNAL) {
                 options.setMaxCompactionBytes(JOURNAL_STEP_BYTES);
@@ -144,7 +144,7 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /** Where single rows are asked for, a filter saves the walk through the files and levels that do not have them. */
-    private static boolean isAskedForSingleRows(Table table) {
+    private static boolean hasPointLookups(Table table) {
         return switch (table) {
             case VERSIONS, HEADS, AGENTS, NAMESPACES, LEDGER, RETENTION, TOKENS -> true;
             case JOURNAL, AGENT_EVENTS, NAMESPACE_EVENTS, TRANSACTIONS, READERS, KEYS, REFUSALS, DEADLINES, META ->
@@ -204,14 +204,14 @@ final class RocksSettings implements AutoCloseable {
 
         @Override
         public void onBackgroundError(BackgroundErrorReason reason, Status status) {
-            heard(reason + " " + status.getCodeString());
+            recordFailure(reason + " " + status.getCodeString());
         }
 
         @Override
         public void onTableFileCreated(TableFileCreationInfo file) {
             Status status = file.getStatus();
             if (isFailure(status)) {
-                heard(file.getReason() + " of a file " + status.getCodeString());
+                recordFailure(file.getReason() + " of a file " + status.getCodeString());
             }
             onFileCreated.run();
         }
@@ -224,7 +224,7 @@ final class RocksSettings implements AutoCloseable {
             };
         }
 
-        private void heard(String what) {
+        private void recordFailure(String what) {
             StoreFailedException failure = new StoreFailedException(
                     "the database failed in the background: " + what + "; this replica must stop");
             if (first == null) {

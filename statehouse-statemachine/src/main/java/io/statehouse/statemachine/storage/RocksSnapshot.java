@@ -53,7 +53,7 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
     }
 
     @Override
-    public boolean proveNextFile() {
+    public boolean verifyNextFile() {
         requireOpen();
         if (unprovenFiles == null) {
             unprovenFiles = new ArrayDeque<>(liveFiles());
@@ -62,12 +62,12 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
         if (file == null) {
             return false;
         }
-        prove(file);
+        verify(file);
         return true;
     }
 
     /** Not by the database's own check of all files: a thread that closes it would wait for as long as that takes. */
-    private void prove(String file) {
+    private void verify(String file) {
         try {
             RocksStore.verifyFile(Path.of(file));
         } catch (StoreFailedException e) {

@@ -13,7 +13,7 @@ public interface Snapshot extends Rows, AutoCloseable {
      * @return false when all of them have been read
      * @throws io.statehouse.statemachine.StoreFailedException when a checksum does not hold
      */
-    boolean proveNextFile();
+    boolean verifyNextFile();
 
     @Override
     void close();

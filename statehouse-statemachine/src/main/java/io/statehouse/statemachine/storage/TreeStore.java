@@ -82,7 +82,7 @@ public final class TreeStore implements Store, Snapshot {
 
     /** Memory has no files. */
     @Override
-    public boolean proveNextFile() {
+    public boolean verifyNextFile() {
         return false;
     }
 

@@ -102,14 +102,14 @@ public final class TimelineChanges {
 
     private @Nullable Outcome refusalOf(CreateTimeline create, CommitTs at, CommitTs last) {
         String namespace = create.namespace();
-        TimelineId asked = create.from().parent();
-        if (!Timelines.isThere(unit, asked, namespace)) {
-            return Outcome.invalid("timeline", "there is no timeline " + asked.id());
+        TimelineId requested = create.from().parent();
+        if (!Timelines.isThere(unit, requested, namespace)) {
+            return Outcome.invalid("timeline", "there is no timeline " + requested.id());
         }
         if (at.isAfter(last)) {
             return Outcome.invalid("commit_ts", "commit " + at + " has not happened; the last one is " + last);
         }
-        CommitTs oldest = Floors.oldest(unit, asked, namespace);
+        CommitTs oldest = Floors.oldest(unit, requested, namespace);
         if (oldest.isAfter(at)) {
             return Outcome.invalid("commit_ts", "the past of the namespace is kept since commit " + oldest);
         }
@@ -119,9 +119,9 @@ public final class TimelineChanges {
     }
 
     /** What was written before a timeline was made is its parent's, so one that begins there is a child of that. */
-    private Lineage.Span origin(TimelineId asked, CommitTs at) {
-        Lineage.Span origin = new Lineage.Span(asked, at);
-        LivingTimeline there = Timelines.find(unit, asked);
+    private Lineage.Span origin(TimelineId requested, CommitTs at) {
+        Lineage.Span origin = new Lineage.Span(requested, at);
+        LivingTimeline there = Timelines.find(unit, requested);
         while (there != null && there.created().commitTs().isAfter(origin.upTo())) {
             origin = there.parent().asOf(at);
             there = Timelines.find(unit, origin.timeline());
@@ -150,8 +150,8 @@ public final class TimelineChanges {
 
     /** Inherited from the timeline that the caller named, also where that is younger than the moment and thus no ancestor. */
     private boolean isWithoutEffects(CreateTimeline create) {
-        LivingTimeline asked = Timelines.find(unit, create.from().parent());
-        return create.isWithoutEffects() || (asked != null && asked.isWithoutEffects());
+        LivingTimeline requested = Timelines.find(unit, create.from().parent());
+        return create.isWithoutEffects() || (requested != null && requested.isWithoutEffects());
     }
 
     private static TimelineCodec.Count count(Rows rows) {

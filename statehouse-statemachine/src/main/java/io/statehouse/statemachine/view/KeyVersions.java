@@ -100,8 +100,8 @@ public final class KeyVersions implements AutoCloseable {
     /** The newest version of a key that is not above a version; null when there is none. */
     @Nullable
     Row newestUpToVersion(byte[] key, long version) {
-        boolean stands = newestUpTo(key, at);
-        return stands && standingVersion() > version ? ofVersion(key, version) : stands ? row() : null;
+        boolean isCurrent = newestUpTo(key, at);
+        return isCurrent && standingVersion() > version ? ofVersion(key, version) : isCurrent ? row() : null;
     }
 
     /** The version before the one it stands on; null when there is none. */

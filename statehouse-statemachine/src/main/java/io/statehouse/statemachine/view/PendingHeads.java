@@ -106,7 +106,7 @@ public final class PendingHeads implements KeyHeads {
      * have to be looked for in each generation.
      */
     @Override
-    public Found keysOf(Agent agent, String prefix, int looksMax) {
+    public Found keysOf(Agent agent, String prefix, int probesMax) {
         byte[] parent = KeyCodec.ofAgent(agent);
         KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(parent, prefix));
         List<Key> keys = new ArrayList<>();
@@ -115,7 +115,7 @@ public final class PendingHeads implements KeyHeads {
         try (Cursor cursor = isIndexed
                 ? IndexedNames.pending(rows, agent, lineage(agent), range)
                 : LineNames.ascending(rows, Table.KEYS, range, lineage(agent))) {
-            while (keys.size() + passed / Limits.TIMELINE_DEPTH_MAX < looksMax && cursor.advance()) {
+            while (keys.size() + passed / Limits.TIMELINE_DEPTH_MAX < probesMax && cursor.advance()) {
                 Key key = agent.key(KeyCodec.lastText(cursor.key(), parent.length));
                 if (KeyCodec.number(cursor.value()) == LineNames.NEVER
                         || (isIndexed && !headOf(key).hasValue())) {

@@ -106,7 +106,7 @@ final class NaiveReplies {
             return null;
         }
         boolean isTold = command instanceof CommitTransaction commit
-                ? commit.isToldByEvents()
+                ? commit.isDerivableFromEvents()
                 : command.featureLevel() < FeatureLevel.PREFIX_DELETES;
         if (!isTold) {
             return new Reply.IdExpired(madeAt, oldestMillis());

@@ -229,7 +229,7 @@ class OwnedIdsTest {
     }
 
     private static CommitTransaction owned(CommitTransaction transaction) {
-        return transaction.under(transaction.txnId().ownedBy(transaction.usualOwner()));
+        return transaction.under(transaction.txnId().ownedBy(transaction.defaultOwner()));
     }
 
     private static CommitTransaction reading(String id, String namespace, long version) {

@@ -174,7 +174,7 @@ class RocksStoreTest {
                         store.flush();
                         flipABitInEveryTableFile();
                         try (Snapshot rows = store.snapshot()) {
-                            rows.proveNextFile();
+                            rows.verifyNextFile();
                         }
                         throw new AssertionError("the damaged file was passed over");
                     }
@@ -189,11 +189,11 @@ class RocksStoreTest {
             write(store, 1);
             store.flush();
             try (Snapshot rows = store.snapshot()) {
-                assertThat(rows.proveNextFile()).isTrue();
+                assertThat(rows.verifyNextFile()).isTrue();
                 mergeAll(store);
 
                 int files = 1;
-                while (rows.proveNextFile()) {
+                while (rows.verifyNextFile()) {
                     files++;
                 }
                 assertThat(files).isEqualTo(Table.values().length);

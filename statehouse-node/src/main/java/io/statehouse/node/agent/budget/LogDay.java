@@ -73,11 +73,11 @@ record LogDay(String name, List<CommitCondition> conditions) {
             return;
         }
         try {
-            var asked = call.withNewId()
+            var requested = call.withNewId()
                     .commitBlind(
                             List.of(new KeyOperation.Delete(key(call))),
                             List.of(new CommitCondition.VersionEquals(key(call), version)));
-            String day = of(asked.wallMillis());
+            String day = of(requested.wallMillis());
             var unused = call.withNewId()
                     .commitBlind(
                             List.of(new KeyOperation.Put(
@@ -86,7 +86,7 @@ record LogDay(String name, List<CommitCondition> conditions) {
                                     new Lifetime.Until(
                                             start(day) + Duration.ofDays(1).toMillis()))),
                             List.of(new CommitCondition.VersionEquals(
-                                    key(call), asked.versions().get(0))));
+                                    key(call), requested.versions().get(0))));
         } catch (ServiceException e) {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;

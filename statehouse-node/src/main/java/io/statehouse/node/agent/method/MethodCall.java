@@ -51,16 +51,16 @@ public final class MethodCall {
     private static final long VARIANT_MASK = 0xC000_0000_0000_0000L;
 
     private final Decisions decisions;
-    private final Decisions.Asked asked;
+    private final Decisions.Asked request;
     private final Clock clock;
     private final Supplier<TxnId> newIds;
 
     /** The bytes of documents that the current read has loaded. */
     private long readBytes;
 
-    public MethodCall(Decisions decisions, Decisions.Asked asked, Clock clock, Supplier<TxnId> newIds) {
+    public MethodCall(Decisions decisions, Decisions.Asked request, Clock clock, Supplier<TxnId> newIds) {
         this.decisions = decisions;
-        this.asked = asked;
+        this.request = request;
         this.clock = clock;
         this.newIds = newIds;
     }
@@ -70,24 +70,24 @@ public final class MethodCall {
     }
 
     public Agent agent(String agentId) {
-        return SharedAgents.agent(asked.timeline(), asked.namespace(), agentId);
+        return SharedAgents.agent(request.timeline(), request.namespace(), agentId);
     }
 
     public CallContext caller() {
-        return asked.caller();
+        return request.caller();
     }
 
     public String namespace() {
-        return asked.namespace();
+        return request.namespace();
     }
 
     public TimelineId timeline() {
-        return asked.timeline();
+        return request.timeline();
     }
 
     /** Looks up the call's timeline, which must not be main. The future fails if it does not exist. */
     public CompletableFuture<LivingTimeline> timelineFound() {
-        return decisions.timeline(asked.caller(), asked.namespace(), asked.timeline());
+        return decisions.timeline(request.caller(), request.namespace(), request.timeline());
     }
 
     /** Returns whether the call's timeline allows side effects. Blocks. */
@@ -101,12 +101,13 @@ public final class MethodCall {
 
     /** Returns the name of the caller's token, or an empty string if the node requires none. */
     public String callerName() {
-        return asked.caller().authority().name();
+        return request.caller().authority().name();
     }
 
     /** Returns a UUID that is derived from the transaction id, so that a retry gets the same one. */
     public String newId() {
-        byte[] hash = Sha256.of((asked.namespace() + "\n" + asked.txnId().value()).getBytes(StandardCharsets.UTF_8));
+        byte[] hash =
+                Sha256.of((request.namespace() + "\n" + request.txnId().value()).getBytes(StandardCharsets.UTF_8));
         ByteBuffer bytes = ByteBuffer.wrap(hash);
         long high = (bytes.getLong() & ~VERSION_MASK) | VERSION_BITS;
         long low = (bytes.getLong() & ~VARIANT_MASK) | VARIANT_BITS;
@@ -124,12 +125,12 @@ public final class MethodCall {
     }
 
     public <T> T look(ReadPoint point, Function<StateView, T> question) {
-        return decisions.read(asked, point, looking(question));
+        return decisions.read(request, point, reader(question));
     }
 
     /** Starts a read without blocking. */
     public <T> CompletableFuture<T> begin(ReadPoint point, Function<StateView, T> question) {
-        return decisions.begin(asked, point, looking(question));
+        return decisions.begin(request, point, reader(question));
     }
 
     /** Returns the feature level that the cluster uses. */
@@ -141,7 +142,7 @@ public final class MethodCall {
         return clock.millis();
     }
 
-    private <T> Function<StateView, T> looking(Function<StateView, T> question) {
+    private <T> Function<StateView, T> reader(Function<StateView, T> question) {
         return view -> {
             readBytes = 0;
             return question.apply(view);
@@ -152,7 +153,7 @@ public final class MethodCall {
     public JsonNode commitDoc(Function<StateView, Decisions.Step<JsonNode>> decide) {
         return commit(
                 view -> switch (decide.apply(view)) {
-                    case Decisions.Step.Answered<JsonNode> answered -> answered;
+                    case Decisions.Step.Answered<JsonNode> completed -> completed;
                     case Decisions.Step.Proposed<JsonNode> proposed ->
                         propose(proposed.operations(), withNew(proposed));
                 },
@@ -175,21 +176,21 @@ public final class MethodCall {
         return commit(decide, done -> None.NULL);
     }
 
-    public <T> T commit(Function<StateView, Decisions.Step<T>> decide, Function<Decisions.Done, T> answer) {
-        return commit(decide, answer, (done, present) -> answer.apply(done));
+    public <T> T commit(Function<StateView, Decisions.Step<T>> decide, Function<Decisions.Done, T> result) {
+        return commit(decide, result, (done, present) -> result.apply(done));
     }
 
     /**
      * Reads, decides and commits, starting over after a conflict.
      *
-     * @param answer builds the result from the commit
+     * @param result builds the result from the commit
      * @param repeated builds the result for a retry, from the original commit and the current state
      */
     public <T> T commit(
             Function<StateView, Decisions.Step<T>> decide,
-            Function<Decisions.Done, T> answer,
+            Function<Decisions.Done, T> result,
             BiFunction<Decisions.Done, StateView, T> repeated) {
-        return decisions.commit(asked, new Decisions.Decision<>(looking(decide), answer, repeated));
+        return decisions.commit(request, new Decisions.Decision<>(reader(decide), result, repeated));
     }
 
     /** Commits without reading first. A retry must have the same operations and conditions. */
@@ -200,13 +201,13 @@ public final class MethodCall {
     /** Like {@link #commitBlind}, without blocking. */
     public CompletableFuture<Decisions.Done> beginBlind(
             List<KeyOperation> operations, List<CommitCondition> conditions) {
-        return decisions.beginBlind(asked, operations, conditions);
+        return decisions.beginBlind(request, operations, conditions);
     }
 
     /** Reads an agent, unless it is unchanged since the given commit. With {@code since} null, always reads. */
-    public <T> CompletableFuture<Decisions.News<T>> lookUnlessUnchanged(
+    public <T> CompletableFuture<Decisions.News<T>> readUnlessUnchanged(
             Agent agent, @Nullable Long since, Function<StateView, T> question) {
-        return decisions.news(asked, agent, since == null ? null : new CommitTs(since), looking(question));
+        return decisions.news(request, agent, since == null ? null : new CommitTs(since), reader(question));
     }
 
     /** Returns the first bytes of a value, even of one that is stored in parts. */
@@ -215,12 +216,12 @@ public final class MethodCall {
     }
 
     public <T> T await(CompletableFuture<T> begun, boolean isWrite) {
-        return Decisions.await(asked.caller(), begun, isWrite);
+        return Decisions.await(request.caller(), begun, isWrite);
     }
 
     /** Returns this call under an id for a separate commit, which a retry finds instead of repeating it. */
     public MethodCall step(String name) {
-        return under(new TxnId(asked.txnId().value() + "/" + name));
+        return under(new TxnId(request.txnId().value() + "/" + name));
     }
 
     /** Returns this call under a random id, for a separate commit that a retry makes again. */
@@ -230,27 +231,27 @@ public final class MethodCall {
 
     /** Returns this call for writing to an agent that the caller names, which must not reach the reserved agents. */
     public MethodCall asClient() {
-        return new MethodCall(decisions, asked.asClient(), clock, newIds);
+        return new MethodCall(decisions, request.asClient(), clock, newIds);
     }
 
     /** Returns this call with commits that are labeled with a session. */
     public MethodCall inSession(String sessionId) {
-        return new MethodCall(decisions, asked.inSession(sessionId), clock, newIds);
+        return new MethodCall(decisions, request.inSession(sessionId), clock, newIds);
     }
 
     private MethodCall under(TxnId id) {
-        return new MethodCall(decisions, asked.under(id), clock, newIds);
+        return new MethodCall(decisions, request.under(id), clock, newIds);
     }
 
     /** Returns the end of a wait as a {@link System#nanoTime}, shortened so that the response precedes the caller's deadline. */
     public long endOfWait(long waitMillis) {
-        long left = asked.caller().timeLeft().toNanos();
+        long left = request.caller().timeLeft().toNanos();
         return System.nanoTime() + Math.min(Duration.ofMillis(waitMillis).toNanos(), left - left / WAIT_MARGIN);
     }
 
     /** Waits until a key has no value, up to the given time. It may return early, so the caller must read again. */
     public void awaitRemoval(Key key, long endNanos) {
-        decisions.awaitRemoval(asked, key, Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
+        decisions.awaitRemoval(request, key, Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
     }
 
     /** Returns the document that the first operation of a commit put. */
@@ -262,8 +263,8 @@ public final class MethodCall {
         return new Decisions.Step.Proposed<>(operations, conditions);
     }
 
-    public static <T> Decisions.Step<T> answer(T answer) {
-        return new Decisions.Step.Answered<>(answer);
+    public static <T> Decisions.Step<T> answer(T result) {
+        return new Decisions.Step.Answered<>(result);
     }
 
     /** Returns a key's document, or null. It counts toward the limit on bytes read. */

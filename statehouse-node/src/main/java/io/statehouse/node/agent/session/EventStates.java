@@ -40,7 +40,7 @@ public final class EventStates {
         EventKeys keys = EventKeys.of(call, id);
         var key = StateCache.Key.ofUsual(keys.agent());
         FoldedState before = cache.find(key);
-        return call.lookUnlessUnchanged(
+        return call.readUnlessUnchanged(
                         keys.agent(),
                         before == null ? null : before.sequence(),
                         view -> JsonWriter.write(ContractCodec.encode(state(view, keys, id))))

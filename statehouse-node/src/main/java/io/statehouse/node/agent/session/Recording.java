@@ -116,18 +116,18 @@ public final class Recording {
 
     /** Like {@link MethodCall#commit}. {@code decide} must use {@link #propose} for the method's own change. */
     public <T> T commit(
-            Function<StateView, Decisions.Step<T>> decide, BiFunction<Decisions.Done, @Nullable Recorded, T> answer) {
-        return commit(decide, answer, (done, present) -> answer.apply(done, resultOfRetry(done, present)));
+            Function<StateView, Decisions.Step<T>> decide, BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf) {
+        return commit(decide, resultOf, (done, present) -> resultOf.apply(done, resultOfRetry(done, present)));
     }
 
     /** Like {@link #commit(Function, BiFunction)}, with a separate response to a retry of a committed call. */
     public <T> T commit(
             Function<StateView, Decisions.Step<T>> decide,
-            BiFunction<Decisions.Done, @Nullable Recorded, T> answer,
+            BiFunction<Decisions.Done, @Nullable Recorded, T> resultOf,
             BiFunction<Decisions.Done, StateView, T> retried) {
         T result = call.commit(
                 decide,
-                done -> answer.apply(done, batch == null ? null : recorded(proposed, done.versions(), lengthBefore)),
+                done -> resultOf.apply(done, batch == null ? null : recorded(proposed, done.versions(), lengthBefore)),
                 retried);
         if (batch != null && batch.request.create() != null && lengthBefore == 0) {
             SessionIndexer.catchUp(call);

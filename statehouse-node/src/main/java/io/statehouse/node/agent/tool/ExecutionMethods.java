@@ -87,14 +87,14 @@ public final class ExecutionMethods {
     /** The key of an execution that was asked for without one. */
     private static String keyOf(Wanted wanted, DocumentBuilder goal) {
         String day = goal.text("created_at").substring(0, DATE_CHARS).replace("-", "");
-        JsonNode asked = DocumentBuilder.list(List.of(
+        JsonNode requested = DocumentBuilder.list(List.of(
                 DocumentBuilder.string(wanted.userId()),
                 DocumentBuilder.string(wanted.sessionId()),
                 DocumentBuilder.string(wanted.goalId()),
                 DocumentBuilder.string(wanted.toolName()),
                 IdempotencyKey.canonical("tool_input", wanted.toolInput())));
         return "auto:" + wanted.toolName() + ":" + day + ":"
-                + IdempotencyKey.hash(JsonWriter.text(asked)).substring(0, IdempotencyKey.HASH_DIGITS);
+                + IdempotencyKey.hash(JsonWriter.text(requested)).substring(0, IdempotencyKey.HASH_DIGITS);
     }
 
     /** Returns the goal, which must be the session's and the user's. */

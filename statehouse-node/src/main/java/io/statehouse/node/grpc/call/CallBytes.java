@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.Shares;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -20,14 +20,14 @@ public final class CallBytes extends ServerStreamTracer {
 
     private static final Context.Key<CallBytes> KEY = Context.key("statehouse-call-bytes");
 
-    private final NodeShares shares;
+    private final NodeLimiters shares;
 
     // Guarded by this, as all below.
     private @Nullable String account;
     private Shares requests;
     private Consumer<ServiceException> refusing = refusal -> {};
     /** Requests are not worked on any more. */
-    private boolean isAnswered;
+    private boolean hasResponded;
 
     /** The caller has all, or has gone. */
     private boolean isOver;
@@ -46,19 +46,19 @@ public final class CallBytes extends ServerStreamTracer {
     private final ArrayDeque<Long> complete = new ArrayDeque<>(1);
 
     private long requestsCharged;
-    private long answersCharged;
+    private long responsesCharged;
 
     /** Bytes of answers that a stream has ready, and what of them is charged. */
     private long waiting;
 
     private long waitingCharged;
 
-    private CallBytes(NodeShares shares) {
+    private CallBytes(NodeLimiters shares) {
         this.shares = shares;
         this.requests = shares.requestBytes();
     }
 
-    public static ServerStreamTracer.Factory factory(NodeShares shares) {
+    public static ServerStreamTracer.Factory factory(NodeLimiters shares) {
         return new ServerStreamTracer.Factory() {
             @Override
             public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -98,7 +98,7 @@ public final class CallBytes extends ServerStreamTracer {
     }
 
     private void chargeComing() {
-        if (coming <= SMALL || account == null || isAnswered) {
+        if (coming <= SMALL || account == null || hasResponded) {
             return;
         }
         long more = coming - comingCharged;
@@ -137,12 +137,12 @@ public final class CallBytes extends ServerStreamTracer {
     }
 
     /** The call is answered: nothing is kept of its requests. */
-    synchronized void answered() {
+    synchronized void onResponse() {
         release(requests, requestsCharged);
         requestsCharged = 0;
         complete.clear();
         comingCharged = 0;
-        isAnswered = true;
+        hasResponded = true;
     }
 
     /**
@@ -150,22 +150,22 @@ public final class CallBytes extends ServerStreamTracer {
      *
      * @throws ServiceException when the caller has too many that it does not take, and this one may be refused
      */
-    synchronized void answering(long bytes, boolean mayRefuse) {
+    synchronized void onResponding(long bytes, boolean mayRefuse) {
         if (bytes <= SMALL || account == null || isOver) {
             return;
         }
         if (mayRefuse) {
-            shares.answerBytes().take(account, bytes);
+            shares.responseBytes().take(account, bytes);
         } else {
-            shares.answerBytes().add(account, bytes);
+            shares.responseBytes().add(account, bytes);
         }
-        answersCharged += bytes;
+        responsesCharged += bytes;
     }
 
     /** The caller has taken all answers so far. */
     synchronized void taken() {
-        release(shares.answerBytes(), answersCharged);
-        answersCharged = 0;
+        release(shares.responseBytes(), responsesCharged);
+        responsesCharged = 0;
     }
 
     /** A stream has more answers ready that are not sent yet, or, with a negative number, fewer. */
@@ -176,9 +176,9 @@ public final class CallBytes extends ServerStreamTracer {
         waiting += change;
         long charged = waiting <= SMALL ? 0 : waiting;
         if (charged > waitingCharged) {
-            shares.answerBytes().add(account, charged - waitingCharged);
+            shares.responseBytes().add(account, charged - waitingCharged);
         } else {
-            release(shares.answerBytes(), waitingCharged - charged);
+            release(shares.responseBytes(), waitingCharged - charged);
         }
         waitingCharged = charged;
     }
@@ -186,13 +186,13 @@ public final class CallBytes extends ServerStreamTracer {
     /** Refuses a caller who does not take its answers. */
     public synchronized void requireRoom() {
         if (account != null) {
-            shares.answerBytes().requireRoom(account);
+            shares.responseBytes().requireRoom(account);
         }
     }
 
     @Override
     public synchronized void streamClosed(Status status) {
-        answered();
+        onResponse();
         taken();
         waiting(-waiting);
         isOver = true;

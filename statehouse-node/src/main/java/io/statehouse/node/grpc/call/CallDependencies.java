@@ -3,7 +3,7 @@ package io.statehouse.node.grpc.call;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.limit.CallThreads;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.raft.ReplicatedLog;
@@ -19,7 +19,7 @@ public record CallDependencies(
         LimitGuard guard,
         NodeMetrics metrics,
         AccessPolicy policy,
-        NodeShares shares,
+        NodeLimiters shares,
         Tracing tracing,
         CallThreads threads,
         CallThreads feeds) {}

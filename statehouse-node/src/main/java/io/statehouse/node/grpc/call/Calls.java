@@ -22,7 +22,7 @@ import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.CallThreads;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.Shares;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ProtoAccessRules;
@@ -91,21 +91,21 @@ public final class Calls implements ServerInterceptor {
     private final NodeLimits limits;
     private final NodeMetrics metrics;
     private final AccessPolicy policy;
-    private final CallTurns turns;
+    private final CallExecutors turns;
     private final Tracing tracing;
-    private final NodeShares shares;
+    private final NodeLimiters shares;
     private final PendingRequests awaited;
     private final CallThreads feeds;
 
     /** Calls under way that end with one answer. */
-    private final AtomicInteger unaryUnderWay = new AtomicInteger();
+    private final AtomicInteger unaryInFlight = new AtomicInteger();
 
     public Calls(NodeLimits limits, CallDependencies dependencies) {
         this.log = dependencies.log();
         this.limits = limits;
         this.policy = dependencies.policy();
         this.metrics = dependencies.metrics();
-        this.turns = new CallTurns(policy, dependencies.threads());
+        this.turns = new CallExecutors(policy, dependencies.threads());
         this.tracing = dependencies.tracing();
         this.shares = dependencies.shares();
         this.feeds = dependencies.feeds();
@@ -170,11 +170,11 @@ public final class Calls implements ServerInterceptor {
         if (isStream) {
             metrics.streams(rpc, 1);
         } else {
-            unaryUnderWay.incrementAndGet();
+            unaryInFlight.incrementAndGet();
         }
         return new ServedCall.Count() {
             @Override
-            public void answered() {
+            public void onResponse() {
                 if (isStream) {
                     metrics.streamed(rpc);
                 }
@@ -185,7 +185,7 @@ public final class Calls implements ServerInterceptor {
                 if (isStream) {
                     metrics.streams(rpc, -1);
                 } else {
-                    unaryUnderWay.decrementAndGet();
+                    unaryInFlight.decrementAndGet();
                 }
                 span.end(code.name());
                 metrics.rpcEnded(rpc, code.name(), Duration.ofNanos(System.nanoTime() - arrivedNanos));
@@ -197,7 +197,7 @@ public final class Calls implements ServerInterceptor {
         MethodDescriptor<?, ?> method = call.getMethodDescriptor();
         ProtoAccessRules.Rule rule = ProtoAccessRules.of(method.getFullMethodName());
         Role role = rule.role();
-        Shares places = CallTurns.isAdmin(method)
+        Shares places = CallExecutors.isAdmin(method)
                 ? shares.adminCalls()
                 : method.getType() == MethodType.SERVER_STREAMING ? shares.feeds() : shares.calls();
         boolean changesNothing = rule.isRead() && (role == null || role == Role.READER);
@@ -220,7 +220,7 @@ public final class Calls implements ServerInterceptor {
     }
 
     /** Whose turn it is when a call is worked on. */
-    public CallTurns turns() {
+    public CallExecutors turns() {
         return turns;
     }
 
@@ -246,9 +246,9 @@ public final class Calls implements ServerInterceptor {
 
             @Override
             public CallContext.Listening then(Runnable action) {
-                Context.CancellationListener heard = ended -> action.run();
-                call.addListener(heard, Runnable::run);
-                return () -> call.removeListener(heard);
+                Context.CancellationListener onCancelled = ended -> action.run();
+                call.addListener(onCancelled, Runnable::run);
+                return () -> call.removeListener(onCancelled);
             }
         };
     }
@@ -277,12 +277,12 @@ public final class Calls implements ServerInterceptor {
         }
     }
 
-    public <R extends MessageLite> void answer(StreamObserver<R> observer, Supplier<CompletableFuture<R>> work) {
-        answer(observer, work, response -> response);
+    public <R extends MessageLite> void respond(StreamObserver<R> observer, Supplier<CompletableFuture<R>> work) {
+        respond(observer, work, response -> response);
     }
 
     /** The same, for what becomes a message only where it is sent. */
-    public <T, R extends MessageLite> void answer(
+    public <T, R extends MessageLite> void respond(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> work, Function<T, R> form) {
         // Without a handler an answer to a caller who has gone would be thrown back at us.
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
@@ -297,9 +297,9 @@ public final class Calls implements ServerInterceptor {
         Executor threads = caller().threads();
         // A future that waits is completed by a thread that belongs to the log.
         var unused = future.isDone()
-                ? future.whenComplete((answer, failure) -> finish(observer, form, answer, failure))
-                : future.whenComplete((answer, failure) ->
-                        sender(threads).execute(context.wrap(() -> finish(observer, form, answer, failure))));
+                ? future.whenComplete((result, failure) -> finish(observer, form, result, failure))
+                : future.whenComplete((result, failure) ->
+                        sender(threads).execute(context.wrap(() -> finish(observer, form, result, failure))));
     }
 
     /**
@@ -307,21 +307,21 @@ public final class Calls implements ServerInterceptor {
      * connection. Where there are many, that thread has the others' to bring.
      */
     private Executor sender(Executor threads) {
-        return unaryUnderWay.get() <= FEW ? Runnable::run : threads;
+        return unaryInFlight.get() <= FEW ? Runnable::run : threads;
     }
 
-    public <R extends MessageLite> void answerNow(StreamObserver<R> observer, Supplier<R> work) {
-        answer(observer, () -> CompletableFuture.completedFuture(work.get()));
+    public <R extends MessageLite> void respondNow(StreamObserver<R> observer, Supplier<R> work) {
+        respond(observer, () -> CompletableFuture.completedFuture(work.get()));
     }
 
     private <T, R extends MessageLite> void finish(
-            StreamObserver<R> observer, Function<T, R> form, @Nullable T answer, @Nullable Throwable failure) {
+            StreamObserver<R> observer, Function<T, R> form, @Nullable T result, @Nullable Throwable failure) {
         if (failure != null) {
             observer.onError(StatusMapper.toStatus(failure));
             return;
         }
         try {
-            R response = form.apply(Objects.requireNonNull(answer, "no response"));
+            R response = form.apply(Objects.requireNonNull(result, "no response"));
             int bytes = response.getSerializedSize();
             if (bytes > limits.responseBytesMax() && !isOneValue(response)) {
                 throw Refusals.limitExceeded("responseBytesMax", limits.responseBytesMax(), bytes);

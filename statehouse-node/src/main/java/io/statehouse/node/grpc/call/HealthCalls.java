@@ -7,11 +7,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.statehouse.node.caller.Trace;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.limit.Shares;
 
 /** Bounds the calls of grpc.health.v1, which are asked for no token: a host is charged for them. */
-public record HealthCalls(NodeShares shares, PendingRequests awaited) implements ServerInterceptor {
+public record HealthCalls(NodeLimiters shares, PendingRequests awaited) implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -63,7 +63,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Counts what becomes of a call. */
     interface Count {
         /** An answer is sent. */
-        default void answered() {}
+        default void onResponse() {}
 
         /** The call has ended; heard once. */
         default void ended(Status.Code code, long arrivedNanos) {}
@@ -74,13 +74,13 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
      *
      * @param account of the caller
      * @param places where the call takes one
-     * @param mayRefuseAnswers whether nothing is lost when an answer is refused
+     * @param mayRefuseResponses whether nothing is lost when an answer is refused
      * @param awaited where the call waits for its request; null = the request comes with it
      */
     record Charge(
             String account,
             Shares places,
-            boolean mayRefuseAnswers,
+            boolean mayRefuseResponses,
             @Nullable PendingRequests awaited) {}
 
     /** @param trace what the call is called in the logs; told to a caller whose call failed, but for {@link Trace#NONE} */
@@ -183,14 +183,14 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (isClosed.get()) {
             return;
         }
-        if (bytes != null && message instanceof MessageLite answer) {
+        if (bytes != null && message instanceof MessageLite response) {
             if (type != MethodType.UNARY && isReady()) {
                 bytes.taken();
             }
             Charge to = charge;
-            bytes.answering(answer.getSerializedSize(), to != null && to.mayRefuseAnswers());
+            bytes.onResponding(response.getSerializedSize(), to != null && to.mayRefuseResponses());
         }
-        count.answered();
+        count.onResponse();
         synchronized (sending) {
             if (!isClosed.get()) {
                 super.sendMessage(message);
@@ -241,7 +241,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             to.places().release(to.account(), 1);
         }
         if (bytes != null) {
-            bytes.answered();
+            bytes.onResponse();
         }
         count.ended(code, arrivedNanos);
     }

@@ -62,10 +62,10 @@ public final class StatusMapper {
 
     /** What a client is told of a failure. A fault of this node is logged here, once; a refusal is not. */
     public static StatusRuntimeException toStatus(Throwable failure) {
-        ServiceException told = told(failure);
-        StatehouseError error = toError(told);
+        ServiceException refusal = toException(failure);
+        StatehouseError error = toError(refusal);
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
-                .setCode(status(told.kind()).value())
+                .setCode(status(refusal.kind()).value())
                 .setMessage(error.getMessage())
                 .addDetails(Any.pack(error))
                 .build());
@@ -79,23 +79,23 @@ public final class StatusMapper {
 
     /** The same for a call that goes on. */
     public static StatehouseError toError(Throwable failure) {
-        return toError(told(failure));
+        return toError(toException(failure));
     }
 
-    private static ServiceException told(Throwable failure) {
-        ServiceException told = Refusals.of(failure);
-        if (told.getCause() != null) {
+    private static ServiceException toException(Throwable failure) {
+        ServiceException refusal = Refusals.of(failure);
+        if (refusal.getCause() != null) {
             FaultLog.ofProcess()
-                    .write(LOG, "a call failed kind=" + told.kind() + " trace=" + Calls.trace(), told.getCause());
+                    .write(LOG, "a call failed kind=" + refusal.kind() + " trace=" + Calls.trace(), refusal.getCause());
         }
-        return told;
+        return refusal;
     }
 
-    public static StatehouseError toError(ServiceException told) {
+    public static StatehouseError toError(ServiceException refusal) {
         StatehouseError.Builder error = StatehouseError.newBuilder()
-                .setCode(errorCode(told.kind()))
-                .setMessage(cut(told.text(), MESSAGE_BYTES_MAX));
-        new TreeMap<>(told.details()).forEach((name, text) -> error.putDetails(name, cut(text, DETAIL_BYTES_MAX)));
+                .setCode(errorCode(refusal.kind()))
+                .setMessage(cut(refusal.text(), MESSAGE_BYTES_MAX));
+        new TreeMap<>(refusal.details()).forEach((name, text) -> error.putDetails(name, cut(text, DETAIL_BYTES_MAX)));
         return error.build();
     }
 

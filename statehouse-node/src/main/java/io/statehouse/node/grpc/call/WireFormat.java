@@ -127,10 +127,10 @@ public final class WireFormat {
             }
             isRefused = true;
             Throwable failure = incoming.failure();
-            StatusRuntimeException answer = StatusMapper.toStatus(Refusals.invalid(
+            StatusRuntimeException response = StatusMapper.toStatus(Refusals.invalid(
                     "request", "not a readable message: " + (failure == null ? "" : failure.getMessage())));
-            Metadata trailers = answer.getTrailers();
-            call.close(answer.getStatus(), trailers == null ? new Metadata() : trailers);
+            Metadata trailers = response.getTrailers();
+            call.close(response.getStatus(), trailers == null ? new Metadata() : trailers);
         }
 
         @Override

@@ -29,7 +29,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> observer) {
         CallContext caller = Calls.caller();
-        leader.answer(
+        leader.respond(
                 observer,
                 AccessServiceGrpc.getCreateTokenMethod(),
                 request,
@@ -39,7 +39,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
 
     @Override
     public void revokeToken(RevokeTokenRequest request, StreamObserver<RevokeTokenResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 AccessServiceGrpc.getRevokeTokenMethod(),
                 request,
@@ -49,7 +49,8 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
 
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> observer) {
-        calls.answer(observer, () -> tokens.list(Calls.caller()).thenApply(found -> answer(found, tokens.logMillis())));
+        calls.respond(
+                observer, () -> tokens.list(Calls.caller()).thenApply(found -> response(found, tokens.logMillis())));
     }
 
     private static CreateToken command(CreateTokenRequest request, String createdBy) {
@@ -71,7 +72,7 @@ record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) impl
         return new RevokeToken(new TxnId(request.getTxnId()), request.getName(), "");
     }
 
-    private static ListTokensResponse answer(List<AccessToken> tokens, long logMillis) {
+    private static ListTokensResponse response(List<AccessToken> tokens, long logMillis) {
         return ListTokensResponse.newBuilder()
                 .addAllTokens(tokens.stream().map(AccessEndpoint::info).toList())
                 .setLogTimeMs(logMillis)

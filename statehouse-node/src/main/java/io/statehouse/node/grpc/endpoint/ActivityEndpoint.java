@@ -26,17 +26,17 @@ record ActivityEndpoint(Calls calls, ActivityService activity, ProvenanceService
         implements ActivityServiceGrpc.AsyncService {
     @Override
     public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> observer) {
-        calls.answer(
-                observer, () -> activity.count(Calls.caller(), query(request)).thenApply(ActivityEndpoint::answer));
+        calls.respond(
+                observer, () -> activity.count(Calls.caller(), query(request)).thenApply(ActivityEndpoint::response));
     }
 
     @Override
     public void getCommit(GetCommitRequest request, StreamObserver<GetCommitResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> provenance
                         .find(Calls.caller(), subject(request), ApiMapper.freshness(request.getOptions()))
-                        .thenApply(found -> answer(request.getVersion(), found)));
+                        .thenApply(found -> response(request.getVersion(), found)));
     }
 
     private static ActivityService.Query query(GetActivityRequest request) {
@@ -48,7 +48,7 @@ record ActivityEndpoint(Calls calls, ActivityService activity, ProvenanceService
                 ApiMapper.freshnessOnTimeline(request.getOptions()));
     }
 
-    private static GetActivityResponse answer(ActivityService.Activity activity) {
+    private static GetActivityResponse response(ActivityService.Activity activity) {
         GetActivityResponse.Builder response = GetActivityResponse.newBuilder()
                 .setStartTimeMs(activity.startMillis())
                 .setEndTimeMs(activity.endMillis())
@@ -76,7 +76,7 @@ record ActivityEndpoint(Calls calls, ActivityService activity, ProvenanceService
         };
     }
 
-    private static GetCommitResponse answer(VersionRef asked, ProvenanceService.Found found) {
+    private static GetCommitResponse response(VersionRef requested, ProvenanceService.Found found) {
         GetCommitResponse.Builder response = GetCommitResponse.newBuilder();
         CommittedTransaction next = found.next();
         if (next != null) {
@@ -84,9 +84,9 @@ record ActivityEndpoint(Calls calls, ActivityService activity, ProvenanceService
                     .setCommitTs(next.commitTs().value())
                     .setWallTimeMs(next.wallMillis())
                     .setExists(next.events().stream()
-                            .anyMatch(event -> event.version() == asked.getVersion() + 1
-                                    && event.key().name().equals(asked.getKey())
-                                    && event.key().agent().id().equals(asked.getAgentId())
+                            .anyMatch(event -> event.version() == requested.getVersion() + 1
+                                    && event.key().name().equals(requested.getKey())
+                                    && event.key().agent().id().equals(requested.getAgentId())
                                     && exists(event))));
         }
         CommittedTransaction commit = found.commit();

@@ -25,17 +25,17 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
 
     @Override
     public void query(AgentRequest request, StreamObserver<AgentResponse> observer) {
-        answer(request, observer, false);
+        respond(request, observer, false);
     }
 
     @Override
     public void execute(AgentRequest request, StreamObserver<AgentResponse> observer) {
-        answer(request, observer, true);
+        respond(request, observer, true);
     }
 
-    private void answer(AgentRequest request, StreamObserver<AgentResponse> observer, boolean mayWrite) {
+    private void respond(AgentRequest request, StreamObserver<AgentResponse> observer, boolean mayWrite) {
         CallContext caller = Calls.caller();
-        calls.answer(observer, () -> begin(caller, request, mayWrite), AgentEndpoint::response);
+        calls.respond(observer, () -> begin(caller, request, mayWrite), AgentEndpoint::response);
     }
 
     private CompletableFuture<MethodResult> begin(CallContext caller, AgentRequest request, boolean mayWrite) {
@@ -48,13 +48,13 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
                 request.getMethod(),
                 id(request, mayWrite),
                 params);
-        var answer = engine.begin(
+        var result = engine.begin(
                 caller, call, mayWrite, waiters.of(caller.authority().account()));
         // A caller that chose no id needs the generated one to ask for the outcome.
         return mayWrite && request.getTxnId().isEmpty()
-                ? answer.exceptionallyCompose(
+                ? result.exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(Refusals.naming(call.txnId(), Refusals.of(failure))))
-                : answer;
+                : result;
     }
 
     private TxnId id(AgentRequest request, boolean mayWrite) {
@@ -64,9 +64,9 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
         return mayWrite ? engine.newTxnId() : OF_QUERIES;
     }
 
-    private static AgentResponse response(MethodResult answer) {
+    private static AgentResponse response(MethodResult result) {
         return AgentResponse.newBuilder()
-                .setResult(UnsafeByteOperations.unsafeWrap(answer.text().utf8()))
+                .setResult(UnsafeByteOperations.unsafeWrap(result.text().utf8()))
                 .build();
     }
 }

@@ -14,12 +14,12 @@ import io.statehouse.statemachine.AccessToken;
 record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) implements CallerServiceGrpc.AsyncService {
     @Override
     public void getCaller(GetCallerRequest request, StreamObserver<GetCallerResponse> observer) {
-        calls.answerNow(observer, () -> answer(Calls.caller().authority()));
+        calls.respondNow(observer, () -> response(Calls.caller().authority()));
     }
 
-    private GetCallerResponse answer(Authority authority) {
+    private GetCallerResponse response(Authority authority) {
         GetCallerResponse.Builder response = GetCallerResponse.newBuilder()
-                .setAsksForTokens(policy.asksForTokens())
+                .setAsksForTokens(policy.requiresTokens())
                 .setLogTimeMs(log.logTime().millis());
         AccessToken token = policy.tokenOf(authority);
         if (token != null) {

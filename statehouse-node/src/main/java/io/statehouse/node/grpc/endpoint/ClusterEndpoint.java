@@ -32,15 +32,15 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
         implements ClusterServiceGrpc.AsyncService {
     @Override
     public void getClusterStatus(GetClusterStatusRequest request, StreamObserver<GetClusterStatusResponse> observer) {
-        calls.answerNow(observer, () -> status(cluster.status(Calls.caller())));
+        calls.respondNow(observer, () -> status(cluster.status(Calls.caller())));
     }
 
     @Override
     public void transferLeadership(
             TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
-                () -> leader.ask(
+                () -> leader.forward(
                         ClusterServiceGrpc.getTransferLeadershipMethod(),
                         request,
                         () -> cluster.transferLeadership(Calls.caller(), request.getNodeId())
@@ -52,11 +52,11 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
     @Override
     public void changeMembers(ChangeMembersRequest request, StreamObserver<ChangeMembersResponse> observer) {
         CallContext caller = Calls.caller();
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> cluster.inTime(
                         caller,
-                        leader.ask(
+                        leader.forward(
                                 ClusterServiceGrpc.getChangeMembersMethod(),
                                 request,
                                 () -> cluster.change(caller, MembershipMapper.change(request, cluster.status(caller)))
@@ -65,9 +65,9 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
 
     @Override
     public void resetLogTime(ResetLogTimeRequest request, StreamObserver<ResetLogTimeResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
-                () -> leader.ask(
+                () -> leader.forward(
                         ClusterServiceGrpc.getResetLogTimeMethod(),
                         request,
                         () -> cluster.resetLogTime(Calls.caller())
@@ -78,7 +78,7 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
 
     @Override
     public void takeSnapshot(TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> cluster.takeSnapshot(Calls.caller())
                         .thenApply(taken -> TakeSnapshotResponse.newBuilder()
@@ -91,7 +91,7 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
 
     @Override
     public void examineNode(ExamineNodeRequest request, StreamObserver<ExamineNodeResponse> observer) {
-        calls.answerNow(observer, () -> examined(cluster.examine(Calls.caller())));
+        calls.respondNow(observer, () -> examined(cluster.examine(Calls.caller())));
     }
 
     private ExamineNodeResponse examined(ClusterService.Examined node) {

@@ -34,12 +34,12 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
         long arrived = System.nanoTime();
         long number = request.getNumber();
         var unused = begin(caller, request, stream).whenComplete((response, failure) -> {
-            StreamedAnswer answer = answer(number, response, failure);
-            streams.ended("Commit", arrived, answer.hasError() ? answer.getError() : null);
+            StreamedAnswer result = response(number, response, failure);
+            streams.ended("Commit", arrived, result.hasError() ? result.getError() : null);
             if (stream.isQuiet()) {
-                stream.answerHere(List.of(answer));
+                stream.respondInline(List.of(result));
             } else {
-                stream.answer(answer);
+                stream.respond(result);
             }
         });
     }
@@ -75,12 +75,13 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
         }
     }
 
-    private static StreamedAnswer answer(long number, @Nullable CommitResponse response, @Nullable Throwable failure) {
-        StreamedAnswer.Builder answer = StreamedAnswer.newBuilder().setNumber(number);
+    private static StreamedAnswer response(
+            long number, @Nullable CommitResponse response, @Nullable Throwable failure) {
+        StreamedAnswer.Builder result = StreamedAnswer.newBuilder().setNumber(number);
         if (response != null) {
-            return answer.setCommitted(response).build();
+            return result.setCommitted(response).build();
         }
-        return answer.setError(
+        return result.setError(
                         StatusMapper.toError(failure == null ? new NullPointerException("no response") : failure))
                 .build();
     }

@@ -38,7 +38,7 @@ record HistoryEndpoint(
         implements HistoryServiceGrpc.AsyncService {
     @Override
     public void listVersions(ListVersionsRequest request, StreamObserver<ListVersionsResponse> observer) {
-        calls.answer(observer, () -> {
+        calls.respond(observer, () -> {
             ValueForm form = ValueForm.of(request.getOptions().getFormat(), starts);
             return past.versions()
                     .list(Calls.caller(), HistoryMapper.versions(request))
@@ -48,7 +48,7 @@ record HistoryEndpoint(
 
     @Override
     public void diff(DiffRequest request, StreamObserver<DiffResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> past.diffs()
                         .diff(Calls.caller(), HistoryMapper.diff(request))
@@ -57,7 +57,7 @@ record HistoryEndpoint(
 
     @Override
     public void revert(RevertRequest request, StreamObserver<RevertResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 HistoryServiceGrpc.getRevertMethod(),
                 request,
@@ -68,18 +68,18 @@ record HistoryEndpoint(
 
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
-        calls.answer(observer, () -> {
+        calls.respond(observer, () -> {
             // The reads and writes of a transaction come whole, so a caller cannot ask for fewer.
             ValueForm form = ValueForm.of(request.getOptions().getFormat(), starts.atMost(ReadCost.PARTS_MAX));
             return past.provenance()
                     .explain(Calls.caller(), ProvenanceMapper.query(request))
-                    .thenApply(explanation -> ProvenanceMapper.answer(form, explanation));
+                    .thenApply(explanation -> ProvenanceMapper.response(form, explanation));
         });
     }
 
     @Override
     public void getRetention(GetRetentionRequest request, StreamObserver<GetRetentionResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> past.namespaces()
                         .retention(
@@ -91,7 +91,7 @@ record HistoryEndpoint(
 
     @Override
     public void setRetention(SetRetentionRequest request, StreamObserver<SetRetentionResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 HistoryServiceGrpc.getSetRetentionMethod(),
                 request,
@@ -105,10 +105,10 @@ record HistoryEndpoint(
         var stream = (ServerCallStreamObserver<VerifyResponse>) observer;
         try {
             CallContext caller = Calls.caller();
-            VerifyService.Proof proof = past.verify().begin(caller, HistoryMapper.start(request));
+            VerifyService.Run verifier = past.verify().begin(caller, HistoryMapper.start(request));
             new VerifyStream(
                             stream,
-                            proof,
+                            verifier,
                             limits.watchStallMax(),
                             threads.of(caller.authority().account()))
                     .start();

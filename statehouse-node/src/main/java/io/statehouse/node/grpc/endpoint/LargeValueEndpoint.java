@@ -29,7 +29,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
         implements LargeValueServiceGrpc.AsyncService {
     @Override
     public void putPart(PutPartRequest request, StreamObserver<PutPartResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 LargeValueServiceGrpc.getPutPartMethod(),
                 request,
@@ -50,7 +50,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
 
     @Override
     public void getPart(GetPartRequest request, StreamObserver<GetPartResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> values.get(
                                 Calls.caller(),
@@ -63,7 +63,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
 
     @Override
     public void commitBulk(CommitBulkRequest request, StreamObserver<CommitResponse> observer) {
-        leader.answer(observer, LargeValueServiceGrpc.getCommitBulkMethod(), request, () -> {
+        leader.respond(observer, LargeValueServiceGrpc.getCommitBulkMethod(), request, () -> {
             BulkCommit uploaded = new BulkCommit(
                     new TxnId(request.getTxnId()),
                     ApiMapper.namespace(request.getNamespace()),

@@ -25,13 +25,13 @@ record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThre
     @Override
     public void handleMcp(McpRequest request, StreamObserver<McpResponse> observer) {
         CallContext caller = Calls.caller();
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> {
                     var message = message(request);
                     state.requireReader(caller, message.namespace());
                     return CompletableFuture.supplyAsync(
-                            () -> server.answer(caller, message),
+                            () -> server.respond(caller, message),
                             waiters.of(caller.authority().account()));
                 },
                 McpEndpoint::response);
@@ -52,13 +52,13 @@ record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThre
                 headers.getProtocolVersion(), headers.getMethod(), headers.getName(), headers.getTimelineName());
     }
 
-    private static McpResponse response(McpServer.Answer answer) {
-        McpResponse.Builder response = McpResponse.newBuilder().setHttpStatus(answer.httpStatus());
-        @Nullable String json = answer.json();
+    private static McpResponse response(McpServer.Response result) {
+        McpResponse.Builder response = McpResponse.newBuilder().setHttpStatus(result.httpStatus());
+        @Nullable String json = result.json();
         if (json != null) {
             response.setJson(ByteString.copyFromUtf8(json));
         }
-        @Nullable Subscription subscription = answer.subscription();
+        @Nullable Subscription subscription = result.subscription();
         if (subscription != null) {
             response.setSubscription(subscription(subscription));
         }

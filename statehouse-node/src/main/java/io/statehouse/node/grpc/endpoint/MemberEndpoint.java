@@ -24,12 +24,12 @@ import java.util.stream.Stream;
 record MemberEndpoint(
         Calls calls, ClusterEndpoint statuses, ClusterService cluster, NodeHealth health, PeerConnections peers)
         implements MemberServiceGrpc.AsyncService {
-    private static final long ANSWER_MILLIS_MAX = 2_000;
+    private static final long RESPONSE_TIMEOUT_MILLIS = 2_000;
     private static final Set<String> ANY_HOST = Set.of("0.0.0.0", "::");
 
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> observer) {
-        calls.answer(observer, () -> members(Calls.caller()));
+        calls.respond(observer, () -> members(Calls.caller()));
     }
 
     /** A node that another one asks speaks for itself alone. */
@@ -40,7 +40,7 @@ record MemberEndpoint(
                         !caller.isAtLeader() || member.id().equals(view.self().id()))
                 .map(member -> member.id().equals(view.self().id())
                         ? CompletableFuture.completedFuture(own(view))
-                        : ask(member, caller))
+                        : send(member, caller))
                 .toList();
         return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
                 .thenApply(all -> ListMembersResponse.newBuilder()
@@ -68,14 +68,14 @@ record MemberEndpoint(
                 : http.toString();
     }
 
-    private CompletableFuture<MemberReport> ask(Member member, CallContext caller) {
+    private CompletableFuture<MemberReport> send(Member member, CallContext caller) {
         var way = new PeerConnections.Way(member, Calls.TO_LEADER);
         return peers.call(
                         way, MemberServiceGrpc.getListMembersMethod(), ListMembersRequest.getDefaultInstance(), caller)
-                .thenApply(answer -> answer.getMembers(0))
+                .thenApply(response -> response.getMembers(0))
                 .completeOnTimeout(
-                        silent(member, "no response within " + ANSWER_MILLIS_MAX + " ms"),
-                        ANSWER_MILLIS_MAX,
+                        silent(member, "no response within " + RESPONSE_TIMEOUT_MILLIS + " ms"),
+                        RESPONSE_TIMEOUT_MILLIS,
                         TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> silent(member, reason(Refusals.unwrap(failure))));
     }

@@ -21,16 +21,16 @@ record QuotaEndpoint(Calls calls, LeaderCalls leader, NamespaceService namespace
         implements QuotaServiceGrpc.AsyncService {
     @Override
     public void getQuota(GetQuotaRequest request, StreamObserver<GetQuotaResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> namespaces
                         .usage(Calls.caller(), ApiMapper.namespace(request.getNamespace()))
-                        .thenApply(QuotaEndpoint::answer));
+                        .thenApply(QuotaEndpoint::response));
     }
 
     @Override
     public void setQuota(SetQuotaRequest request, StreamObserver<SetQuotaResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 QuotaServiceGrpc.getSetQuotaMethod(),
                 request,
@@ -39,7 +39,7 @@ record QuotaEndpoint(Calls calls, LeaderCalls leader, NamespaceService namespace
                         .thenApply(done -> SetQuotaResponse.getDefaultInstance()));
     }
 
-    private static GetQuotaResponse answer(Usage usage) {
+    private static GetQuotaResponse response(Usage usage) {
         return GetQuotaResponse.newBuilder()
                 .setQuota(wire(usage.quota()))
                 .setBytes(usage.bytes())

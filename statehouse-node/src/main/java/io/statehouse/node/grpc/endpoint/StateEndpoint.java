@@ -59,7 +59,7 @@ record StateEndpoint(
 
     @Override
     public void health(HealthRequest request, StreamObserver<HealthResponse> observer) {
-        calls.answerNow(observer, () -> {
+        calls.respondNow(observer, () -> {
             services.health().requireReady();
             return HealthResponse.newBuilder().setStatus(SERVING).build();
         });
@@ -67,12 +67,12 @@ record StateEndpoint(
 
     @Override
     public void version(VersionRequest request, StreamObserver<VersionResponse> observer) {
-        calls.answerNow(observer, () -> version);
+        calls.respondNow(observer, () -> version);
     }
 
     @Override
     public void beginTransaction(BeginTransactionRequest request, StreamObserver<BeginTransactionResponse> observer) {
-        calls.answerNow(
+        calls.respondNow(
                 observer,
                 () -> BeginTransactionResponse.newBuilder()
                         .setTxnId(services.transactions()
@@ -109,7 +109,7 @@ record StateEndpoint(
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> observer) {
         if (request.hasTransaction()) {
-            calls.answer(
+            calls.respond(
                     observer,
                     () -> services.state()
                             .commit(Calls.caller(), api.transaction(request))
@@ -117,7 +117,7 @@ record StateEndpoint(
             return;
         }
         var call = staged(StatehouseServiceGrpc.getCommitMethod(), request, request.getTxnId());
-        calls.answer(observer, () -> {
+        calls.respond(observer, () -> {
             CallContext caller = Calls.caller();
             return homes.commitAtHome(
                     caller,
@@ -132,7 +132,7 @@ record StateEndpoint(
     public void abort(AbortRequest request, StreamObserver<AbortResponse> observer) {
         var call = staged(StatehouseServiceGrpc.getAbortMethod(), request, request.getTxnId());
         // Aborting anything is fine, even what cannot be reached: it runs out of time by itself.
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> homes.atHome(Calls.caller(), call, () -> {
                             services.transactions().abort(Calls.caller(), new TxnId(request.getTxnId()));
@@ -147,13 +147,13 @@ record StateEndpoint(
                 StatehouseServiceGrpc.getGetStateMethod(),
                 request,
                 request.getOptions().getTxnId());
-        askHome(observer, call, (caller, txnId) -> reads.get(caller, request));
+        forwardToHome(observer, call, (caller, txnId) -> reads.get(caller, request));
     }
 
     @Override
     public void getStateAtVersion(
             GetStateAtVersionRequest request, StreamObserver<GetStateAtVersionResponse> observer) {
-        calls.answer(observer, () -> reads.getAtVersion(Calls.caller(), request));
+        calls.respond(observer, () -> reads.getAtVersion(Calls.caller(), request));
     }
 
     @Override
@@ -162,7 +162,7 @@ record StateEndpoint(
                 StatehouseServiceGrpc.getListKeysMethod(),
                 request,
                 request.getOptions().getTxnId());
-        askHome(observer, call, (caller, txnId) -> reads.listKeys(caller, request));
+        forwardToHome(observer, call, (caller, txnId) -> reads.listKeys(caller, request));
     }
 
     @Override
@@ -171,7 +171,7 @@ record StateEndpoint(
                 StatehouseServiceGrpc.getScanPrefixMethod(),
                 request,
                 request.getOptions().getTxnId());
-        askHome(observer, call, (caller, txnId) -> reads.scan(caller, request));
+        forwardToHome(observer, call, (caller, txnId) -> reads.scan(caller, request));
     }
 
     @Override
@@ -180,7 +180,7 @@ record StateEndpoint(
                 StatehouseServiceGrpc.getGetStatesMethod(),
                 request,
                 request.getOptions().getTxnId());
-        askHome(observer, call, (caller, txnId) -> reads.getAll(caller, request));
+        forwardToHome(observer, call, (caller, txnId) -> reads.getAll(caller, request));
     }
 
     @Override
@@ -197,7 +197,7 @@ record StateEndpoint(
     @Override
     public void getTransaction(GetTransactionRequest request, StreamObserver<GetTransactionResponse> observer) {
         var call = staged(StatehouseServiceGrpc.getGetTransactionMethod(), request, request.getTxnId());
-        askHome(
+        forwardToHome(
                 observer,
                 call,
                 (caller, txnId) -> services.transactions().fate(caller, txnId).thenApply(AnswerMapper::fate));
@@ -206,7 +206,7 @@ record StateEndpoint(
     @Override
     public void resolveTransaction(
             ResolveTransactionRequest request, StreamObserver<ResolveTransactionResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> services.state()
                         .resolve(Calls.caller(), new TxnId(request.getTxnId()))
@@ -215,12 +215,12 @@ record StateEndpoint(
 
     @Override
     public void listAgents(ListAgentsRequest request, StreamObserver<ListAgentsResponse> observer) {
-        calls.answer(observer, () -> reads.listAgents(Calls.caller(), request));
+        calls.respond(observer, () -> reads.listAgents(Calls.caller(), request));
     }
 
     @Override
     public void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> observer) {
-        calls.answer(observer, () -> reads.listNamespaces(Calls.caller(), request));
+        calls.respond(observer, () -> reads.listNamespaces(Calls.caller(), request));
     }
 
     private static <Q extends Message, R> HomeForwarding.Staged<Q, R> staged(
@@ -232,19 +232,19 @@ record StateEndpoint(
             StreamObserver<R> observer,
             HomeForwarding.Staged<Q, R> call,
             BiFunction<CallContext, TxnId, CompletableFuture<R>> here) {
-        calls.answer(observer, () -> {
+        calls.respond(observer, () -> {
             CallContext caller = Calls.caller();
             return homes.atHome(caller, call, () -> here.apply(caller, new TxnId(call.txnId())));
         });
     }
 
-    private <Q extends Message, R extends Message> void askHome(
+    private <Q extends Message, R extends Message> void forwardToHome(
             StreamObserver<R> observer,
             HomeForwarding.Staged<Q, R> call,
             BiFunction<CallContext, TxnId, CompletableFuture<R>> here) {
-        calls.answer(observer, () -> {
+        calls.respond(observer, () -> {
             CallContext caller = Calls.caller();
-            return homes.askHome(caller, call, () -> here.apply(caller, new TxnId(call.txnId())));
+            return homes.forwardToHome(caller, call, () -> here.apply(caller, new TxnId(call.txnId())));
         });
     }
 }

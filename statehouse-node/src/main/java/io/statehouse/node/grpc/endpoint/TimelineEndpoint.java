@@ -43,7 +43,7 @@ record TimelineEndpoint(
         implements TimelineServiceGrpc.AsyncService {
     @Override
     public void createTimeline(CreateTimelineRequest request, StreamObserver<CreateTimelineResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 TimelineServiceGrpc.getCreateTimelineMethod(),
                 request,
@@ -73,7 +73,7 @@ record TimelineEndpoint(
 
     @Override
     public void getTimeline(GetTimelineRequest request, StreamObserver<TimelineInfo> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> timelines
                         .find(Calls.caller(), ApiMapper.namespace(request.getNamespace()), request.getName())
@@ -82,7 +82,7 @@ record TimelineEndpoint(
 
     @Override
     public void listTimelines(ListTimelinesRequest request, StreamObserver<ListTimelinesResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> timelines
                         .list(Calls.caller(), ApiMapper.namespace(request.getNamespace()))
@@ -111,7 +111,7 @@ record TimelineEndpoint(
 
     @Override
     public void deleteTimeline(DeleteTimelineRequest request, StreamObserver<DeleteTimelineResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 TimelineServiceGrpc.getDeleteTimelineMethod(),
                 request,
@@ -124,7 +124,7 @@ record TimelineEndpoint(
 
     @Override
     public void compareTimeline(CompareTimelineRequest request, StreamObserver<CompareTimelineResponse> observer) {
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> merges.compare(
                                 Calls.caller(),
@@ -155,11 +155,11 @@ record TimelineEndpoint(
 
     @Override
     public void mergeTimeline(MergeTimelineRequest request, StreamObserver<MergeTimelineResponse> observer) {
-        leader.answer(
+        leader.respond(
                 observer,
                 TimelineServiceGrpc.getMergeTimelineMethod(),
                 request,
-                () -> merges.merge(Calls.caller(), asked(request))
+                () -> merges.merge(Calls.caller(), mergeRequest(request))
                         .thenApply(merged -> MergeTimelineResponse.newBuilder()
                                 .setCommitTs(merged.reply().commitTs().value())
                                 .setKeys(merged.keys())
@@ -167,7 +167,7 @@ record TimelineEndpoint(
                                 .build()));
     }
 
-    private MergeService.Request asked(MergeTimelineRequest request) {
+    private MergeService.Request mergeRequest(MergeTimelineRequest request) {
         String namespace = ApiMapper.namespace(request.getNamespace());
         TimelineId timeline = ApiMapper.timeline(request.getNumber());
         Map<Key, MergeChoices.Decision> decisions = new HashMap<>();

@@ -65,8 +65,9 @@ public record WatchEndpoint(
     }
 
     private WatchStream.Bounds bounds(WatchRequest request) {
-        long asked = Integer.toUnsignedLong(request.getProgressIntervalMs());
-        Duration progress = Duration.ofMillis(asked == 0 ? PROGRESS_MILLIS : Math.max(PROGRESS_MILLIS_MIN, asked));
+        long requested = Integer.toUnsignedLong(request.getProgressIntervalMs());
+        Duration progress =
+                Duration.ofMillis(requested == 0 ? PROGRESS_MILLIS : Math.max(PROGRESS_MILLIS_MIN, requested));
         return new WatchStream.Bounds(progress, limits.watchStallMax(), limits.callTimeout());
     }
 }

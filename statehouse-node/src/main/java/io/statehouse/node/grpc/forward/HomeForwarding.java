@@ -35,7 +35,7 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
     }
 
     /** The same for a call that only asks, and must not end what it asks about. */
-    public <Q extends Message, R> CompletableFuture<R> askHome(
+    public <Q extends Message, R> CompletableFuture<R> forwardToHome(
             CallContext caller, Staged<Q, R> call, Supplier<CompletableFuture<R>> here) {
         return atHome(
                 caller,
@@ -83,15 +83,15 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
             CallContext caller,
             Staged<?, R> call,
             PeerConnections.PeerLost lost,
-            Function<TransactionOutcome, CompletableFuture<R>> told) {
+            Function<TransactionOutcome, CompletableFuture<R>> translate) {
         if (lost.isLate()) {
-            return CompletableFuture.failedFuture(lost.told());
+            return CompletableFuture.failedFuture(lost.translate());
         }
         // That nothing came of settling it says nothing of the call that was lost.
         return CompletableFuture.completedFuture(new TxnId(call.txnId()))
                 .thenCompose(id -> transactions.end(caller, id))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(lost.told()))
-                .thenCompose(told);
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(lost.translate()))
+                .thenCompose(translate);
     }
 
     private static <R> CompletableFuture<R> refused(

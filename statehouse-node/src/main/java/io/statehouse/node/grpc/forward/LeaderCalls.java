@@ -13,18 +13,18 @@ import java.util.function.Supplier;
 /** Forwards a call to the leader as it was received, and returns the leader's answer. */
 public record LeaderCalls(Calls calls, StateService state, LeaderForwarding leader) {
     /** The answer of this node, or of the leader when this node does not lead. What was sent is not sent again. */
-    public <Q extends Message, R> CompletableFuture<R> ask(
+    public <Q extends Message, R> CompletableFuture<R> forward(
             MethodDescriptor<Q, R> method, Q request, Supplier<CompletableFuture<R>> here) {
         CallContext caller = Calls.caller();
         return state.onLeader(caller, here.get(), peer -> leader.call(peer, method, request, caller));
     }
 
     /** Answers a request that has one effect however often it is sent: it is repeated until there is an answer. */
-    public <Q extends Message, R extends Message> void answer(
+    public <Q extends Message, R extends Message> void respond(
             StreamObserver<R> observer, MethodDescriptor<Q, R> method, Q request, Supplier<CompletableFuture<R>> here) {
         CallContext caller = Calls.caller();
         Context context = Context.current();
-        calls.answer(
+        calls.respond(
                 observer,
                 () -> state.repeatedOnLeader(
                         caller, () -> in(context, here), peer -> leader.call(peer, method, request, caller)));

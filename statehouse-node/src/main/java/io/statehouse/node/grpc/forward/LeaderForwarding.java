@@ -50,8 +50,8 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     private final PeerConnections peers;
 
     /** With a door, the other nodes' APIs are reached by TLS, as this one is. */
-    public LeaderForwarding(String self, NodeLimits limits, @Nullable ApiTls door, Executor executor) {
-        peers = new PeerConnections(self, limits, door, executor);
+    public LeaderForwarding(String self, NodeLimits limits, @Nullable ApiTls tls, Executor executor) {
+        peers = new PeerConnections(self, limits, tls, executor);
     }
 
     public PeerConnections peers() {
@@ -88,11 +88,11 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     private <Q extends Message, R> CompletableFuture<R> call(
             PeerConnections.Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
         return peers.call(way, method, request, caller)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(Refusals.unwrap(failure))));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(Refusals.unwrap(failure))));
     }
 
-    private static Throwable told(Throwable failure) {
-        return failure instanceof PeerConnections.PeerLost lost ? lost.told() : failure;
+    private static Throwable translate(Throwable failure) {
+        return failure instanceof PeerConnections.PeerLost lost ? lost.translate() : failure;
     }
 
     /** Leaves out what a caller may leave out: a request that came may be as large as any may be, and must not grow. */

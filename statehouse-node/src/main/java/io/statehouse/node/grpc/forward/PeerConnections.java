@@ -50,16 +50,16 @@ public final class PeerConnections implements AutoCloseable {
     private final String self;
     private final NodeLimits limits;
     private final WireFormat wire;
-    private final @Nullable ApiTls door;
+    private final @Nullable ApiTls tls;
     private final Executor executor;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** @param door null = without TLS */
-    PeerConnections(String self, NodeLimits limits, @Nullable ApiTls door, Executor executor) {
+    /** @param tls null = without TLS */
+    PeerConnections(String self, NodeLimits limits, @Nullable ApiTls tls, Executor executor) {
         this.self = self;
         this.limits = limits;
         this.wire = new WireFormat(limits.core().jsonDepthMax());
-        this.door = door;
+        this.tls = tls;
         this.executor = executor;
     }
 
@@ -85,8 +85,9 @@ public final class PeerConnections implements AutoCloseable {
             if (cause == null) {
                 return "";
             }
-            String told = TlsFault.of(cause).map(fault -> fault.told(NAMES)).orElseGet(() -> Refusals.line(cause));
-            return " (" + told + ")";
+            String description =
+                    TlsFault.of(cause).map(fault -> fault.describe(NAMES)).orElseGet(() -> Refusals.line(cause));
+            return " (" + description + ")";
         }
 
         Member peer() {
@@ -105,7 +106,7 @@ public final class PeerConnections implements AutoCloseable {
         }
 
         /** What the caller is told if nothing better can be found out. */
-        ServiceException told() {
+        ServiceException translate() {
             String reason = String.valueOf(getMessage());
             return wasSent ? Refusals.outcomeUnknown(reason) : Refusals.notReady(reason);
         }
@@ -131,7 +132,7 @@ public final class PeerConnections implements AutoCloseable {
             return CompletableFuture.failedFuture(
                     Refusals.limitExceeded("requestBytesMax", limits.requestBytesMax(), message.getSerializedSize()));
         }
-        CompletableFuture<R> answer = new CompletableFuture<>();
+        CompletableFuture<R> result = new CompletableFuture<>();
         SentFlag sent = new SentFlag();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(caller.timeLeft().toNanos(), TimeUnit.NANOSECONDS)
@@ -142,21 +143,21 @@ public final class PeerConnections implements AutoCloseable {
                 channel(way, caller).newCall(wire.deep(method), options), request, new StreamObserver<>() {
                     @Override
                     public void onNext(R response) {
-                        answer.complete(response);
+                        result.complete(response);
                     }
 
                     @Override
                     public void onError(Throwable failure) {
                         var status = (StatusRuntimeException) failure;
-                        ServiceException answered = StatusMapper.fromPeer(status);
-                        answer.completeExceptionally(
-                                answered == null ? new PeerLost(way.peer(), sent.isSet, status) : answered);
+                        ServiceException responded = StatusMapper.fromPeer(status);
+                        result.completeExceptionally(
+                                responded == null ? new PeerLost(way.peer(), sent.isSet, status) : responded);
                     }
 
                     @Override
                     public void onCompleted() {}
                 }));
-        return answer;
+        return result;
     }
 
     private Channel channel(Way way, CallContext caller) {
@@ -190,12 +191,12 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     private ChannelCredentials credentials() {
-        if (door == null) {
+        if (tls == null) {
             return InsecureChannelCredentials.create();
         }
         return TlsChannelCredentials.newBuilder()
-                .keyManager(door.certificates().keyManager())
-                .trustManager(door.certificates().trustManager())
+                .keyManager(tls.certificates().keyManager())
+                .trustManager(tls.certificates().trustManager())
                 .build();
     }
 

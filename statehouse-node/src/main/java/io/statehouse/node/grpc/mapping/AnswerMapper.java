@@ -97,8 +97,8 @@ public final class AnswerMapper {
     }
 
     /** Copies an answer to a message that has the same fields. */
-    private static <B extends Message.Builder> B alike(Message answer, B copy) {
-        answer.getAllFields()
+    private static <B extends Message.Builder> B alike(Message result, B copy) {
+        result.getAllFields()
                 .forEach((field, value) ->
                         copy.setField(copy.getDescriptorForType().findFieldByNumber(field.getNumber()), value));
         return copy;

@@ -100,7 +100,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
     }
 
     private StateEntry entry(String namespace, NamedEntry named, ValueForm form) {
-        boolean isBegun = selection.isWhole() ? form.isStart() : selection.looksIntoValues();
+        boolean isBegun = selection.isWhole() ? form.isStart() : selection.inspectsValues();
         if (isBegun && isInParts(named)) {
             if (isWhole() && room.cost().hasReadManyParts()) {
                 throw Refusals.limitExceeded(
@@ -148,7 +148,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
             if (after == null
                     || selection.isAll()
                     || items.size() >= itemsMax()
-                    || !room.cost().mayGoOn()) {
+                    || !room.cost().mayContinue()) {
                 return new ListPage<>(items, after);
             }
             request = request(after, items.size());

@@ -63,7 +63,7 @@ public final class ProvenanceMapper {
         throw Refusals.invalid("downstream_page_token", "not a token of this service");
     }
 
-    public static ExplainResponse answer(ValueForm form, ProvenanceService.Explanation explanation) {
+    public static ExplainResponse response(ValueForm form, ProvenanceService.Explanation explanation) {
         // One message only: an explanation that does not fit one is refused by its size.
         EventMapper events = new EventMapper(false, form, Integer.MAX_VALUE);
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setEvent(events.whole(explanation.commit()));

@@ -46,7 +46,7 @@ public final class ReadCost {
     }
 
     /** Whether a listing may take one more step through the names; its first one is free. */
-    boolean mayGoOn() {
+    boolean mayContinue() {
         return bytes <= BYTES_MAX && steps++ < STEPS_MAX;
     }
 }

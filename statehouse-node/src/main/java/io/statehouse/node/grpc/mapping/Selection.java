@@ -87,7 +87,7 @@ final class Selection {
     }
 
     /** Whether entries are answered with some bytes of their values, for which the first parts of large ones are read. */
-    boolean looksIntoValues() {
+    boolean inspectsValues() {
         return options.getStartBytes() != 0;
     }
 

@@ -146,21 +146,21 @@ public record StateReads(
             for (Key key : keys) {
                 StoredEntry entry = overlay.find(view, key);
                 begun.readStartOfMany(entry, form);
-                GetStateResponse answer = AnswerMapper.oneOfMany(view, key, entry, form);
-                left -= (long) PagedListing.ITEM_OVERHEAD_BYTES + answer.getSerializedSize();
+                GetStateResponse result = AnswerMapper.oneOfMany(view, key, entry, form);
+                left -= (long) PagedListing.ITEM_OVERHEAD_BYTES + result.getSerializedSize();
                 if (left < 0) {
                     throw Refusals.limitExceeded(
                             "responseBytesMax (request fewer keys at once)", responseBytesMax, responseBytesMax + 1L);
                 }
-                response.addGets(answer);
+                response.addGets(result);
             }
             ReadCost cost = new ReadCost();
             for (Scan scan : scans) {
                 PagedListing listing = scan.listing().sharing(left, scansLeft--, cost);
-                ScanPrefixResponse answer = listing.scan(view, overlay, scan.agent(), form);
-                left += (long) PagedListing.PAGE_BYTES - PagedListing.ITEM_OVERHEAD_BYTES - answer.getSerializedSize();
+                ScanPrefixResponse result = listing.scan(view, overlay, scan.agent(), form);
+                left += (long) PagedListing.PAGE_BYTES - PagedListing.ITEM_OVERHEAD_BYTES - result.getSerializedSize();
                 PagedListing.requireRoom(left, responseBytesMax);
-                response.addScans(answer);
+                response.addScans(result);
             }
             return response.build();
         });

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallStream<Q, A extends MessageLite> implements StreamObserver<Q> {
     /** Requests taken and not answered; the caller's further ones wait in its own memory. */
-    static final int UNDER_WAY_MAX = 4_096;
+    static final int IN_FLIGHT_MAX = 4_096;
 
     /** No less than the memory that a request takes until it is answered, without its texts: however small, so many are held. */
     public static final int REQUEST_BYTES = 1 << 10;
 
     /** Requests are asked for ahead, so many at once: to ask for each wakes the thread of the connection. */
-    private static final int ASKED_AT_ONCE = UNDER_WAY_MAX / 4;
+    private static final int REQUEST_BATCH = IN_FLIGHT_MAX / 4;
 
     /** Answers that a thread sends before it leaves the rest to the executor: the thread that applies entries may be the one. */
     static final int SENT_AT_ONCE_MAX = 256;
@@ -37,16 +37,16 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     private final ServerCallStreamObserver<A> observer;
     private final Handler<Q, A> handler;
     private final Executor executor;
-    private final ConcurrentLinkedQueue<A> answers = new ConcurrentLinkedQueue<>();
-    private final AtomicLong answerBytes = new AtomicLong();
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final ConcurrentLinkedQueue<A> responses = new ConcurrentLinkedQueue<>();
+    private final AtomicLong responseBytes = new AtomicLong();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final @Nullable CallBytes bytes = CallBytes.current();
 
     /** Above zero while answers are sent or waited to be; so that one thread sends, and no answer is left behind. */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
     /** Since requests were asked for; only the thread that sends has it. */
-    private int answered;
+    private int responded;
 
     private volatile Runnable onOver = () -> {};
     private volatile boolean isEnding;
@@ -76,26 +76,26 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::wake);
         observer.setOnCancelHandler(this::forget);
-        observer.request(UNDER_WAY_MAX);
+        observer.request(IN_FLIGHT_MAX);
     }
 
     @Override
     public void onNext(Q request) {
-        underWay.incrementAndGet();
+        inFlight.incrementAndGet();
         handler.take(request, this);
     }
 
-    public void answer(A answer) {
-        answer(List.of(answer));
+    public void respond(A response) {
+        respond(List.of(response));
     }
 
-    void answer(Collection<A> ready) {
+    void respond(Collection<A> ready) {
         add(ready);
         wake();
     }
 
     /** The same, sent by this thread if no other is at it. */
-    public void answerHere(Collection<A> ready) {
+    public void respondInline(Collection<A> ready) {
         add(ready);
         if (wakeUps.getAndIncrement() == 0) {
             send();
@@ -107,16 +107,16 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
      * caller is not in this JVM, where callbacks could run in that thread.
      */
     public boolean isQuiet() {
-        return bytes != null && underWay.get() <= Calls.FEW;
+        return bytes != null && inFlight.get() <= Calls.FEW;
     }
 
     private void add(Collection<A> ready) {
-        ready.forEach(answer -> count(answer.getSerializedSize()));
-        answers.addAll(ready);
+        ready.forEach(response -> count(response.getSerializedSize()));
+        responses.addAll(ready);
     }
 
     private void count(long change) {
-        answerBytes.addAndGet(change);
+        responseBytes.addAndGet(change);
         if (bytes != null) {
             bytes.waiting(change);
         }
@@ -130,8 +130,8 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     }
 
     /** How much was answered that the caller has not taken yet. */
-    long answerBytes() {
-        return answerBytes.get();
+    long responseBytes() {
+        return responseBytes.get();
     }
 
     /** Why nothing new is begun; asked by handlers before they begin. */
@@ -155,7 +155,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     /** The caller has gone, and with it the reason to keep anything. */
     private void forget() {
         isOver = true;
-        answers.clear();
+        responses.clear();
         handler.over();
         onOver.run();
     }
@@ -200,7 +200,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
             seen = wakeUps.get();
             int sent = 0;
             while (sent < left && !isOver && observer.isReady()) {
-                A next = answers.poll();
+                A next = responses.poll();
                 if (next == null) {
                     break;
                 }
@@ -208,15 +208,15 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
                 observer.onNext(next);
                 sent++;
             }
-            answered += sent;
-            if (answered >= ASKED_AT_ONCE) {
-                observer.request(answered);
-                answered = 0;
+            responded += sent;
+            if (responded >= REQUEST_BATCH) {
+                observer.request(responded);
+                responded = 0;
             }
-            if (answers.isEmpty()) {
+            if (responses.isEmpty()) {
                 handler.sent(this);
             }
-            if (underWay.addAndGet(-sent) == 0 && isEnding) {
+            if (inFlight.addAndGet(-sent) == 0 && isEnding) {
                 end(Status.OK);
             }
             left -= Math.max(1, sent);

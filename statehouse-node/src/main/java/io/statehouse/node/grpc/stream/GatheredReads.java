@@ -29,7 +29,7 @@ import java.util.List;
  */
 public final class GatheredReads implements CallStream.Handler<StreamedRead, StreamedReadAnswer> {
     /** Answers that a caller does not take; at so many bytes the rest waits until it has taken them. */
-    static final long ANSWER_BYTES_MAX = 4L << 20;
+    static final long RESPONSE_BYTES_MAX = 4L << 20;
 
     private final StateService state;
     private final StateReads reads;
@@ -65,10 +65,10 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         } catch (ServiceException e) {
             StreamedReadAnswer refusal = failed(read.getNumber(), e);
             streams.ended("GetState", arrived, refusal.getError());
-            stream.answer(refusal);
+            stream.respond(refusal);
             return;
         }
-        askNext(stream);
+        readNext(stream);
     }
 
     private String account() {
@@ -98,7 +98,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     /** The caller has taken its answers: there is room for more. */
     @Override
     public void sent(CallStream<StreamedRead, StreamedReadAnswer> stream) {
-        askNext(stream);
+        readNext(stream);
     }
 
     @Override
@@ -114,31 +114,31 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     }
 
     /** One question at a time: what comes while one is under way needs a later one, since it may ask for what was written since. */
-    private void askNext(CallStream<StreamedRead, StreamedReadAnswer> stream) {
+    private void readNext(CallStream<StreamedRead, StreamedReadAnswer> stream) {
         List<Waiting> group;
         synchronized (this) {
-            if (isAsking || waiting.isEmpty() || stream.isOver() || stream.answerBytes() >= ANSWER_BYTES_MAX) {
+            if (isAsking || waiting.isEmpty() || stream.isOver() || stream.responseBytes() >= RESPONSE_BYTES_MAX) {
                 return;
             }
             isAsking = true;
             group = List.copyOf(waiting);
             waiting.clear();
         }
-        ask(group, stream);
+        read(group, stream);
     }
 
-    private void ask(List<Waiting> group, CallStream<StreamedRead, StreamedReadAnswer> stream) {
+    private void read(List<Waiting> group, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         CallContext patient = group.get(0).caller();
         for (Waiting read : group) {
             patient = patient.timeLeft().compareTo(read.caller().timeLeft()) < 0 ? read.caller() : patient;
         }
         try {
-            var unused = state.read(patient, null, ReadPoint.NOW, view -> answer(group, view, stream))
-                    .whenComplete((answers, failure) -> {
+            var unused = state.read(patient, null, ReadPoint.NOW, view -> response(group, view, stream))
+                    .whenComplete((responses, failure) -> {
                         if (failure == null) {
-                            over(group, answers);
-                            stream.answerHere(answers);
-                            askNext(stream);
+                            over(group, responses);
+                            stream.respondInline(responses);
+                            readNext(stream);
                         } else {
                             refused(group, failure, stream);
                         }
@@ -150,38 +150,38 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
 
     /** What has failed may say so in a thread that has other waits to end. */
     private void refused(List<Waiting> group, Throwable failure, CallStream<StreamedRead, StreamedReadAnswer> stream) {
-        List<StreamedReadAnswer> answers =
+        List<StreamedReadAnswer> responses =
                 group.stream().map(read -> failed(read.number(), failure)).toList();
-        over(group, answers);
-        stream.answer(answers);
-        askNext(stream);
+        over(group, responses);
+        stream.respond(responses);
+        readNext(stream);
     }
 
     /** The answers are those of the first of the group; the rest waits on. */
-    private void over(List<Waiting> group, List<StreamedReadAnswer> answers) {
+    private void over(List<Waiting> group, List<StreamedReadAnswer> responses) {
         synchronized (this) {
             isAsking = false;
         }
-        release(group.subList(0, answers.size()));
-        for (int i = 0; i < answers.size(); i++) {
-            StreamedReadAnswer answer = answers.get(i);
-            streams.ended("GetState", group.get(i).arrivedNanos(), answer.hasError() ? answer.getError() : null);
+        release(group.subList(0, responses.size()));
+        for (int i = 0; i < responses.size(); i++) {
+            StreamedReadAnswer result = responses.get(i);
+            streams.ended("GetState", group.get(i).arrivedNanos(), result.hasError() ? result.getError() : null);
         }
     }
 
     /** Those for whose answers there is no room wait on, before those that came later. */
-    private List<StreamedReadAnswer> answer(
+    private List<StreamedReadAnswer> response(
             List<Waiting> group, StateView view, CallStream<StreamedRead, StreamedReadAnswer> stream) {
-        List<StreamedReadAnswer> answers = new ArrayList<>(group.size());
-        long room = ANSWER_BYTES_MAX - stream.answerBytes();
+        List<StreamedReadAnswer> responses = new ArrayList<>(group.size());
+        long room = RESPONSE_BYTES_MAX - stream.responseBytes();
         int read = 0;
         for (; read < group.size() && room > 0; read++) {
-            StreamedReadAnswer answer = answer(group.get(read), view, stream);
-            room -= answer.getSerializedSize();
-            answers.add(answer);
+            StreamedReadAnswer result = response(group.get(read), view, stream);
+            room -= result.getSerializedSize();
+            responses.add(result);
         }
         waitOn(group.subList(read, group.size()));
-        return answers;
+        return responses;
     }
 
     private synchronized void waitOn(List<Waiting> left) {
@@ -193,7 +193,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     }
 
     /** What is no refusal is no answer either: a store that cannot be read ends this node. */
-    private StreamedReadAnswer answer(
+    private StreamedReadAnswer response(
             Waiting read, StateView view, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         try {
             stream.requireRoom();

@@ -74,15 +74,15 @@ final class SerialTasks<T> {
 
     private void run() {
         int seen = wakeUps.get();
-        boolean goesOn = false;
+        boolean continues = false;
         try {
-            goesOn = step.advance(Objects.requireNonNull(source));
+            continues = step.advance(Objects.requireNonNull(source));
         } catch (IOException e) {
             failed.accept(new UncheckedIOException(e));
         } catch (RuntimeException e) {
             failed.accept(e);
         }
-        if (goesOn || wakeUps.addAndGet(-seen) != 0) {
+        if (continues || wakeUps.addAndGet(-seen) != 0) {
             execute();
         }
     }

@@ -10,24 +10,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Runs one proof, which keeps a moment of the store and one of few places, and says how far it has come. */
-public final class VerifyStream extends HoldingStream<VerifyService.Proof, VerifyResponse> {
-    private final VerifyService.Proof proof;
+public final class VerifyStream extends HoldingStream<VerifyService.Run, VerifyResponse> {
+    private final VerifyService.Run verifier;
 
     public VerifyStream(
             ServerCallStreamObserver<VerifyResponse> observer,
-            VerifyService.Proof proof,
+            VerifyService.Run verifier,
             Duration stallMax,
             Executor executor) {
         super(observer, stallMax, "the verification was not finished", executor);
-        this.proof = proof;
+        this.verifier = verifier;
     }
 
     public void start() {
-        start(CompletableFuture.completedFuture(proof));
+        start(CompletableFuture.completedFuture(verifier));
     }
 
     @Override
-    void step(VerifyService.Proof from) {
+    void step(VerifyService.Run from) {
         Verification.Progress progress = from.step();
         VerifyResponse message = HistoryMapper.progress(progress);
         if (progress.verdict() == null) {
@@ -38,7 +38,7 @@ public final class VerifyStream extends HoldingStream<VerifyService.Proof, Verif
     }
 
     @Override
-    void release(VerifyService.Proof from) {
+    void release(VerifyService.Run from) {
         from.close();
     }
 }

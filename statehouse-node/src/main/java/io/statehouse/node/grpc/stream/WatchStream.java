@@ -34,7 +34,7 @@ public final class WatchStream {
     private volatile CompletableFuture<Void> wait = CompletableFuture.completedFuture(null);
 
     // Only for steps.
-    private long saidNanos = System.nanoTime();
+    private long lastSentNanos = System.nanoTime();
     private long tookNanos = System.nanoTime();
     private long inTouchNanos = System.nanoTime();
     private boolean hasGreeted;
@@ -105,24 +105,24 @@ public final class WatchStream {
             hasGreeted = true;
         }
         markIfDue(events);
-        awaitAtMost(events.awaitNext(), untilNextLook());
+        awaitAtMost(events.awaitNext(), untilNextPoll());
         return false;
     }
 
     /** How long it may wait for a commit: until a mark is due, or until it must check that there is a leader. */
-    private Duration untilNextLook() {
-        Duration untilMark = bounds.progress.minusNanos(System.nanoTime() - saidNanos);
+    private Duration untilNextPoll() {
+        Duration untilMark = bounds.progress.minusNanos(System.nanoTime() - lastSentNanos);
         return untilMark.compareTo(bounds.leaderlessMax) < 0 ? untilMark : bounds.leaderlessMax;
     }
 
     private void markIfDue(WatchCursor events) {
-        if (isOlder(saidNanos, bounds.progress)) {
+        if (isOlder(lastSentNanos, bounds.progress)) {
             mark(events);
         }
     }
 
     private void mark(WatchCursor events) {
-        say(WatchResponse.newBuilder().setProgressTs(events.next().value() - 1).build());
+        emit(WatchResponse.newBuilder().setProgressTs(events.next().value() - 1).build());
     }
 
     /** Wakes this stream when the future completes, and at the latest after the time. */
@@ -161,12 +161,12 @@ public final class WatchStream {
 
     private void send(CommittedTransaction transaction) {
         for (ReplayEvent message : mapper.events(transaction)) {
-            say(WatchResponse.newBuilder().setEvent(message).build());
+            emit(WatchResponse.newBuilder().setEvent(message).build());
         }
     }
 
-    private void say(WatchResponse response) {
-        saidNanos = System.nanoTime();
+    private void emit(WatchResponse response) {
+        lastSentNanos = System.nanoTime();
         synchronized (observer) {
             if (!isOver) {
                 observer.onNext(response);

@@ -12,7 +12,7 @@ import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.limit.CallThreads;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.tracing.Tracing;
 import io.statehouse.proto.v1.CommitResponse;
@@ -77,7 +77,7 @@ class CallsTest {
     }
 
     private void answer() {
-        context.run(() -> calls.answer(observer, () -> future));
+        context.run(() -> calls.respond(observer, () -> future));
     }
 
     private void begin(int count) {
@@ -106,7 +106,7 @@ class CallsTest {
                         new LimitGuard(Limits.DEFAULT),
                         new NodeMetrics(),
                         AccessPolicy.OPEN,
-                        NodeShares.of(NodeLimits.DEFAULT),
+                        NodeLimiters.of(NodeLimits.DEFAULT),
                         new Tracing(new Random(1), null),
                         new CallThreads(handedOver::add, 1),
                         new CallThreads(handedOver::add, 1)));

@@ -10,7 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
-import io.statehouse.node.limit.NodeShares;
+import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.StreamedAnswer;
 import io.statehouse.proto.v1.StreamedCommit;
@@ -24,7 +24,7 @@ class ServedCallTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final long TOO_MANY_BYTES = 1L << 40;
 
-    private final NodeShares shares = NodeShares.of(NodeLimits.DEFAULT);
+    private final NodeLimiters shares = NodeLimiters.of(NodeLimits.DEFAULT);
     private final CallBytes bytes =
             (CallBytes) CallBytes.factory(shares).newServerStreamTracer("CommitStream", new Metadata());
     private final Thread connection = new Thread(() -> bytes.inboundWireSize(TOO_MANY_BYTES));
@@ -37,7 +37,7 @@ class ServedCallTest {
         ServedCall<StreamedCommit, StreamedAnswer> call =
                 context.call(() -> new ServedCall<>(new Transport(), Trace.NONE, new ServedCall.Count() {
                     @Override
-                    public void answered() {}
+                    public void onResponse() {}
 
                     @Override
                     public void ended(Status.Code code, long arrivedNanos) {

@@ -136,7 +136,7 @@ class GatheredReadsTest {
         questions.get(0).complete(null);
         questions.get(1).complete(null);
 
-        assertThat(valuesRead).isLessThanOrEqualTo((int) (GatheredReads.ANSWER_BYTES_MAX / VALUE_BYTES) + 1);
+        assertThat(valuesRead).isLessThanOrEqualTo((int) (GatheredReads.RESPONSE_BYTES_MAX / VALUE_BYTES) + 1);
         assertThat(questions).hasSize(2);
 
         read(MANY + 1);
@@ -191,11 +191,11 @@ class GatheredReadsTest {
         var busy = new CallStream<StreamedRead, StreamedReadAnswer>(taker, (read, call) -> {}, others::add);
         taker.onTaken = () -> {
             if (taker.taken.size() < all) {
-                busy.answer(StreamedReadAnswer.getDefaultInstance());
+                busy.respond(StreamedReadAnswer.getDefaultInstance());
             }
         };
 
-        busy.answerHere(List.of(StreamedReadAnswer.getDefaultInstance()));
+        busy.respondInline(List.of(StreamedReadAnswer.getDefaultInstance()));
 
         assertThat(taker.taken).hasSize(CallStream.SENT_AT_ONCE_MAX);
         while (!others.isEmpty()) {

@@ -1,6 +1,6 @@
 package org.apache.ratis.server.impl;
 
-import io.statehouse.raft.membership.ElectionTurns;
+import io.statehouse.raft.membership.ElectionOrder;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -110,9 +110,9 @@ final class ElectionTimer {
         RaftPeerId leaderId = server.getState().getLeaderId();
         String leader = leaderId == null ? "" : leaderId.toString();
         String self = server.getId().toString();
-        long millis = ElectionTurns.timeoutMs(
-                ElectionTurns.rank(self, leader, voters),
-                ElectionTurns.turns(leader, voters),
+        long millis = ElectionOrder.timeoutMs(
+                ElectionOrder.rank(self, leader, voters),
+                ElectionOrder.turns(leader, voters),
                 server.properties().minRpcTimeoutMs(),
                 server.properties().maxRpcTimeoutMs(),
                 ThreadLocalRandom.current().nextDouble());

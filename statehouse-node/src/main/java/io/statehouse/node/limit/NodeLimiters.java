@@ -13,18 +13,18 @@ import java.lang.management.ManagementFactory;
  * @param adminCalls calls of operators and admins, which are taken when all others are refused
  * @param requestBytes requests that come or are worked on
  * @param streamedBytes requests that come in calls of many
- * @param answerBytes answers that their callers have not taken yet
+ * @param responseBytes answers that their callers have not taken yet
  * @param apiConnections connections to the API, by remote host
  * @param httpConnections the same of HTTP
  */
-public record NodeShares(
+public record NodeLimiters(
         Shares calls,
         Shares feeds,
         Shares healthWatches,
         Shares adminCalls,
         Shares requestBytes,
         Shares streamedBytes,
-        Shares answerBytes,
+        Shares responseBytes,
         Shares apiConnections,
         Shares httpConnections) {
     private static final int ADMIN_CALLS_MAX = 256;
@@ -37,15 +37,15 @@ public record NodeShares(
     private static final int HEAP_PER_BUFFERED = 4;
 
     /** Where the system does not say how many file descriptors a process may have. */
-    private static final long CONNECTIONS_USUAL = 10_000;
+    private static final long CONNECTIONS_DEFAULT = 10_000;
 
     private static final long CONNECTIONS_MOST = 50_000;
 
-    public static NodeShares of(NodeLimits limits) {
+    public static NodeLimiters of(NodeLimits limits) {
         long bufferedMax = Math.clamp(
                 Runtime.getRuntime().maxMemory() / HEAP_PER_BUFFERED, BUFFERED_BYTES_LEAST, BUFFERED_BYTES_MOST);
         long connectionsMax = connectionsMax();
-        return new NodeShares(
+        return new NodeLimiters(
                 Shares.beyond("callsMax", limits.callsMax()),
                 Shares.beyond("feedsMax", limits.callsMax()),
                 Shares.beyond("healthWatchesMax", limits.callsMax()),
@@ -61,6 +61,6 @@ public record NodeShares(
     private static long connectionsMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, 1, CONNECTIONS_MOST)
-                : CONNECTIONS_USUAL;
+                : CONNECTIONS_DEFAULT;
     }
 }

@@ -14,28 +14,28 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>A request that comes alone goes by a call of its own: there would be no second one to gain by it.
  */
-final class Pipes<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<Q, R> {
+final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<Q, R> {
     /** From so many requests under way on, they go together. */
     static final int TOGETHER_FROM = 4;
 
     /** Requests of which each begins so soon after the one before go over one call, too. */
     static final Duration SOON = Duration.ofMillis(100);
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final PipeKind<Q, R, S, A> kind;
+    private final StreamKind<Q, R, S, A> kind;
     private final Failover failover;
     private final Executor callbacks;
-    private final ConcurrentHashMap<NodeAddress, Pipe<Q, R, S, A>> pipes = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NodeAddress, MultiplexedStream<Q, R, S, A>> streams = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeAddress, Long> unfitUntilNanos = new ConcurrentHashMap<>();
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicLong begunNanos = new AtomicLong(System.nanoTime() - SOON.toNanos());
 
     /** Whether the last request began soon after the one before; its further tries are no reason to think so. */
     private volatile boolean isSoon;
 
-    Pipes(PipeKind<Q, R, S, A> kind, Failover failover, Executor callbacks) {
+    MultiplexedStreams(StreamKind<Q, R, S, A> kind, Failover failover, Executor callbacks) {
         this.kind = kind;
         this.failover = failover;
         this.callbacks = callbacks;
@@ -43,37 +43,37 @@ final class Pipes<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<
 
     @Override
     public void began() {
-        underWay.incrementAndGet();
+        inFlight.incrementAndGet();
         long now = System.nanoTime();
         isSoon = now - begunNanos.getAndSet(now) < SOON.toNanos();
     }
 
     @Override
     public void ended() {
-        underWay.decrementAndGet();
+        inFlight.decrementAndGet();
     }
 
     @Override
-    public boolean take(NodeAddress endpoint, Q request, Duration time, UnaryCall.Hearer<R> hearer) {
-        if ((!isSoon && underWay.get() < TOGETHER_FROM) || isUnfit(endpoint)) {
+    public boolean take(NodeAddress endpoint, Q request, Duration time, UnaryCall.Hearer<R> listener) {
+        if ((!isSoon && inFlight.get() < TOGETHER_FROM) || isUnfit(endpoint)) {
             return false;
         }
-        boolean isTaken = to(endpoint).take(request, time, hearer);
-        if (isTaken && isLooking.compareAndSet(false, true)) {
-            failover.after(LOOK_EVERY, this::look);
+        boolean isTaken = to(endpoint).take(request, time, listener);
+        if (isTaken && isPolling.compareAndSet(false, true)) {
+            failover.after(POLL_INTERVAL, this::poll);
         }
         return isTaken;
     }
 
-    private Pipe<Q, R, S, A> to(NodeAddress endpoint) {
-        Pipe<Q, R, S, A> present = pipes.get(endpoint);
+    private MultiplexedStream<Q, R, S, A> to(NodeAddress endpoint) {
+        MultiplexedStream<Q, R, S, A> present = streams.get(endpoint);
         return present != null && !present.isBroken()
                 ? present
-                : pipes.compute(endpoint, (at, pipe) -> pipe == null || pipe.isBroken() ? open(at) : pipe);
+                : streams.compute(endpoint, (at, stream) -> stream == null || stream.isBroken() ? open(at) : stream);
     }
 
-    private Pipe<Q, R, S, A> open(NodeAddress endpoint) {
-        return new Pipe<>(
+    private MultiplexedStream<Q, R, S, A> open(NodeAddress endpoint) {
+        return new MultiplexedStream<>(
                 kind,
                 failover.connections().to(endpoint),
                 callbacks,
@@ -85,13 +85,13 @@ final class Pipes<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<
         return until != null && until - System.nanoTime() > 0;
     }
 
-    private void look() {
-        isLooking.set(false);
+    private void poll() {
+        isPolling.set(false);
         long now = System.nanoTime();
-        pipes.values().forEach(pipe -> pipe.expire(now));
-        pipes.values().removeIf(pipe -> pipe.endIfIdle(now));
-        if (!pipes.isEmpty() && !failover.isClosed() && isLooking.compareAndSet(false, true)) {
-            failover.after(LOOK_EVERY, this::look);
+        streams.values().forEach(stream -> stream.expire(now));
+        streams.values().removeIf(stream -> stream.endIfIdle(now));
+        if (!streams.isEmpty() && !failover.isClosed() && isPolling.compareAndSet(false, true)) {
+            failover.after(POLL_INTERVAL, this::poll);
         }
     }
 }

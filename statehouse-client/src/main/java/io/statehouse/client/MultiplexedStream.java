@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What must hold: each request taken is heard of once; one that was sent when the call ends is in doubt.
  */
-final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserver<S, A> {
+final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientResponseObserver<S, A> {
     /** As many as the server takes ahead of its answers; those beyond go by calls of their own. */
-    static final int UNDER_WAY_MAX = 4_096;
+    static final int IN_FLIGHT_MAX = 4_096;
 
     /** Larger requests go by calls of their own: writing one would block all other requests. */
     static final int REQUEST_BYTES_MAX = 64 << 10;
@@ -39,12 +39,12 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
     static final Duration TOO_LARGE_FOR = Duration.ofSeconds(1);
 
     /** Answers are asked for ahead, so many at once: to ask for each wakes the thread of the connection. */
-    private static final int ANSWERS_PER_REQUEST = UNDER_WAY_MAX / 4;
+    private static final int RESPONSES_PER_REQUEST = IN_FLIGHT_MAX / 4;
 
     /** A call over which nothing went for so long is ended. */
     static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
-    private final PipeKind<Q, R, S, A> kind;
+    private final StreamKind<Q, R, S, A> kind;
     private final Executor callbacks;
     private final Consumer<Duration> onUnfit;
     private final SendTracker sending = new SendTracker();
@@ -52,7 +52,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
     private @Nullable ClientCallStreamObserver<S> call;
 
     /** Answers since more were asked for; answers come one after another. */
-    private int answersTaken;
+    private int responsesTaken;
 
     // Guarded by this.
     private final Map<Long, Waiting<R>> waiting = new LinkedHashMap<>();
@@ -66,17 +66,17 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
     private volatile boolean isBroken;
 
     /** Something was answered, so the call was not refused. */
-    private volatile boolean isAnswering;
+    private volatile boolean isResponding;
 
     /** A request that was taken and not heard of. */
-    private record Waiting<R>(UnaryCall.Hearer<R> hearer, long deadlineNanos, Duration time) {}
+    private record Waiting<R>(UnaryCall.Hearer<R> listener, long deadlineNanos, Duration time) {}
 
     /**
      * @param callbacks runs what follows an answer, so that a callback which blocks does not keep the others from theirs; it
      *     must refuse nothing
      * @param onUnfit for so long requests had better go to the endpoint by calls of their own
      */
-    Pipe(PipeKind<Q, R, S, A> kind, Channel channel, Executor callbacks, Consumer<Duration> onUnfit) {
+    MultiplexedStream(StreamKind<Q, R, S, A> kind, Channel channel, Executor callbacks, Consumer<Duration> onUnfit) {
         this.kind = kind;
         this.callbacks = callbacks;
         this.onUnfit = onUnfit;
@@ -96,13 +96,13 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
 
     @Override
     public void beforeStart(ClientCallStreamObserver<S> call) {
-        call.disableAutoRequestWithInitial(UNDER_WAY_MAX);
+        call.disableAutoRequestWithInitial(IN_FLIGHT_MAX);
         this.call = call;
     }
 
     /** Sends a request; false = it is too large, or this is full or broken, and the hearer hears nothing. */
-    synchronized boolean take(Q request, Duration time, UnaryCall.Hearer<R> hearer) {
-        if (isBroken || waiting.size() >= UNDER_WAY_MAX || request.getSerializedSize() > REQUEST_BYTES_MAX) {
+    synchronized boolean take(Q request, Duration time, UnaryCall.Hearer<R> listener) {
+        if (isBroken || waiting.size() >= IN_FLIGHT_MAX || request.getSerializedSize() > REQUEST_BYTES_MAX) {
             return false;
         }
         lastNumber++;
@@ -111,7 +111,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
         if (waiting.isEmpty() || deadlineNanos - dueNanos < 0) {
             dueNanos = deadlineNanos;
         }
-        waiting.put(lastNumber, new Waiting<>(hearer, deadlineNanos, time));
+        waiting.put(lastNumber, new Waiting<>(listener, deadlineNanos, time));
         try {
             int timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, time.toMillis()));
             requests.onNext(kind.request().encode(lastNumber, request, timeoutMillis));
@@ -119,41 +119,41 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
         } catch (IllegalStateException e) {
             // The call has ended and says so only now: this one was not sent.
             isBroken = true;
-            boolean hasHeard = waiting.remove(lastNumber) == null;
-            return hasHeard;
+            boolean hasReceived = waiting.remove(lastNumber) == null;
+            return hasReceived;
         }
     }
 
     @Override
-    public void onNext(A answer) {
-        isAnswering = true;
-        answersTaken++;
-        if (answersTaken == ANSWERS_PER_REQUEST) {
-            answersTaken = 0;
-            Objects.requireNonNull(call).request(ANSWERS_PER_REQUEST);
+    public void onNext(A result) {
+        isResponding = true;
+        responsesTaken++;
+        if (responsesTaken == RESPONSES_PER_REQUEST) {
+            responsesTaken = 0;
+            Objects.requireNonNull(call).request(RESPONSES_PER_REQUEST);
         }
-        Waiting<R> heard;
+        Waiting<R> received;
         synchronized (this) {
-            heard = waiting.remove(kind.number().applyAsLong(answer));
+            received = waiting.remove(kind.number().applyAsLong(result));
         }
-        if (heard == null) {
+        if (received == null) {
             return;
         }
-        R response = kind.response().decode(answer);
+        R response = kind.response().decode(result);
         if (response == null) {
-            callbacks.execute(
-                    () -> heard.hearer().failed(AttemptFailure.of(kind.error().apply(answer))));
-        } else if (heard.hearer().isAwaited()) {
-            heard.hearer().answered(response);
+            callbacks.execute(() ->
+                    received.listener().failed(AttemptFailure.of(kind.error().apply(result))));
+        } else if (received.listener().isAwaited()) {
+            received.listener().answered(response);
         } else {
-            callbacks.execute(() -> heard.hearer().answered(response));
+            callbacks.execute(() -> received.listener().answered(response));
         }
     }
 
     @Override
     public void onError(Throwable failure) {
         Status status = Status.fromThrowable(failure);
-        AttemptFailure refusal = AttemptFailure.ofCallNotLetIn(status, Status.trailersFromThrowable(failure));
+        AttemptFailure refusal = AttemptFailure.ofRejectedCall(status, Status.trailersFromThrowable(failure));
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             onUnfit.accept(UNKNOWN_FOR);
             // The node has not processed any of the requests.
@@ -161,7 +161,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
                     Status.UNAVAILABLE.withDescription("this node does not support streaming " + kind.name()),
                     null,
                     false));
-        } else if (refusal != null && !isAnswering) {
+        } else if (refusal != null && !isResponding) {
             breakWith(refusal);
         } else {
             if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
@@ -193,7 +193,7 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
             lost = new ArrayList<>(waiting.values());
             waiting.clear();
         }
-        lost.forEach(request -> callbacks.execute(() -> request.hearer().failed(verdict)));
+        lost.forEach(request -> callbacks.execute(() -> request.listener().failed(verdict)));
     }
 
     /** Ends the wait of requests whose time is over. */
@@ -215,8 +215,8 @@ final class Pipe<Q extends MessageLite, R, S, A> implements ClientResponseObserv
             }
             dueNanos = nowNanos + nanosLeft;
         }
-        late.forEach(
-                request -> callbacks.execute(() -> request.hearer().failed(AttemptFailure.unanswered(request.time()))));
+        late.forEach(request ->
+                callbacks.execute(() -> request.listener().failed(AttemptFailure.unanswered(request.time()))));
     }
 
     /** Ends the call if nothing went over it for long; whether it has ended. */

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Chooses the threads of a call from its headers. */
-public record CallTurns(AccessPolicy policy, CallThreads threads) implements ServerCallExecutorSupplier {
+public record CallExecutors(AccessPolicy policy, CallThreads threads) implements ServerCallExecutorSupplier {
     /** They say what is wrong with a cluster, or with this node. */
     private static final Set<String> DIAGNOSES =
             Set.of(ClusterServiceGrpc.SERVICE_NAME, MemberServiceGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the number of the request that a message answers
  * @param response null when the answer is an error
  */
-record PipeKind<Q extends MessageLite, R, S, A>(
+record StreamKind<Q extends MessageLite, R, S, A>(
         String name,
         MethodDescriptor<S, A> method,
         Encoder<Q, S> request,
@@ -36,7 +36,7 @@ record PipeKind<Q extends MessageLite, R, S, A>(
         Decoder<A, R> response,
         Function<A, StatehouseError> error) {
     /** Sent to the leader, under transaction ids. */
-    static final PipeKind<CommitRequest, CommitResponse, StreamedCommit, StreamedAnswer> COMMITS = new PipeKind<>(
+    static final StreamKind<CommitRequest, CommitResponse, StreamedCommit, StreamedAnswer> COMMITS = new StreamKind<>(
             "commits",
             CommitStreamServiceGrpc.getCommitStreamMethod(),
             (number, commit, timeoutMillis) -> StreamedCommit.newBuilder()
@@ -45,21 +45,22 @@ record PipeKind<Q extends MessageLite, R, S, A>(
                     .setTimeoutMs(timeoutMillis)
                     .build(),
             StreamedAnswer::getNumber,
-            answer -> answer.hasCommitted() ? answer.getCommitted() : null,
+            result -> result.hasCommitted() ? result.getCommitted() : null,
             StreamedAnswer::getError);
 
     /** Reads of single keys. */
-    static final PipeKind<GetStateRequest, GetStateResponse, StreamedRead, StreamedReadAnswer> READS = new PipeKind<>(
-            "reads",
-            ReadStreamServiceGrpc.getReadStreamMethod(),
-            (number, get, timeoutMillis) -> StreamedRead.newBuilder()
-                    .setNumber(number)
-                    .setGet(get)
-                    .setTimeoutMs(timeoutMillis)
-                    .build(),
-            StreamedReadAnswer::getNumber,
-            answer -> answer.hasState() ? answer.getState() : null,
-            StreamedReadAnswer::getError);
+    static final StreamKind<GetStateRequest, GetStateResponse, StreamedRead, StreamedReadAnswer> READS =
+            new StreamKind<>(
+                    "reads",
+                    ReadStreamServiceGrpc.getReadStreamMethod(),
+                    (number, get, timeoutMillis) -> StreamedRead.newBuilder()
+                            .setNumber(number)
+                            .setGet(get)
+                            .setTimeoutMs(timeoutMillis)
+                            .build(),
+                    StreamedReadAnswer::getNumber,
+                    result -> result.hasState() ? result.getState() : null,
+                    StreamedReadAnswer::getError);
 
     /** Puts a request into a message. */
     interface Encoder<Q, S> {
@@ -69,6 +70,6 @@ record PipeKind<Q extends MessageLite, R, S, A>(
     /** Takes a response out of a message. */
     interface Decoder<A, R> {
         @Nullable
-        R decode(A answer);
+        R decode(A result);
     }
 }

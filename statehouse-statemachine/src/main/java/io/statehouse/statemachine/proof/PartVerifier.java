@@ -11,7 +11,7 @@ import io.statehouse.statemachine.storage.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Proves that every part that a version has is here and is what its hash says; each is read once, however many have it. */
-final class PartProof {
+final class PartVerifier {
     /** A step may keep others waiting until it is over. */
     private static final int BYTES_PER_STEP = 2 << 20;
 
@@ -19,7 +19,7 @@ final class PartProof {
     private KeyRange rest = PartCodec.allUses();
     private boolean isFinished;
 
-    PartProof(Rows rows) {
+    PartVerifier(Rows rows) {
         this.rows = rows;
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response to one message of the Model Context Protocol. */
-final class McpAnswer extends Answer {
+final class McpResponder extends Answer {
     private static final String JSON = "application/json";
     private static final int INTERNAL_ERROR = -32603;
 
@@ -22,7 +22,7 @@ final class McpAnswer extends Answer {
      * @param isStream whether the client reads a stream of events, whatever the response is
      * @param subscriptions goes on with the exchange where the client subscribes
      */
-    McpAnswer(Exchange exchange, boolean isStream, Consumer<McpResponse> subscriptions) {
+    McpResponder(Exchange exchange, boolean isStream, Consumer<McpResponse> subscriptions) {
         super(exchange);
         this.isStream = isStream;
         this.subscriptions = subscriptions;
@@ -35,20 +35,20 @@ final class McpAnswer extends Answer {
 
     @Override
     void end(Status status, Metadata trailers) {
-        McpResponse answer = response;
-        if (!status.isOk() || answer == null) {
+        McpResponse result = response;
+        if (!status.isOk() || result == null) {
             ConnectError error = ConnectError.of(status, trailers);
             exchange.head(error.httpStatus(), JSON, Map.of());
             // It names no request: what came may not have been read.
             exchange.write(true, (refusal("", error) + "\n").getBytes(StandardCharsets.UTF_8), listener::over);
-        } else if (answer.hasSubscription()) {
+        } else if (result.hasSubscription()) {
             listener.over(null);
-            subscriptions.accept(answer);
+            subscriptions.accept(result);
         } else {
-            exchange.head(answer.getHttpStatus(), isStream ? McpEvents.CONTENT_TYPE : JSON, Map.of());
+            exchange.head(result.getHttpStatus(), isStream ? McpEvents.CONTENT_TYPE : JSON, Map.of());
             byte[] body = isStream
-                    ? McpEvents.event("", answer.getJson().toStringUtf8()).getBytes(StandardCharsets.UTF_8)
-                    : answer.getJson().toByteArray();
+                    ? McpEvents.event("", result.getJson().toStringUtf8()).getBytes(StandardCharsets.UTF_8)
+                    : result.getJson().toByteArray();
             exchange.write(true, body, listener::over);
         }
     }

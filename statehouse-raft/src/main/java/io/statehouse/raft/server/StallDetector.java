@@ -5,20 +5,20 @@ package io.statehouse.raft.server;
  *
  * <p>Looks are counted and not seconds, because a process that was stopped itself has missed nothing. For one thread.
  */
-final class Standstill {
-    private final int looksMax;
+final class StallDetector {
+    private final int checksMax;
     private long reached = Long.MIN_VALUE;
-    private int looks;
+    private int checks;
 
-    /** @param looksMax so many looks without progress are a standstill */
-    Standstill(int looksMax) {
-        this.looksMax = looksMax;
+    /** @param checksMax so many looks without progress are a standstill */
+    StallDetector(int checksMax) {
+        this.checksMax = checksMax;
     }
 
     boolean isFound(long present, long due) {
-        looks = present == reached && present < due ? looks + 1 : 0;
+        checks = present == reached && present < due ? checks + 1 : 0;
         reached = present;
-        return looks >= looksMax;
+        return checks >= checksMax;
     }
 
     /** Returns whether a condition that should pass has held for the allowed number of checks. */
@@ -28,6 +28,6 @@ final class Standstill {
 
     /** There is a reason for it that passes: looks count from now on. */
     void excuse() {
-        looks = 0;
+        checks = 0;
     }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies that the key index has the rows that the heads call for, and no others. */
-final class KeyIndexProof {
+final class KeyIndexVerifier {
     private final Rows rows;
     private final CommitTs target;
 
@@ -27,7 +27,7 @@ final class KeyIndexProof {
     /** Rows that the heads call for, less those counted in the index. */
     private long uncounted;
 
-    KeyIndexProof(Rows rows, CommitTs target) {
+    KeyIndexVerifier(Rows rows, CommitTs target) {
         this.rows = rows;
         this.target = target;
     }
