@@ -3,23 +3,36 @@
 import asyncio
 import json
 import math
-from collections.abc import Awaitable, Callable, Hashable, Sequence
+from collections.abc import Awaitable, Callable, Hashable, Iterable, Sequence
 from typing import Any, TypeVar
 from weakref import WeakValueDictionary
 
+from ._ambient import Role, current_reads
 from .aio.client import AsyncClient
 from .aio.transactions import AsyncClientTransaction
 from .changes import Condition, Delete, Operation
 from .exceptions import OutcomeUnknown
 from .sync._conflicts import until_no_conflict
-from .values import Commit
+from .sync.client import Client
+from .values import Commit, Entry, Read
 
-__all__ = ["AsyncAdapter", "KeyedLocks", "pack", "unpack", "until_no_conflict"]
+__all__ = [
+    "AsyncAdapter",
+    "KeyedLocks",
+    "Role",
+    "assign_role",
+    "pack",
+    "report_reads",
+    "step_reads",
+    "unpack",
+    "until_no_conflict",
+]
 
 _T = TypeVar("_T")
 _Self = TypeVar("_Self", bound="AsyncAdapter")
 
 _DELETE_BATCH = 1000
+_READ_SET_MAX = 1000
 _PACKED = "$json"
 _DEPTH_MAX = 180
 """The server accepts 200 levels of nesting; the rest is headroom for the adapters' envelopes."""
@@ -36,6 +49,7 @@ class AsyncAdapter:
         self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
         self._owns_client = self._client is not client
         self._db = self._client.with_options(namespace=namespace, timeline=timeline)
+        assign_role(self._db, Role.HISTORY)
 
     async def close(self) -> None:
         """Closes the connections. A client that was passed in stays open."""
@@ -89,6 +103,23 @@ class KeyedLocks:
 
     def __getitem__(self, key: Hashable) -> asyncio.Lock:
         return self._locks.setdefault((asyncio.get_running_loop(), key), asyncio.Lock())
+
+
+def assign_role(db: Client | AsyncClient, role: Role) -> None:
+    """Sets how an adapter's own client or view takes part in recorded runs."""
+    db._calls.role = role
+
+
+def report_reads(db: Client | AsyncClient, agent: str, entries: Iterable[Entry]) -> None:
+    """Adds the entries that a client with `Role.STORE` returned to the read set of the recorded step, if any."""
+    db._calls.observe(((agent, entry) for entry in entries), is_reported=True)
+
+
+def step_reads(db: Client | AsyncClient) -> list[Read]:
+    """Returns the latest reads of the recorded step in the client's namespace and timeline, as a read set for a write."""
+    place = (db.options.namespace, db.options.timeline)
+    reads = [one for one in current_reads() if (one.namespace, one.timeline) == place]
+    return [Read(one.namespace, one.agent, one.key, one.version) for one in reads[-_READ_SET_MAX:]]
 
 
 def pack(value: Any) -> Any:

@@ -7,7 +7,7 @@ from typing import Any
 
 from langgraph.store.base import GetOp, Item, ListNamespacesOp, MatchCondition, Op, PutOp, Result, SearchItem, SearchOp
 
-from statehouse import Conflict, Delete, Entry, LimitExceeded, Put, Refused, Unsupported, VersionIs
+from statehouse import Conflict, Delete, Entry, LimitExceeded, Put, Read, Refused, Unsupported, VersionIs
 from statehouse.changes import Operation
 
 from . import _items, _reads, _search, _vectors
@@ -29,6 +29,10 @@ class Batch:
     search_items_max: int
     originals: Mapping[str, Item] = field(default_factory=dict)
     """The items that puts were copied from, by key; their times are preserved."""
+    reads: Sequence[Read] = ()
+    """The read set of the writes, which links a derived item to the items that the step had read."""
+    returned: list[Entry] = field(default_factory=list)
+    """Collects the entries behind the results, including those of absent items, but not all that a search scanned."""
 
     def run(self) -> Flow[list[Result]]:
         """Returns one result per operation."""
@@ -43,16 +47,18 @@ class Batch:
             keys = ["moment"]
         read = (yield _reads.pairs([(AGENT, key) for key in dict.fromkeys(keys)], None)) if keys else []
         at = read[0].read_ts if read else None
-        stored = {entry.key: entry for entry in read if entry.exists}
+        by_key = {entry.key: entry for entry in read}
+        stored = {key: entry for key, entry in by_key.items() if entry.exists}
         results: list[Result] = []
         touched: list[Entry] = []
         for op in self.ops:
             result, entries = yield from self._read(op, stored, at)
             results.append(result)
+            self.returned.extend([by_key[key_of(op)]] if isinstance(op, GetOp) else entries)
             touched += entries if getattr(op, "refresh_ttl", False) else ()
         yield from _refresh({entry.key: entry for entry in touched if "ttl" in entry.value and entry.key not in puts})
         if puts:
-            yield from _write([self._operation(key, op, stored.get(key)) for key, op in puts.items()])
+            yield from _write([self._operation(key, op, stored.get(key)) for key, op in puts.items()], self.reads)
         return results
 
     def _read(self, op: Op, stored: Mapping[str, Entry], at: int | None) -> Flow[tuple[Result, list[Entry]]]:
@@ -119,18 +125,18 @@ def _common_prefix(conditions: Iterable[MatchCondition]) -> str:
     return ""
 
 
-def _write(operations: Sequence[Operation]) -> Flow[None]:
+def _write(operations: Sequence[Operation], reads: Sequence[Read]) -> Flow[None]:
     """Commits atomically, unless the batch exceeds what the cluster accepts in one commit."""
     try:
-        yield commit(operations)
+        yield commit(operations, reads=reads)
     except Refused as refusal:
         limit = refusal.details.get("limit")
         if limit in VALUE_LIMITS:
             raise ValueTooLarge.of("a store item", refusal) from None
         if not _is_too_much(refusal) or len(operations) == 1:
             raise
-        yield from _write(operations[: len(operations) // 2])
-        yield from _write(operations[len(operations) // 2 :])
+        yield from _write(operations[: len(operations) // 2], reads)
+        yield from _write(operations[len(operations) // 2 :], reads)
 
 
 def _is_too_much(refusal: Refused) -> bool:

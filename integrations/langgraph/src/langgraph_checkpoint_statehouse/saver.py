@@ -16,6 +16,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
+from statehouse.adapter import Role
 
 from . import _index, _inflight, _reads, _threads, _transcripts, _versions
 from ._checkpoints import Checkpoints
@@ -70,6 +71,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
             tls=tls,
             timeout=timeout,
             actor=actor,
+            role=Role.HISTORY,
         )
         self._memory = Memory()
 

@@ -8,11 +8,12 @@ from langchain_core.embeddings import Embeddings
 from langgraph.store.base import BaseStore, IndexConfig, Item, Op, PutOp, Result, TTLConfig
 
 from statehouse import AsyncClient, Client, Tls, UnserializableValue
+from statehouse.adapter import Role, report_reads, step_reads
 
 from ._batch import Batch, key_of
 from ._clients import connect
 from ._flows import arun, run
-from ._items import plain
+from ._items import AGENT, plain
 from ._vectors import Embedded, Index
 
 
@@ -62,6 +63,7 @@ class StatehouseStore(BaseStore):
             tls=tls,
             timeout=timeout,
             actor=actor,
+            role=Role.STORE,
         )
 
     @classmethod
@@ -81,13 +83,19 @@ class StatehouseStore(BaseStore):
         """Async version of `batch`."""
         ops = _plain(ops)
         embedded = await self._index.aembed(ops) if self._index else Embedded()
-        return await arun(self._adb, Batch(ops, self._index, embedded, self.search_items_max).run())
+        batch = Batch(ops, self._index, embedded, self.search_items_max, reads=step_reads(self._adb))
+        results = await arun(self._adb, batch.run())
+        report_reads(self._adb, AGENT, batch.returned)
+        return results
 
     def _batch(self, ops: Iterable[Op], originals: Iterable[Item] = ()) -> list[Result]:
         ops = _plain(ops)
         embedded = self._index.embed(ops) if self._index else Embedded()
         by_key = {key_of(item): item for item in originals}
-        return run(self._db, Batch(ops, self._index, embedded, self.search_items_max, by_key).run())
+        batch = Batch(ops, self._index, embedded, self.search_items_max, by_key, step_reads(self._db))
+        results = run(self._db, batch.run())
+        report_reads(self._db, AGENT, batch.returned)
+        return results
 
     def setup(self) -> None:
         """Does nothing: there is no schema to create. Exists for code written for LangGraph's SQL stores."""

@@ -92,13 +92,17 @@ class AsyncClient(AsyncHistory):
         """
         home = self.options.namespace
         if version is None:
-            return await _reads.get(self._calls, home, agent, key, at, fresh)
+            return self._observed(agent, await _reads.get(self._calls, home, agent, key, at, fresh))
         if at is not None:
             raise ValueError("a read is of a version or as of a moment, not both")
         request = {"namespace": home, "agent_id": agent, "key": key, "version": version}
         how = {"options": _requests.read(fresh=fresh)}
         answer = await self._calls.ask(_wire.GET_STATE_AT_VERSION, request | how)
-        return _answers.entry(key, answer, await _large.value(self._calls, home, answer))
+        return self._observed(agent, _answers.entry(key, answer, await _large.value(self._calls, home, answer)))
+
+    def _observed(self, agent: str, entry: Entry) -> Entry:
+        self._calls.observe([(agent, entry)])
+        return entry
 
     async def get_many(
         self, agent: str, keys: Iterable[str], *, at: Moment = None, fresh: Fresh = "linearizable"
@@ -113,7 +117,10 @@ class AsyncClient(AsyncHistory):
         self, pairs: Iterable[tuple[str, str]], *, at: Moment = None, fresh: Fresh = "linearizable"
     ) -> list[Entry]:
         """Reads keys of several agents from one snapshot, like `get_many`. Each pair is (agent, key)."""
-        return await _reads.get_many(self._calls, self.options.namespace, list(pairs), at, fresh)
+        places = list(pairs)
+        entries = await _reads.get_many(self._calls, self.options.namespace, places, at, fresh)
+        self._calls.observe((agent, entry) for (agent, _), entry in zip(places, entries, strict=True))
+        return entries
 
     async def put(
         self,
@@ -214,7 +221,7 @@ class AsyncClient(AsyncHistory):
         async for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, listing):
             if not is_wanted(entry):
                 break
-            yield entry
+            yield self._observed(agent, entry)
         else:
             return
         # A node of 0.1 ignores `after`, so the keys before it are skipped here.
@@ -223,7 +230,7 @@ class AsyncClient(AsyncHistory):
             if limit == 0:
                 return
             if is_wanted(entry):
-                yield entry
+                yield self._observed(agent, entry)
                 limit = None if limit is None else limit - 1
 
     async def keys(self, agent: str, prefix: str = "", *, at: Moment = None) -> AsyncIterator[str]:

@@ -55,6 +55,7 @@ class AsyncClientTransaction:
             return Entry(key, None, 0, 0, EPOCH, False)
         if full not in self._reads:
             self._reads[full] = await self._at_one_moment(lambda: self._fetch(full))
+            self._calls.observe([(agent, self._reads[full])], full[0])
         return self._reads[full]
 
     async def _at_one_moment(self, read: Callable[[], Awaitable[T]]) -> T:
@@ -81,6 +82,7 @@ class AsyncClientTransaction:
         self._require_open()
         home = namespace or self._calls.options.namespace
         found = await self._at_one_moment(lambda: self._list(home, agent, prefix))
+        self._calls.observe(((agent, entry) for entry in found.values()), home)
         self._conditions.append(Unchanged(agent, "", self._read_ts or 0, home))
         self._scanned += [Read(home, agent, key, entry.version) for key, entry in found.items()]
         found = {key: entry for key, entry in found.items() if not self._is_wiped((home, agent, key))}

@@ -2,12 +2,12 @@
 """Carries calls to a node that can answer them, each within its time."""
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from copy import copy
 from dataclasses import replace
 from typing import Any
 
-from .. import _answers, _json, _placing, _verdict, _wire
+from .. import _ambient, _answers, _json, _placing, _verdict, _wire
 from .._ids import new_id
 from .._placing import MAIN
 from .._requests import Fields
@@ -15,6 +15,7 @@ from .._tries import Call, Nodes, Raise, Send, Tries, Wait
 from .._wire import Method
 from ..exceptions import Conflict, OutcomeUnknown, Refused, StatehouseError
 from ..options import Options
+from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
 from ._members import Members
 
@@ -50,6 +51,7 @@ class Calls:
         self._nodes = Nodes(options.addresses)
         self._members = Members(options, self.connections, self._nodes)
         self._timeline = 0
+        self.role: _ambient.Role = _ambient.Role.APPLICATION
 
     def view(self, **changed: Any) -> "Calls":
         """The same with other options."""
@@ -80,6 +82,8 @@ class Calls:
 
     def timeline(self) -> int:
         """The number of the client's timeline. It is looked up once: the name may be given to another one later."""
+        if (fork := _ambient.fork(self.role, self.options)) is not None:
+            return fork
         if self.options.timeline != MAIN and self._timeline == 0:
             asked = {"namespace": self.options.namespace, "name": self.options.timeline}
             self._timeline = (self.view(timeline=MAIN).ask(_wire.GET_TIMELINE, asked)).number
@@ -88,9 +92,14 @@ class Calls:
     def request(self, method: Method, fields: Fields) -> Any:
         """A request as it is sent: about the client's timeline."""
         message = method.asked(fields)
-        if self.options.timeline != MAIN:
-            _placing.place(message, self.timeline())
+        if number := self.timeline():
+            _placing.place(message, number)
         return message
+
+    def observe(self, entries: Iterable[tuple[str, Entry]], namespace: str = "", is_reported: bool = False) -> None:
+        """Adds (agent, entry) pairs that were returned to the application to the read set of the recorded step, if any."""
+        if self.role is (_ambient.Role.STORE if is_reported else _ambient.Role.APPLICATION):
+            _ambient.observe(namespace or self.options.namespace, self.options.timeline, self._timeline, entries)
 
     def ask(
         self, method: Method, request: Fields, id: str = "", patience: float = 0.0, mend: Mend | None = None

@@ -93,13 +93,17 @@ class Client(History):
         """
         home = self.options.namespace
         if version is None:
-            return _reads.get(self._calls, home, agent, key, at, fresh)
+            return self._observed(agent, _reads.get(self._calls, home, agent, key, at, fresh))
         if at is not None:
             raise ValueError("a read is of a version or as of a moment, not both")
         request = {"namespace": home, "agent_id": agent, "key": key, "version": version}
         how = {"options": _requests.read(fresh=fresh)}
         answer = self._calls.ask(_wire.GET_STATE_AT_VERSION, request | how)
-        return _answers.entry(key, answer, _large.value(self._calls, home, answer))
+        return self._observed(agent, _answers.entry(key, answer, _large.value(self._calls, home, answer)))
+
+    def _observed(self, agent: str, entry: Entry) -> Entry:
+        self._calls.observe([(agent, entry)])
+        return entry
 
     def get_many(
         self, agent: str, keys: Iterable[str], *, at: Moment = None, fresh: Fresh = "linearizable"
@@ -114,7 +118,10 @@ class Client(History):
         self, pairs: Iterable[tuple[str, str]], *, at: Moment = None, fresh: Fresh = "linearizable"
     ) -> list[Entry]:
         """Reads keys of several agents from one snapshot, like `get_many`. Each pair is (agent, key)."""
-        return _reads.get_many(self._calls, self.options.namespace, list(pairs), at, fresh)
+        places = list(pairs)
+        entries = _reads.get_many(self._calls, self.options.namespace, places, at, fresh)
+        self._calls.observe((agent, entry) for (agent, _), entry in zip(places, entries, strict=True))
+        return entries
 
     def put(
         self,
@@ -215,7 +222,7 @@ class Client(History):
         for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, listing):
             if not is_wanted(entry):
                 break
-            yield entry
+            yield self._observed(agent, entry)
         else:
             return
         # A node of 0.1 ignores `after`, so the keys before it are skipped here.
@@ -224,7 +231,7 @@ class Client(History):
             if limit == 0:
                 return
             if is_wanted(entry):
-                yield entry
+                yield self._observed(agent, entry)
                 limit = None if limit is None else limit - 1
 
     def keys(self, agent: str, prefix: str = "", *, at: Moment = None) -> Iterator[str]:

@@ -56,6 +56,7 @@ class ClientTransaction:
             return Entry(key, None, 0, 0, EPOCH, False)
         if full not in self._reads:
             self._reads[full] = self._at_one_moment(lambda: self._fetch(full))
+            self._calls.observe([(agent, self._reads[full])], full[0])
         return self._reads[full]
 
     def _at_one_moment(self, read: Callable[[], T]) -> T:
@@ -82,6 +83,7 @@ class ClientTransaction:
         self._require_open()
         home = namespace or self._calls.options.namespace
         found = self._at_one_moment(lambda: self._list(home, agent, prefix))
+        self._calls.observe(((agent, entry) for entry in found.values()), home)
         self._conditions.append(Unchanged(agent, "", self._read_ts or 0, home))
         self._scanned += [Read(home, agent, key, entry.version) for key, entry in found.items()]
         found = {key: entry for key, entry in found.items() if not self._is_wiped((home, agent, key))}
