@@ -1,0 +1,190 @@
+"""The events of one session, indexed for recording, resuming and rerunning."""
+
+from bisect import bisect_left
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from ._digest import digest
+from .messages import Json, ToolResult
+
+_EXPANDED_MAX = 16
+
+Lane = tuple[str, str | None]
+"""An agent, and the tool call inside which it runs. The requests of a lane form one conversation."""
+
+
+@dataclass
+class Event:
+    """An event of a run. `sequence` is None until it is stored, and `after` has the keys of its causes."""
+
+    type: str
+    payload: Json
+    metadata: Json = field(default_factory=dict)
+    after: Sequence[str | None] = ()
+    sequence: int | None = None
+
+    @property
+    def key(self) -> str:
+        return str(self.payload["key"])
+
+    @property
+    def lane(self) -> Lane:
+        return self.payload["agent"], self.payload.get("parent")
+
+    @property
+    def call_digests(self) -> list[str]:
+        """Identifies the tool calls of a response."""
+        parts = self.payload["message"]["parts"]
+        return [digest([one["id"], one["name"], one["arguments"]]) for one in parts if one["type"] == "tool_call"]
+
+    @property
+    def result(self) -> ToolResult:
+        """The content of a `tool_result`."""
+        content = self.payload["message"]["parts"][0]["response"]
+        return ToolResult(content, self.payload["status"], self.payload.get("native"))
+
+
+def new_event(type: str, key: str, lane: Lane, fields: Json, metadata: Json = {}, *after: str | None) -> Event:
+    """Returns an event with the fields that all payloads share."""
+    parent = {"parent": lane[1]} if lane[1] else {}
+    return Event(type, {"v": 1, "key": key, "agent": lane[0], **parent, **fields}, dict(metadata), after)
+
+
+class Log:
+    """Folds events in order. Adding an event whose key is known only notes its sequence number."""
+
+    def __init__(self) -> None:
+        self.events: dict[str, Event] = {}
+        self.carriers: dict[str, str] = {}
+        """The key of the latest event that holds each message, by the message's digest."""
+        self.setups: dict[str, Json] = {}
+        self.last_request: dict[Lane, str] = {}
+        self.responses: Counter[str] = Counter()
+        """The number of responses by request digest."""
+        self.open_turns: defaultdict[Lane, set[str]] = defaultdict(set)
+        """The keys of the responses since the lane's last one without tool calls."""
+        self.pauses: dict[str, Lane] = {}
+        """The tool calls that have paused and have no result."""
+        self.last_nested: dict[str, str] = {}
+        """The key of the last response inside each tool call."""
+        self._plans: defaultdict[str, list[str]] = defaultdict(list)
+        self._messages: dict[str, Json] = {}
+        self._expanded: dict[str, list[str]] = {}
+
+    def add(self, event: Event) -> None:
+        key, payload = event.key, event.payload
+        if known := self.events.get(key):
+            known.sequence = event.sequence or known.sequence
+            return
+        self.events[key] = event
+        for message in [payload["message"]] if "message" in payload else payload.get("new", ()):
+            name = digest(message)
+            self._messages[name], self.carriers[name] = message, key
+        if event.type == "llm_request":
+            self.setups.update(payload.get("setups", {}))
+            self.last_request[event.lane] = key
+            self.pauses = {call: lane for call, lane in self.pauses.items() if lane != event.lane}
+        elif event.type == "llm_response" and not payload.get("duplicate"):
+            self._add_response(event)
+        elif event.type in ("approval_requested", "tool_outcome_unknown"):
+            self.pauses[step_of(key)] = event.lane
+        elif event.type == "tool_result":
+            self.pauses.pop(step_of(key), None)
+
+    def _add_response(self, event: Event) -> None:
+        self.responses[event.payload["request"]] += 1
+        calls = event.call_digests
+        for call in dict.fromkeys(calls):
+            self._plans[call].append(event.key)
+        if calls:
+            self.open_turns[event.lane].add(event.key)
+        else:
+            self.open_turns[event.lane].clear()
+        if parent := event.lane[1]:
+            self.last_nested[parent] = event.key
+
+    def call_key(self, call: str) -> str:
+        """Returns the key of a tool call. Some providers reuse call ids, so it counts the responses that planned it."""
+        return f"tool/{call}/{max(len(self._plans.get(call, ())) - 1, 0)}"
+
+    def plan(self, call: str) -> str | None:
+        """Returns the key of the latest response that planned a tool call."""
+        return self._plans[call][-1] if call in self._plans else None
+
+    def error_key(self, step: str) -> str:
+        """Returns the key for the next error of a model call or a tool call."""
+        count = 0
+        while f"{step}/error/{count}" in self.events:
+            count += 1
+        return f"{step}/error/{count}"
+
+    def digests(self, request: str | None) -> list[str]:
+        """Returns the digests of a request's messages."""
+        chain: list[Event] = []
+        while request in self.events and request not in self._expanded:
+            chain.append(self.events[request])
+            request = chain[-1].payload["base"]
+        names = self._expanded.get(request or "", [])
+        for event in reversed(chain):
+            names = expand(names, event.payload["input"])
+        if chain:
+            self._expanded[chain[0].key] = names
+            if len(self._expanded) > _EXPANDED_MAX:
+                del self._expanded[next(iter(self._expanded))]
+        return names
+
+    def request(self, key: str) -> Json:
+        """Returns a whole request: its setup and its messages."""
+        setup = self.setups[self.events[key].payload["setup"]]
+        return setup | {"messages": [self._messages[name] for name in self.digests(key)]}
+
+
+def step_of(key: str) -> str:
+    """Returns the key of the model call or tool call to which an event belongs."""
+    return "/".join(key.split("/")[:3])
+
+
+def expand(base: Sequence[str], pieces: Sequence[str | list[int]]) -> list[str]:
+    """Reverses `delta`."""
+    names: list[str] = []
+    for piece in pieces:
+        names += [piece] if isinstance(piece, str) else base[piece[0] : piece[1]]
+    return names
+
+
+def delta(base: Sequence[str], names: Sequence[str], is_last_new: bool) -> tuple[list[str | list[int]], list[int]]:
+    """Encodes digests as slices of `base` and literals. Also returns the positions of the literals."""
+    positions = defaultdict(list)
+    for index, name in enumerate(base):
+        positions[name].append(index)
+    pieces: list[str | list[int]] = []
+    literals: list[int] = []
+    cursor = 0
+    for index, name in enumerate(names):
+        found = positions.get(name, [])
+        at = bisect_left(found, cursor)
+        if at == len(found) or (is_last_new and index == len(names) - 1):
+            pieces.append(name)
+            literals.append(index)
+            continue
+        if pieces and isinstance(pieces[-1], list) and pieces[-1][1] == found[at]:
+            pieces[-1][1] += 1
+        else:
+            pieces.append([found[at], found[at] + 1])
+        cursor = found[at] + 1
+    return pieces, literals
+
+
+def user_input(roles: Sequence[str], literals: Sequence[int]) -> list[int]:
+    """Returns the positions of the messages that the user has just sent: the last run of literal user messages.
+
+    Literals that precede all retained messages are a summary or injected context, not input.
+    """
+    leading = next((index for index, at in enumerate(literals) if index != at), len(literals))
+    candidates = literals if leading == len(roles) else literals[leading:]
+    run: list[int] = []
+    for at in candidates:
+        if roles[at] == "user":
+            run = [*run, at] if run and run[-1] == at - 1 else [at]
+    return run

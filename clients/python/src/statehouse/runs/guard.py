@@ -1,0 +1,96 @@
+"""The rules under which a tool runs, and the values that a guarded call exchanges with the application."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import Enum
+from inspect import iscoroutinefunction
+from typing import Any, Final, Literal
+
+from ..exceptions import StatehouseError
+
+
+class Finding(Enum):
+    """The answers of `Guard.reconcile` that are not a result."""
+
+    NOT_DONE = "not done"
+    UNKNOWN = "unknown"
+
+
+NOT_DONE: Final = Finding.NOT_DONE
+"""The effect did not happen, so the tool may run."""
+UNKNOWN: Final = Finding.UNKNOWN
+"""The outcome cannot be determined, so the run pauses."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Guard:
+    """Runs a tool at most once per call. Each function receives the call's validated arguments as a dict of JSON values."""
+
+    key: Callable[[dict[str, Any]], str | int] | None = None
+    """Returns a business key. The tool then runs at most once per key, across sessions: a later call with the same
+    arguments gets the stored result, and one with different arguments is rejected."""
+    approval: bool | Callable[[dict[str, Any]], bool] = False
+    """Whether a person must approve the call first. The approval is valid for exactly these arguments."""
+    reconcile: Callable[[dict[str, Any]], Any] | None = None
+    """Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. None and an exception count as
+    `UNKNOWN`. It may be a coroutine function if the agent runs asynchronously."""
+    safe_errors: tuple[type[BaseException], ...] = ()
+    """Exceptions that prove that nothing happened. After any other one, including a timeout, the outcome is unknown."""
+    settle_after: float = 30.0
+    """Seconds for which a request that failed may still take effect. `NOT_DONE` counts only after this time."""
+    claim: float = 30.0
+    """Seconds after its last heartbeat at which a worker counts as dead."""
+    keep: float = 30 * 86400.0
+    """Seconds for which the result is kept. After that, the same business key runs the tool again."""
+
+    def __post_init__(self) -> None:
+        for name in ("key", "approval", "reconcile"):
+            given = getattr(self, name)
+            if not (callable(given) or (isinstance(given, bool) if name == "approval" else given is None)):
+                raise TypeError(f"{name} is {given!r}; it must be a function of the tool's arguments")
+            if name != "reconcile" and iscoroutinefunction(given):
+                raise TypeError(f"{name} is a coroutine function; it must be a plain function")
+        if not isinstance(self.safe_errors, tuple) or not all(
+            isinstance(kind, type) and issubclass(kind, BaseException) for kind in self.safe_errors
+        ):
+            raise TypeError(f"safe_errors is {self.safe_errors!r}; it must be a tuple of exception classes")
+        if not (self.claim > 0 and self.keep > 0 and self.settle_after >= 0):
+            raise ValueError("claim and keep must be positive, and settle_after must not be negative")
+
+
+@dataclass(frozen=True)
+class CallInfo:
+    """Identifies the running tool call."""
+
+    session_id: str
+    call_id: str
+    tool: str
+    idempotency_key: str
+    """The same for every attempt at this effect with these arguments. Pass it to providers that deduplicate requests."""
+
+
+@dataclass(frozen=True)
+class Pause:
+    """The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`."""
+
+    kind: Literal["approval", "outcome_unknown"]
+    id: str
+    session: str
+    tool: str
+    arguments: Any
+
+
+class RunPaused(StatehouseError):
+    """Ends a run that must wait, in a framework that cannot interrupt at that point. Resume it once it is ready."""
+
+    def __init__(self, pause: Pause) -> None:
+        super().__init__(pause)
+        self.pause: Pause = pause
+
+    def __str__(self) -> str:
+        need = "needs the approval" if self.pause.kind == "approval" else "has an unknown outcome; reconcile"
+        return f"session {self.pause.session} is paused: {self.pause.tool} {need} {self.pause.id}"
+
+
+class GuardError(StatehouseError, ValueError):
+    """A guard cannot be applied to the agent as it is configured. The tool was not run."""

@@ -1,0 +1,73 @@
+"""Framework-neutral messages, in the shape of OpenTelemetry's conventions for generative AI."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from .prices import Usage
+
+Json = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class ModelRequest:
+    """Everything that determines a model's response. Each message is `{"role": ..., "parts": [...]}`."""
+
+    model: str
+    messages: Sequence[Json]
+    instructions: str | None = None
+    tools: Sequence[Json] = ()
+    """The `name`, `description` and `parameters` of each tool."""
+    settings: Mapping[str, Any] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class ModelReply:
+    """A model's response. `native` is JSON from which the binding can rebuild the framework's own object."""
+
+    message: Json
+    native: Any
+    model: str = ""
+    usage: Usage = field(default_factory=Usage)
+
+
+@dataclass(frozen=True)
+class ToolResult:
+    """A tool's result. `content` is what the model sees, and `native` whatever else the framework's object holds."""
+
+    content: Any
+    status: str = "ok"
+    native: Any = None
+
+    @property
+    def is_error(self) -> bool:
+        """Whether the tool failed or was not run."""
+        return self.status not in ("ok", "reused")
+
+
+def text_part(content: str) -> Json:
+    """Returns a part with plain text."""
+    return {"type": "text", "content": content}
+
+
+def call_part(call_id: str, name: str, arguments: Any) -> Json:
+    """Returns a part with which a model calls a tool."""
+    return {"type": "tool_call", "id": call_id, "name": name, "arguments": arguments}
+
+
+def media_part(modality: str, uri: str) -> Json:
+    """Returns the part for an image, audio or file, given by its URL or as a base64 data URL."""
+    head, is_data, content = uri.partition(";base64,")
+    if is_data and head.startswith("data:"):
+        return {"type": "blob", "modality": modality, "mime_type": head.removeprefix("data:"), "content": content}
+    return {"type": "uri", "modality": modality, "uri": uri}
+
+
+def tool_message(call_id: str, response: Any) -> Json:
+    """Returns the message that carries a tool's result."""
+    return {"role": "tool", "parts": [{"type": "tool_call_response", "id": call_id, "response": response}]}
+
+
+def error_text(error: BaseException) -> str:
+    """Returns an exception in the form in which it is recorded."""
+    return f"{type(error).__name__}: {error}"

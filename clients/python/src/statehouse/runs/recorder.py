@@ -1,0 +1,229 @@
+"""The framework-neutral part of every binding."""
+
+import asyncio
+import time
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from decimal import Decimal, InvalidOperation
+from typing import Any, Literal, TypedDict, overload
+
+from ..aio.client import AsyncClient
+from ..exceptions import NotFound
+from ..sync.client import Client
+from ._clients import blocking_client
+from ._journal import Journals, is_run_event
+from ._log import step_of
+from ._model import ModelCall
+from ._settings import Settings
+from ._threads import offload
+from ._tool import ToolCall
+from .guard import Guard, GuardError
+from .masking import mask_secrets
+from .messages import ModelRequest
+from .prices import Usage, list_price
+from .recording import entry_of
+
+_POLL_SECONDS = 1.0
+_REPEAT_SECONDS = 60.0
+
+
+class RecorderOptions(TypedDict, total=False):
+    """The keyword arguments of `Recorder`, for bindings that pass them on."""
+
+    guards: Mapping[str, Guard]
+    reserve: Decimal | int | str | None
+    labels: Mapping[str, str]
+    price: Callable[[str, Usage], Decimal | None]
+    mask: Callable[[Any], Any]
+    on_error: Literal["log", "raise"]
+
+
+@dataclass(frozen=True)
+class Source:
+    """A value that a conversation had read. `sequence` is the event of the step that read it."""
+
+    namespace: str
+    agent: str
+    key: str
+    version: int
+    value: Any
+    """None if the key had no value, or if that version is no longer stored."""
+    sequence: int
+    tool: str
+    """The tool that read it; empty for a read outside tools."""
+
+
+class Recorder:
+    """Records and guards the runs of one agent. It is safe to share among threads and event loops.
+
+    Args:
+        db: The client whose namespace holds the sessions, approvals, budgets and tool results.
+        agent: The agent's name, which labels its sessions and selects the budget `agent:NAME`.
+        guards: The guard for each tool name.
+        reserve: The USD that each model call holds from the budgets. Without it, budgets do not apply.
+        labels: Labels for new sessions. Each also selects the budget `label:NAME=VALUE`.
+        price: Returns the cost in USD for a model and its usage, or None if that is unknown.
+        mask: Removes secrets from a JSON value before it is stored.
+        on_error: With "log", a run continues if its events cannot be stored. Guards and budgets always raise.
+    """
+
+    def __init__(
+        self,
+        db: Client | AsyncClient,
+        agent: str,
+        *,
+        guards: Mapping[str, Guard] = {},
+        reserve: Decimal | int | str | None = None,
+        labels: Mapping[str, str] = {},
+        price: Callable[[str, Usage], Decimal | None] = list_price,
+        mask: Callable[[Any], Any] = mask_secrets,
+        on_error: Literal["log", "raise"] = "log",
+    ) -> None:
+        if not isinstance(agent, str) or not agent:
+            raise ValueError(f"agent is {agent!r}; it must be a non-empty name")
+        if on_error not in ("log", "raise"):
+            raise ValueError(f"on_error is {on_error!r}; it must be 'log' or 'raise'")
+        for name, guard in guards.items():
+            if not isinstance(name, str) or not isinstance(guard, Guard):
+                raise GuardError(f"guards has {name!r}: {guard!r}; it must map tool names to Guard instances")
+        if not all(isinstance(text, str) for label in labels.items() for text in label):
+            raise TypeError(f"labels is {labels!r}; its names and values must be strings")
+        self.agent: str = agent
+        self.guards: Mapping[str, Guard] = dict(guards)
+        self._db = blocking_client(db)
+        journals = Journals(self._db, agent, labels, on_error == "raise")
+        self._settings = Settings(journals, self.guards, _amount(reserve), price, mask)
+
+    @overload
+    def ready(self, *, follow: Literal[False] = False) -> list[str]: ...
+
+    @overload
+    def ready(self, *, follow: Literal[True]) -> Iterator[str]: ...
+
+    def ready(self, *, follow: bool = False) -> Iterable[str]:
+        """Returns the paused sessions whose approval was decided or has expired, or whose tool call was reconciled.
+
+        With `follow`, polls every second and yields sessions without end. One that stays ready is repeated every minute.
+        """
+        return self._follow() if follow else self._newly_ready({})
+
+    async def aready(self, *, follow: bool = False) -> AsyncIterator[str]:
+        """Async version of `ready`."""
+        seen: dict[tuple[str, str], float] = {}
+        while True:
+            for session_id in await offload(lambda: self._newly_ready(seen)):
+                yield session_id
+            if not follow:
+                return
+            await asyncio.sleep(_POLL_SECONDS)
+
+    def explain(self, session_id: str, call_id: str) -> list[Source]:
+        """Returns what the conversation had read when it planned a tool call, and what the tool read; newest first."""
+        events = [event for event in self._db.sessions.events(session_id) if is_run_event(event.payload)]
+        calls = [event for event in events if event.type == "tool_called" and event.payload["call_id"] == call_id]
+        if not calls:
+            raise NotFound(f"session {session_id} has no tool call {call_id}", "KEY_NOT_FOUND")
+        call, lane = calls[-1], calls[-1].payload.get("parent")
+        plans = (one for one in events if one.type == "llm_response" and one.payload.get("parent") == lane)
+        planned = max((one.sequence for one in plans if one.sequence < call.sequence), default=call.sequence)
+        own = step_of(call.payload["key"])
+        sources: dict[tuple[Any, ...], Source] = {}
+        for event in reversed(events):
+            if event.sequence < planned or own in (step_of(event.payload["key"]), event.payload.get("parent")):
+                for read in event.payload.get("reads", ()):
+                    place = (read["namespace"], read["agent"], read["key"], read["version"])
+                    if place not in sources:
+                        entry = entry_of(self._db, read)
+                        sources[place] = Source(*place, entry and entry.value, event.sequence, event.tool)
+        return list(sources.values())
+
+    def affected(self, namespace: str, agent: str, key: str, version: int | None = None) -> list[str]:
+        """Returns the ids of the sessions that read a version of a key, or any of its versions."""
+        db = self._db.with_options(namespace=namespace)
+        versions = [version] if version else [one.version for one in db.versions(agent, key, values=False)]
+        return sorted(
+            {
+                reader.labels["session"]
+                for one in versions
+                for reader in db.explain(agent=agent, key=key, version=one, later=True).later
+                # The commit may have written other keys too.
+                if (reader.namespace or namespace, reader.agent, reader.key) == (namespace, agent, key)
+                and "session" in reader.labels
+            }
+        )
+
+    def flush(self) -> None:
+        """Stores the events that were buffered during an outage, or raises. Call it before the process exits."""
+        self._settings.journals.flush()
+
+    def require_tools(self, names: Iterable[str], remedy: str = "") -> None:
+        """For bindings: raises `GuardError` if a guard names none of the tools that the binding can intercept."""
+        known = sorted(set(names))
+        if missing := sorted(self.guards.keys() - set(known)):
+            raise GuardError(
+                f"the guard for {', '.join(missing)} matches no tool that runs in this process; "
+                f"the tools are: {', '.join(known) or 'none'}{remedy and '. '}{remedy}"
+            )
+
+    def last_settings(self, session_id: str) -> Mapping[str, Any]:
+        """For bindings: returns the settings of the agent's last recorded request in a session; empty if there is none."""
+        journal = self._settings.journals.get(session_id)
+        with journal.lock:
+            journal.catch_up(is_required=True)
+            key = journal.log.last_request.get((self.agent, None))
+            return journal.log.setups[journal.log.events[key].payload["setup"]]["settings"] if key else {}
+
+    def model_call(self, session_id: str, request: ModelRequest) -> ModelCall:
+        """For bindings: starts a model call."""
+        return ModelCall(self._settings, session_id, request)
+
+    def tool_call(
+        self,
+        session_id: str,
+        call_id: str,
+        name: str,
+        arguments: Any,
+        *,
+        validate: Callable[[], Any] | None = None,
+        control_flow: tuple[type[BaseException], ...] = (),
+    ) -> ToolCall:
+        """For bindings: starts a tool call.
+
+        `validate` returns the arguments as the tool will receive them, or raises `ValueError`. `control_flow` has the
+        exceptions with which the framework interrupts a tool; they are not recorded as errors.
+        """
+        return ToolCall(self._settings, session_id, call_id, name, arguments, validate, control_flow)
+
+    def _follow(self) -> Iterator[str]:
+        seen: dict[tuple[str, str], float] = {}
+        while True:
+            yield from self._newly_ready(seen)
+            time.sleep(_POLL_SECONDS)
+
+    def _newly_ready(self, seen: dict[tuple[str, str], float]) -> list[str]:
+        """Returns the sessions with a ready pause that is not in `seen`, and updates `seen`."""
+        ready: set[tuple[str, str]] = set()
+        request: dict[str, Any] = {"agent": self.agent, "ready": True}
+        while True:
+            page = self._db.query("events.list_pauses", request)
+            ready |= {(pause["session_id"], pause["ref"]) for pause in page["pauses"]}
+            if page["next"] is None:
+                break
+            request["after"] = page["next"]
+        now = time.monotonic()
+        for pause in [pause for pause, at in seen.items() if pause not in ready or now - at > _REPEAT_SECONDS]:
+            del seen[pause]
+        new = ready - seen.keys()
+        seen.update(dict.fromkeys(new, now))
+        return sorted({session_id for session_id, _ in new})
+
+
+def _amount(reserve: Decimal | int | str | None) -> Decimal | None:
+    if reserve is None:
+        return None
+    try:
+        if (amount := Decimal(str(reserve))).is_finite() and amount > 0:
+            return amount
+    except InvalidOperation:
+        pass
+    raise ValueError(f"reserve is {reserve!r}; it must be a positive amount of USD, such as '0.05'")

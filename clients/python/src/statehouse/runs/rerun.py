@@ -1,0 +1,233 @@
+"""Runs an agent against a recording, and stops at the first difference."""
+
+import json
+import threading
+from collections.abc import Mapping, Sequence
+from contextvars import Token
+from datetime import datetime
+from difflib import unified_diff
+from typing import Any, NoReturn
+
+from .. import _ambient
+from ..options import Options
+from ._digest import canonical, to_json
+from ._forks import Forks
+from ._log import Event, Lane, Log, step_of
+from ._settings import running_tool
+from .guard import Pause
+from .messages import Json, ToolResult
+
+_LINE_MAX = 400
+
+
+class Diverged(AssertionError):
+    """The agent behaved differently than in the recording. `sequence` is the number of the event, or None after the last."""
+
+    def __init__(self, sequence: int | None, what: str, recorded: Any, now: Any) -> None:
+        super().__init__(sequence, what, recorded, now)
+        self.sequence: int | None = sequence
+        self.what: str = what
+        self.recorded: Any = recorded
+        self.now: Any = now
+
+    def __str__(self) -> str:
+        before, after = (
+            json.dumps(one, indent=1, sort_keys=True, ensure_ascii=False).splitlines()
+            for one in (self.recorded, self.now)
+        )
+        lines = list(unified_diff(before, after, "recorded", "now", n=2, lineterm=""))
+        where = "after the last event" if self.sequence is None else f"event {self.sequence}"
+        return "\n".join([f"{where}: {self.what}", *_shortened(lines)])
+
+
+class RecordedError(Exception):
+    """Stands for the exception that a model or a tool raised in the recording."""
+
+
+class Rerun:
+    """The context of `Recording.rerun`. Leaving it raises `Diverged` if the agent differed or stopped early."""
+
+    def __init__(
+        self,
+        session_id: str,
+        events: Sequence[Json],
+        live: frozenset[str],
+        seeds: Mapping[str, Sequence[Json]] | None,
+        is_current: bool,
+    ) -> None:
+        self._session_id, self._live, self._seeds, self._is_current = session_id, live, seeds, is_current
+        self._log, self._returned = Log(), Log()
+        self._times = {one["payload"]["key"]: one["time"] for one in events}
+        for one in events:
+            self._log.add(Event(one["type"], one["payload"], sequence=one["sequence"]))
+        if gap := next(iter(self._of_type("gap")), None):
+            raise ValueError(f"session {session_id} cannot be rerun: events were lost before event {gap.sequence}")
+        self._pending = self._of_type("llm_request")
+        if not self._pending:
+            raise ValueError(f"session {session_id} has no recorded model call")
+        self._entered: set[str | None] = {None}
+        self._error: Diverged | None = None
+        self._forks = Forks()
+        self._lock = threading.RLock()
+        self._token: Token[_ambient.Forks | None] | None = None
+
+    @property
+    def messages(self) -> list[Json]:
+        """The user's messages to the outermost agent, with all their parts."""
+        users = [event for event in self._of_type("user_message") if event.lane == self._first_lane]
+        return [event.payload["message"] for event in users]
+
+    @property
+    def inputs(self) -> list[str]:
+        """The text of each of `messages`."""
+        return ["".join(part["content"] for part in one["parts"] if part["type"] == "text") for one in self.messages]
+
+    def __enter__(self) -> "Rerun":
+        self._token = _ambient.RERUN.set(self)
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        if self._token:
+            _ambient.RERUN.reset(self._token)
+        self._forks.close()
+        # A framework may have wrapped the difference, or turned it into a message to the model.
+        if self._error and self._error is not error:
+            raise self._error
+        missed = [one for one in self._pending if one.lane[1] in self._entered and self._response(one)]
+        if error is None and missed:
+            last = self._log.request(missed[0].key)["messages"][-1:]
+            self._diverge(missed[0].sequence, "the run ended before this model request", last, [])
+
+    def timeline(self, options: Options) -> int:
+        """Returns the number of the timeline that replaces a client's own in the current step."""
+        tool = running_tool()
+        with self._lock:
+            if tool:
+                start, key = f"{tool.key}/called", f"{tool.key}/result"
+                key = key if key in self._log.events else f"{tool.key}/error/0"
+            else:
+                outer = [one for one in self._pending if one.lane[1] is None] or self._of_type("llm_request")[-1:]
+                start = key = outer[0].key
+            if self._is_current:
+                return self._forks.timeline(options, key, None, None)
+            event = self._log.events.get(key)
+            at = (event and event.payload.get("as_of")) or _time(self._times[start])
+            return self._forks.timeline(options, key, at, None if self._seeds is None else self._seeds.get(key, ()))
+
+    def _model(self, lane: Lane, request: Json) -> Any:
+        """Returns the native form of the recorded response to a request."""
+        with self._lock:
+            self._require_no_difference()
+            expected, text = [one for one in self._pending if one.lane == lane], canonical(request)
+            # Parallel branches may ask in any order, but no request may skip a turn.
+            matches = (one for one in self._same_turn(expected) if canonical(self._log.request(one.key)) == text)
+            match = next(matches, None)
+            if not expected:
+                self._diverge(None, f"{lane[0]} makes another model request", [], request["messages"][-1:])
+            if match is None:
+                recorded = self._log.request(expected[0].key)
+                self._diverge(expected[0].sequence, "the model request differs", recorded, request)
+            return self._answer(match)
+
+    def _same_turn(self, requests: Sequence[Event]) -> list[Event]:
+        """Returns the requests that were made before any of them got a final response."""
+        turn: list[Event] = []
+        for request in requests:
+            answered = (self._response(one) for one in turn)
+            if any(one and not one.call_digests and (one.sequence or 0) < (request.sequence or 0) for one in answered):
+                break
+            turn.append(request)
+        return turn
+
+    def _answer(self, request: Event) -> Any:
+        response = self._response(request)
+        self._pending.remove(request)
+        if response is None:
+            raise self._recorded_error(request.key)
+        self._returned.add(response)
+        return to_json(response.payload["native"])
+
+    def _tool(self, digest: str, call: Json, is_guarded: bool) -> tuple[str, ToolResult | Pause | Exception | None]:
+        """Returns the key of a call and its recorded outcome, or None instead of the outcome if it runs live."""
+        with self._lock:
+            self._require_no_difference()
+            key, events = self._returned.call_key(digest), self._log.events
+            if f"{key}/called" not in events:
+                same = (one for one in self._of_type("tool_called") if one.payload["call_id"] == call["call_id"])
+                then = next(same, None)
+                recorded = then and {name: then.payload[name] for name in call}
+                self._diverge(then.sequence if then else None, "the tool call differs", recorded, call)
+            result = events.get(f"{key}/result")
+            waits = [
+                one for one in self._of_type("approval_requested", "tool_outcome_unknown") if step_of(one.key) == key
+            ]
+            # A tool that was guarded then has effects, even if today's agent has no guard for it.
+            if call["name"] in self._live and not (is_guarded or waits or (result and "ledger" in result.payload)):
+                self._entered.add(key)
+                return key, None
+            if result:
+                return key, result.result
+            if not waits:
+                return key, self._recorded_error(key)
+            place = (waits[-1].payload["id"], self._session_id, call["name"], call["arguments"])
+            return key, Pause("approval" if waits[-1].type == "approval_requested" else "outcome_unknown", *place)
+
+    def _compare(self, key: str, name: str, content: Any) -> None:
+        """Checks the result of a live tool."""
+        with self._lock:
+            event = self._log.events.get(f"{key}/result")
+            recorded = event.result.content if event else str(self._recorded_error(key))
+            if event is None or canonical(recorded) != canonical(content):
+                sequence = (event or self._log.events[f"{key}/called"]).sequence
+                self._diverge(sequence, f"the result of {name} differs", recorded, content)
+
+    def _recorded_error(self, step: str) -> RecordedError:
+        """Returns an exception with the recorded class name and text, since frameworks show both to the model."""
+        event = self._log.events.get(f"{step}/error/0")
+        if event is None:
+            return RecordedError("the recording ends during this call")
+        name, _, text = event.payload["error"].partition(": ")
+        error: RecordedError = type(name, (RecordedError,), {})(text)
+        return error
+
+    def _response(self, request: Event) -> Event | None:
+        return self._log.events.get(f"{request.key}/response")
+
+    @property
+    def _first_lane(self) -> Lane:
+        return self._of_type("llm_request")[0].lane
+
+    def _of_type(self, *types: str) -> list[Event]:
+        return [event for event in self._log.events.values() if event.type in types]
+
+    def _require_no_difference(self) -> None:
+        if self._error:
+            raise self._error
+
+    def _diverge(self, sequence: int | None, what: str, recorded: Any, now: Any) -> NoReturn:
+        self._error = self._error or Diverged(sequence, what, recorded, now)
+        raise self._error
+
+
+def current_rerun() -> Rerun | None:
+    """Returns the rerun that the calling code is part of, if any."""
+    rerun = _ambient.RERUN.get()
+    return rerun if isinstance(rerun, Rerun) else None
+
+
+def _time(text: str) -> datetime:
+    return datetime.fromisoformat(text.replace("Z", "+00:00"))
+
+
+def _shortened(lines: list[str]) -> list[str]:
+    """Cuts long lines of a diff down to the neighborhood of their first difference."""
+    removed, added = ([line[1:] for line in lines[2:] if line.startswith(sign)] for sign in "-+")
+    pairs = zip(*removed[:1], *added[:1], strict=False)
+    same = next(
+        (at for at, pair in enumerate(pairs) if pair[0] != pair[-1]), min(map(len, removed[:1] + added[:1]), default=0)
+    )
+    start = max(same - _LINE_MAX // 2, 1)
+    return [
+        line if len(line) <= _LINE_MAX else f"{line[0]}{'…' * (start > 1)}{line[start : start + _LINE_MAX]}…"
+        for line in lines
+    ]
