@@ -1,0 +1,196 @@
+"""Converts LangChain's requests, messages and tool results to the form in which runs record them, and back."""
+
+import json
+from base64 import b64decode, b64encode
+from collections.abc import Callable, Mapping, Sequence
+from itertools import takewhile
+from typing import Any
+
+from langchain_core.messages import (
+    AIMessage,
+    BaseMessage,
+    SystemMessage,
+    ToolMessage,
+    message_to_dict,
+    messages_from_dict,
+)
+from langchain_core.tools import BaseTool
+from langchain_core.utils.function_calling import convert_to_openai_tool
+from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
+from langgraph.types import Command, Send
+
+from statehouse.runs import Usage
+from statehouse.runs.binding import (
+    Json,
+    ModelReply,
+    ModelRequest,
+    ToolResult,
+    call_part,
+    media_part,
+    text_part,
+    to_json,
+    tool_message,
+)
+
+Mask = Callable[[Any], Any]
+
+_ROLES = {"human": "user", "HumanMessageChunk": "user", "ai": "assistant", "AIMessageChunk": "assistant"}
+_SAMPLING = ("temperature", "top_p", "top_k", "max_tokens", "reasoning", "reasoning_effort", "thinking")
+_VOLATILE = ("id", "index", "extras")
+
+
+def request_of(
+    model: object, messages: Sequence[BaseMessage], tools: Sequence[Any], settings: Mapping[str, Any]
+) -> ModelRequest:
+    """Describes a model call. Leading system messages become its instructions."""
+    system = list(takewhile(lambda message: isinstance(message, SystemMessage), messages))
+    names = (getattr(model, name, None) for name in ("model_name", "model", "model_id"))
+    given = {name: getattr(model, name, None) for name in _SAMPLING} | dict(settings)
+    return ModelRequest(
+        next((name for name in names if isinstance(name, str)), type(model).__name__),
+        [neutral(message) for message in messages[len(system) :]],
+        "\n\n".join(message.text for message in system) if system else None,
+        [definition(tool) for tool in tools],
+        {name: value for name, value in given.items() if value is not None},
+    )
+
+
+def definition(tool: Any) -> Json:
+    """Returns the name, description and parameters of a tool or of an output schema."""
+    return tool if isinstance(tool, dict) else dict(convert_to_openai_tool(tool)["function"])
+
+
+def neutral(message: BaseMessage) -> Json:
+    """Converts a message, without the ids and usage that differ in every run."""
+    if isinstance(message, ToolMessage):
+        return tool_message(message.tool_call_id, message.content)
+    if isinstance(message.content, str) and not message.additional_kwargs:
+        parts = [text_part(message.content)] if message.content else []
+    else:
+        parts = [part for block in message.content_blocks if (part := _part(block))]
+    if isinstance(message, AIMessage):
+        parts += [call_part(call["id"] or "", call["name"], call["args"]) for call in message.tool_calls]
+    return {"role": _ROLES.get(message.type, getattr(message, "role", message.type)), "parts": parts}
+
+
+def _part(block: Mapping[str, Any]) -> Json | None:
+    match block:
+        case {"type": "text", "text": text}:
+            return text_part(text) if text else None
+        case {"type": "reasoning"}:
+            return {"type": "reasoning", "content": block.get("reasoning", "")}
+        case {"type": "tool_call" | "tool_call_chunk"}:
+            return None
+        case {"type": modality, "base64": content}:
+            return media_part(modality, f"data:{block.get('mime_type', '')};base64,{content}")
+        case {"type": modality, "url": url}:
+            return media_part(modality, url)
+    return {name: value for name, value in block.items() if name not in _VOLATILE}
+
+
+def reply_of(messages: Sequence[BaseMessage], structured: Any, mask: Mask) -> ModelReply:
+    """Describes a response: the model's message, any that acknowledge structured output, and the parsed output."""
+    answer = next((message for message in messages if isinstance(message, AIMessage)), AIMessage(""))
+    usage: Mapping[str, Any] = answer.usage_metadata or {}
+    sent, received = usage.get("input_token_details", {}), usage.get("output_token_details", {})
+    tokens = Usage(
+        usage.get("input_tokens", 0),
+        usage.get("output_tokens", 0),
+        _total(sent, "cache_read"),
+        # Anthropic's cache writes are reported either as a total or by their lifetime.
+        _total(sent, "cache_creation") or _total(sent, "_input_tokens"),
+        _total(received, "reasoning"),
+    )
+    model = answer.response_metadata.get("model_name") or answer.response_metadata.get("model") or ""
+    native = encode({"messages": list(messages), "structured": structured}, mask)
+    return ModelReply(neutral(answer), native, model, tokens)
+
+
+def _total(details: Mapping[str, int | None], suffix: str) -> int:
+    """Sums over service tiers, which prefix the names."""
+    return sum(count or 0 for name, count in details.items() if name.endswith(suffix))
+
+
+def result_of(output: Any, call_id: str, mask: Mask) -> ToolResult:
+    """Describes what a tool node got: a message, a `Command`, or a list of them."""
+    message = _message_in(output, call_id)
+    status = "error" if message and message.status == "error" else "ok"
+    is_plain = output is message and message is not None and message.artifact is None
+    return ToolResult(message.content if message else None, status, None if is_plain else encode(output, mask))
+
+
+def output_of(result: ToolResult, call_id: str, name: str) -> Any:
+    """Reverses `result_of`."""
+    if result.native is not None:
+        return decode(result.native)
+    content = result.content
+    is_blocks = isinstance(content, list) and all(isinstance(one, dict) and "type" in one for one in content)
+    content = content if isinstance(content, str) or is_blocks else json.dumps(content, ensure_ascii=False)
+    return ToolMessage(content, name=name, tool_call_id=call_id, status="error" if result.is_error else "success")
+
+
+def _message_in(value: Any, call_id: str) -> ToolMessage | None:
+    if isinstance(value, ToolMessage):
+        return value if value.tool_call_id == call_id else None
+    inner = value.update if isinstance(value, Command) else value
+    parts = inner.values() if isinstance(inner, dict) else inner if isinstance(inner, list | tuple) else [inner]
+    return next(filter(None, (_message_in(part, call_id) for part in parts if part is not value)), None)
+
+
+def validated(tool: BaseTool | None, arguments: Json) -> Json:
+    """Returns the arguments as the tool will receive them, so that "60" cannot evade a guard's test for 60."""
+    if tool is None:
+        raise ValueError("the tool is not registered")
+    schema: Any = tool.tool_call_schema
+    if isinstance(schema, dict):
+        return arguments
+    return dict(schema.model_validate(arguments) if hasattr(schema, "model_validate") else schema.parse_obj(arguments))
+
+
+def encode(value: Any, mask: Mask) -> Any:
+    """Returns JSON from which `decode` rebuilds a value. Text stays visible, so that it can be masked."""
+    if value is None or type(value) in (str, int, float, bool):
+        return value
+    if type(value) is list:
+        return [encode(part, mask) for part in value]
+    if type(value) is dict and all(isinstance(name, str) for name in value):
+        fields = {name: encode(part, mask) for name, part in value.items()}
+        return {"@dict": fields} if any(name.startswith("@") for name in value) else fields
+    if isinstance(value, BaseMessage):
+        stored = message_to_dict(value)
+        return {"@message": stored["type"], "data": encode(stored["data"] | _artifact(value), mask)}
+    if isinstance(value, Command):
+        return {"@command": {name: encode(getattr(value, name), mask) for name in ("graph", "update", "goto")}}
+    if isinstance(value, Send):
+        return {"@send": [value.node, encode(value.arg, mask)]}
+    plain = to_json(value)
+    if mask(plain) != plain:
+        return plain
+    try:
+        kind, content = JsonPlusSerializer().dumps_typed(value)
+    except TypeError:
+        return plain
+    return {"@serde": [kind, b64encode(content).decode()]}
+
+
+def _artifact(message: BaseMessage) -> Json:
+    """Keeps the artifact's type, which `message_to_dict` would reduce to a dict."""
+    return {"artifact": message.artifact} if isinstance(message, ToolMessage) else {}
+
+
+def decode(value: Any) -> Any:
+    """Reverses `encode`."""
+    match value:
+        case list():
+            return [decode(part) for part in value]
+        case {"@message": kind, "data": data}:
+            return messages_from_dict([{"type": kind, "data": decode(data)}])[0]
+        case {"@command": fields}:
+            return Command(**decode(fields))
+        case {"@send": [node, argument]}:
+            return Send(node, decode(argument))
+        case {"@serde": [kind, content]}:
+            return JsonPlusSerializer().loads_typed((kind, b64decode(content)))
+        case {"@dict": fields} | (dict() as fields):
+            return {name: decode(part) for name, part in fields.items()}
+    return value
