@@ -1,5 +1,6 @@
-"""Pydantic AI conversations stored in Statehouse."""
+"""Pydantic AI conversations and recorded runs, stored in Statehouse."""
 
+from .capability import StatehouseCapability
 from .store import StatehouseConversationStore
 
-__all__ = ["StatehouseConversationStore"]
+__all__ = ["StatehouseCapability", "StatehouseConversationStore"]
