@@ -68,6 +68,11 @@ public final class Members {
         return named(division).map(Members::member).toList();
     }
 
+    /** Returns the peers of the configuration. During a change, a peer can appear twice. */
+    public static List<RaftPeer> peers(RaftServer.Division division) {
+        return named(division).toList();
+    }
+
     private static Stream<RaftPeer> named(RaftServer.Division division) {
         var configuration = division.getRaftConf();
         return Stream.concat(configuration.getAllPeers().stream(), configuration.getPreviousPeers().stream());

@@ -153,6 +153,12 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
+     * Starts the disk cleanup for all finished erasures now, instead of at the next hourly turn, and returns at once. It has effect
+     * only on the leader and is forgotten when the leader changes, so repeat it while waiting for a receipt.
+     */
+    default void requestScrub() {}
+
+    /**
      * A copy of this replica's present state, proven, to be sent elsewhere; it holds what this replica has applied, so wait
      * first. Blocks for as long as it takes to read all of the state. Close it.
      *

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,20 @@ public final class LiveState implements AutoCloseable {
         try {
             closeMachine();
             state = opener.get();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Like {@link #replace}, but only if the state is open and the condition holds while nobody uses it. Returns whether it did. */
+    boolean replaceIf(BooleanSupplier condition, Supplier<StateMachine> opener) {
+        lock.writeLock().lock();
+        try {
+            boolean isReplaced = state != null && condition.getAsBoolean();
+            if (isReplaced) {
+                replace(opener);
+            }
+            return isReplaced;
         } finally {
             lock.writeLock().unlock();
         }

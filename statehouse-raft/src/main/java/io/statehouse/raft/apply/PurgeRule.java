@@ -59,6 +59,15 @@ final class PurgeRule {
         return index;
     }
 
+    /** Returns the last entry of the last segment that starts at or before an index, or {@link #NOTHING} if there is none. */
+    static long endOfSegmentsThrough(LogSegments log, long index) {
+        return log.files().stream()
+                .filter(segment -> segment.first() <= index)
+                .mapToLong(LogSegments.Segment::last)
+                .max()
+                .orElse(NOTHING);
+    }
+
     /**
      * A held log takes at most half of the free space. Beyond twice the state, a new copy is faster than the log, and a follower
      * that makes no progress must not hold it for ever.

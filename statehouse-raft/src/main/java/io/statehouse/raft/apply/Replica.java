@@ -19,6 +19,7 @@ import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.storage.RocksStore;
+import io.statehouse.statemachine.storage.Scrub;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -117,6 +118,25 @@ public final class Replica {
         var position = resume();
         directory.retireAllBut(database);
         return position;
+    }
+
+    /**
+     * Closes and reopens the scrubbed database, which replaces its MANIFEST and info logs. Apply and reads wait meanwhile.
+     *
+     * @return false if it has a reader that closing would fail, or is no longer the open one
+     */
+    public boolean reopen(SnapshotDirectory directory, Path scrubbed, Scrub scrub) {
+        try {
+            // Checked first without the lock, so that polling does not stall commits.
+            return !scrub.hasReaders()
+                    && live.replaceIf(() -> !scrub.isAbandoned() && !scrub.hasReaders(), () -> {
+                        scrub.deleteInfoLogs();
+                        return directory.open(scrubbed);
+                    });
+        } catch (RuntimeException | Error e) {
+            halt.now(ExitCode.STORAGE_FAILED, "cannot reopen the database after an erasure", e);
+            throw e;
+        }
     }
 
     /** A snapshot is in place, and Ratis must have it opened soon: it takes no entries before. */

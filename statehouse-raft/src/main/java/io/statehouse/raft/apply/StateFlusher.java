@@ -11,6 +11,7 @@ import io.statehouse.statemachine.apply.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,15 @@ public final class StateFlusher implements AutoCloseable {
      * @param copyIndex the last entry of the oldest snapshot in flight
      */
     public record Raft(RaftServer.Division division, LongSupplier followerIndex, LongSupplier copyIndex) {}
+
+    /** The outcome of {@link #purgeThrough}. */
+    public enum Purge {
+        DONE,
+        /** The entries are in the open segment, which only another entry can close. */
+        NEEDS_ENTRY,
+        /** A follower, a snapshot transfer or this member's own state is not far enough yet. */
+        HELD
+    }
 
     public StateFlusher(RaftOptions options, Replica replica, DiskGuard guard, Halt halt, Raft raft) {
         this.options = options;
@@ -79,6 +90,64 @@ public final class StateFlusher implements AutoCloseable {
                             now.getNextIndex() - now.getStartIndex());
                 },
                 thread);
+    }
+
+    /** Makes the next entry start a new segment, unless the entry with this index is in a closed one already. */
+    public void rollSegmentAt(long index) {
+        ((SegmentedRaftLog) log()).rollSegmentAt(index);
+    }
+
+    /** Tries to delete every segment with an entry up to the index, without the usual reserve of entries. Blocks briefly. */
+    public Purge purgeThrough(long index) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return tryPurgeThrough(index);
+                            } catch (IOException | InterruptedException | ExecutionException | TimeoutException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        thread)
+                .join();
+    }
+
+    private Purge tryPurgeThrough(long index)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        LogSegments segments = segmentsOnDisk();
+        long end = PurgeRule.endOfSegmentsThrough(segments, index);
+        if (end != PurgeRule.NOTHING) {
+            if (end >= segments.lastIndex()) {
+                return Purge.NEEDS_ENTRY;
+            }
+            if (!mayPurge(end)) {
+                return Purge.HELD;
+            }
+            log().purge(end).get(PURGE_WAIT_SECONDS, TimeUnit.SECONDS);
+            if (PurgeRule.endOfSegmentsThrough(segmentsOnDisk(), index) != PurgeRule.NOTHING) {
+                return Purge.HELD;
+            }
+        }
+        LogSegments.forceDirectory(options.dataDirectory(), guard.identity());
+        return Purge.DONE;
+    }
+
+    /**
+     * The entry after the purged ones must be committed and on this disk. If it could be truncated or lost in a power cut, the log
+     * would be left empty, and the next start could not tell that from a lost log.
+     */
+    private boolean mayPurge(long end) {
+        long held = Math.min(raft.copyIndex.getAsLong(), raft.followerIndex.getAsLong());
+        if (held <= end || log().getFlushIndex() <= end || replica.entries().reached() <= end) {
+            return false;
+        }
+        if (replica.durable().position().index() <= end) {
+            flushOrHalt(false);
+        }
+        return replica.durable().position().index() > end && !replica.isReloadExpected();
+    }
+
+    private LogSegments segmentsOnDisk() throws IOException {
+        return LogSegments.read(options.dataDirectory(), guard.identity(), 0, log().getNextIndex() - 1);
     }
 
     private void flushOrHalt(boolean isPurgeWanted) {

@@ -15,6 +15,7 @@ import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.erasure.Cleanups;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.rebuild.Rewind;
 import io.statehouse.statemachine.state.Applied;
@@ -142,6 +143,9 @@ public final class Restore {
         CommitTs at = findPoint(backup, staging);
         if (!(point instanceof RestorePoint.End)) {
             takeBack(staging, at);
+        }
+        try (RocksStore store = RocksStore.open(staging)) {
+            Cleanups.reopenAll(store);
         }
         LogPosition unused = SnapshotFetch.prove(state, staging);
         Applied holds = state.progressOf(staging);

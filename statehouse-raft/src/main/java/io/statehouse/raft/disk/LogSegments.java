@@ -27,6 +27,11 @@ public record LogSegments(List<Segment> files, long lastIndex) {
         return new LogSegments(files, lastIndex);
     }
 
+    /** Makes the deletion of purged segments durable. */
+    public static void forceDirectory(Path dataDirectory, NodeIdentity identity) throws IOException {
+        DurableFile.forceDirectory(DiskGuard.metadataDirectory(dataDirectory, identity));
+    }
+
     public long entries() {
         return files.isEmpty() ? 0 : lastIndex - files.getFirst().first() + 1;
     }

@@ -22,6 +22,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ public final class SnapshotDirectory {
     private static final String INCOMING = STAGING + "incoming";
     private static final String CHECKPOINT = "checkpoint-";
     private static final Pattern DATABASE_NAME = Pattern.compile("db-[0-9]{1,18}");
+
+    /** RocksDB adds the suffix while it writes a checkpoint. */
+    private static final Pattern COPY_NAME = Pattern.compile("(?:checkpoint|db)-([0-9]{1,18})(?:\\.tmp)?");
 
     private final Path root;
     private final Limits limits;
@@ -214,6 +218,51 @@ public final class SnapshotDirectory {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns whether a copy from the leader is on disk, complete or not. */
+    public boolean isReceiving() {
+        return Files.exists(root.resolve(INCOMING));
+    }
+
+    /** Returns a number that no existing checkpoint or database exceeds, and every later one does. */
+    public long lastCopyNumber() throws IOException {
+        return nextNumber();
+    }
+
+    /** Returns whether a checkpoint, or a database other than the current one, has at most this number. */
+    public synchronized boolean hasCopiesUpTo(long number) {
+        try {
+            Path kept = current();
+            for (Path path : list()) {
+                Matcher name = COPY_NAME.matcher(path.getFileName().toString());
+                if (name.matches() && Long.parseLong(name.group(1)) <= number && !path.equals(kept)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns how far this disk is clean of erased data. A copy from the leader may hold any, so it voids the mark. */
+    public synchronized CleanMark cleanMark() {
+        try {
+            return isReceiving() ? CleanMark.NONE : CleanMark.read(requireCurrent());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Durably records the end of a cleanup, unless a snapshot has replaced the database that was cleaned. */
+    public synchronized void recordClean(Path database, CleanMark mark) throws IOException {
+        if (database.equals(current())) {
+            // A power cut must not bring deleted files back after the mark is written.
+            DurableFile.forceDirectory(root);
+            DurableFile.forceDirectory(database);
+            mark.write(database);
         }
     }
 

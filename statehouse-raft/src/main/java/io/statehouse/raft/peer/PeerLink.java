@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -106,12 +107,22 @@ public final class PeerLink implements AutoCloseable {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** Sends a request to a member's scrubber and returns its response. */
+    public CompletableFuture<byte[]> cleanUp(Member member, byte[] request) {
+        return call(member, PeerMethods.CLEAN_UP, PeerMethods.request(clusterId, request), response -> response);
+    }
+
     private CompletableFuture<Long> ask(Member member, MethodDescriptor<byte[], byte[]> method) {
         return ask(member, method, PeerMethods.request(clusterId));
     }
 
     private CompletableFuture<Long> ask(Member member, MethodDescriptor<byte[], byte[]> method, byte[] request) {
-        var answer = new CompletableFuture<Long>();
+        return call(member, method, request, PeerMethods::number);
+    }
+
+    private <T> CompletableFuture<T> call(
+            Member member, MethodDescriptor<byte[], byte[]> method, byte[] request, Function<byte[], T> decode) {
+        var answer = new CompletableFuture<T>();
         var options = CallOptions.DEFAULT.withDeadlineAfter(readTimeout.toMillis(), TimeUnit.MILLISECONDS);
         Member present = addresses.current(member);
         ManagedChannel channel = channel(present);
@@ -121,7 +132,7 @@ public final class PeerLink implements AutoCloseable {
                 if (failures.remove(present.id()) != null) {
                     LOG.info("member {} is reachable again", present.id());
                 }
-                answer.complete(PeerMethods.number(reply));
+                answer.complete(decode.apply(reply));
             }
 
             @Override

@@ -50,6 +50,9 @@ public final class PeerMethods {
     /** Cluster id → eight bytes: the member's forwarding key. Earlier releases do not implement it. */
     static final MethodDescriptor<byte[], byte[]> READ_FORWARDING_KEY = method("ReadForwardingKey", MethodType.UNARY);
 
+    /** Cluster id and a request to the member's scrubber → its status. Only members at feature level 11 are called. */
+    static final MethodDescriptor<byte[], byte[]> CLEAN_UP = method("CleanUp", MethodType.UNARY);
+
     /** Whom a call is meant for. At the address where a member was, another one may answer. */
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("statehouse-member", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -49,6 +50,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      * @param forcedIndex up to where this member's log is on its disk
      * @param appliedIndex up to where this member has applied its log
      * @param currentTerm the latest that this member knows
+     * @param scrubber responds to the leader's requests about the disk cleanup after erasures
      * @param forwardingKey the secret with which other members authenticate to this member's API
      */
     public record Answers(
@@ -61,6 +63,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
             LongSupplier forcedIndex,
             LongSupplier appliedIndex,
             LongSupplier currentTerm,
+            UnaryOperator<byte[]> scrubber,
             int featureLevelMax,
             long forwardingKey) {}
 
@@ -94,6 +97,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 .addMethod(PeerMethods.READ_FORWARDING_KEY, number(() -> answers.forwardingKey))
                 .addMethod(PeerMethods.READ_MEMBERSHIP, unary(this::readMembership))
                 .addMethod(PeerMethods.ANNOUNCE, unary(this::takeAnnouncement))
+                .addMethod(PeerMethods.CLEAN_UP, unary(this::cleanUp))
                 .build();
     }
 
@@ -112,6 +116,11 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private static void sendNumber(StreamObserver<byte[]> reply, long number) {
         reply.onNext(PeerMethods.number(number));
+        reply.onCompleted();
+    }
+
+    private void cleanUp(byte[] request, StreamObserver<byte[]> reply) {
+        reply.onNext(answers.scrubber.apply(PeerMethods.payload(request)));
         reply.onCompleted();
     }
 

@@ -316,6 +316,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void requestScrub() {
+        running().cleanup.hurry();
+    }
+
+    @Override
     public StateCopy copy() {
         return running().copy();
     }

@@ -10,6 +10,9 @@ import io.statehouse.raft.StateCopy;
 import io.statehouse.raft.apply.Replica;
 import io.statehouse.raft.apply.StateFlusher;
 import io.statehouse.raft.apply.TimedCommands;
+import io.statehouse.raft.cleanup.CleanupCoordinator;
+import io.statehouse.raft.cleanup.RaftScrubbers;
+import io.statehouse.raft.cleanup.Scrubber;
 import io.statehouse.raft.clock.ClockRounds;
 import io.statehouse.raft.clock.MemberTime;
 import io.statehouse.raft.disk.DiskGuard;
@@ -86,6 +89,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final RemovalDetector removal;
     final LeadershipTransfer transfer;
     final PeerLink link;
+    final CleanupCoordinator cleanup;
     final long forwardingKey;
 
     private final RaftOptions options;
@@ -105,6 +109,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final FeatureLevels features;
     private final MemberConnections connections;
     private final Watchdog watchdog;
+    private final Scrubber scrubber;
     private volatile boolean isClosing;
 
     RunningMember(RaftOptions options, Surroundings surroundings, DiskGuard guard) throws IOException {
@@ -152,6 +157,10 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
         this.removal = new RemovalDetector(options, division, link, guard, halt);
+        this.scrubber = new Scrubber(id, replica, directory, flusher, time::now);
+        var scrubbers = new RaftScrubbers(division, view, link, scrubber);
+        this.cleanup = new CleanupCoordinator(
+                id, this, scrubbers, time::now, command -> propose(PendingCommand.of("", command)));
         this.watchdog = new Watchdog(division, replica, proposals, removal, halt);
     }
 
@@ -193,6 +202,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                                 () -> division().getRaftLog().getFlushIndex(),
                                 () -> replica.entries().reached(),
                                 () -> division().getInfo().getCurrentTerm(),
+                                request -> scrubber.answer(request),
                                 options.featureLevelMax(),
                                 forwardingKey),
                         List.of(guard.identityService())));
@@ -210,6 +220,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         watchdog.start();
         removal.start();
         features.start();
+        cleanup.start();
         long reached = replica.commits().reached();
         LOG.info(
                 "member started member={} cluster={} commit_ts={}",
@@ -353,6 +364,8 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         isClosing = true;
         watchdog.close();
         removal.close();
+        cleanup.close();
+        scrubber.close();
         features.close();
         timedCommands.close();
         flusher.close();

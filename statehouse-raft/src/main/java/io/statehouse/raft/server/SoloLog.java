@@ -10,6 +10,7 @@ import io.statehouse.raft.apply.AppliedWaiters;
 import io.statehouse.raft.apply.LiveState;
 import io.statehouse.raft.apply.ScopeWaiters;
 import io.statehouse.raft.apply.TimedCommands;
+import io.statehouse.raft.cleanup.MemoryCleanup;
 import io.statehouse.raft.clock.LogTime;
 import io.statehouse.raft.propose.CommandQueue;
 import io.statehouse.raft.propose.LeaderStamp;
@@ -58,6 +59,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     private final ScopeWaiters scopes;
     private final Thread applyThread;
     private final TimedCommands upkeep;
+    private final MemoryCleanup cleanup;
 
     private SoloLog(Member self, StateMachine state, Clock clock, RandomGenerator random) {
         this.self = self;
@@ -70,6 +72,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         waiters = new AppliedWaiters(state.view().at().value(), repliesThread);
         scopes = new ScopeWaiters(waiters, repliesThread);
         upkeep = new TimedCommands(self.id(), logTime, this, this::proposeUnasked);
+        cleanup = new MemoryCleanup(self.id(), this, this::proposeUnasked);
         applyThread = Thread.ofPlatform().name(self.id() + "-apply").daemon().unstarted(this::applyUntilClosed);
     }
 
@@ -83,6 +86,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         queue.open();
         applyThread.start();
         upkeep.start();
+        cleanup.start();
         // A single member needs no other's answer.
         proposeUnasked(new RaiseFeatureLevel(FeatureLevel.LATEST));
     }
@@ -213,9 +217,15 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     }
 
     @Override
+    public void requestScrub() {
+        cleanup.closeReceipts();
+    }
+
+    @Override
     public void close() {
         var closed = new LogException.Unavailable("the log is closed", null);
         upkeep.close();
+        cleanup.close();
         queue.close(() -> closed);
         applyThread.interrupt();
         Threads.join(applyThread);

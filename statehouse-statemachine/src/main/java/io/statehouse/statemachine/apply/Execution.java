@@ -18,6 +18,7 @@ import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
+import io.statehouse.statemachine.command.RecordCleanup;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
@@ -31,6 +32,7 @@ import io.statehouse.statemachine.command.StorePart;
 import io.statehouse.statemachine.decide.Decider;
 import io.statehouse.statemachine.decide.Decision;
 import io.statehouse.statemachine.decide.RequestRules;
+import io.statehouse.statemachine.erasure.Cleanups;
 import io.statehouse.statemachine.erasure.Eraser;
 import io.statehouse.statemachine.erasure.ErasureBudget;
 import io.statehouse.statemachine.erasure.ErasureContext;
@@ -172,6 +174,10 @@ final class Execution {
             case ExpireDue due -> new Reply.Done();
             case RetainDue due -> retain();
             case RaiseFeatureLevel raise -> raise(raise);
+            case RecordCleanup cleanup -> {
+                Cleanups.record(cleanup.progress(), unit);
+                yield new Reply.Done();
+            }
             case ResetLogTime reset -> reset();
             case BulkCommit bulk -> answer(bulk);
             case ClientCommand asked -> answer(asked);

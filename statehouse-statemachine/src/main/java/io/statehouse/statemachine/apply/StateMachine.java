@@ -21,6 +21,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.Stamp;
 import io.statehouse.statemachine.decide.RequestRules;
+import io.statehouse.statemachine.erasure.Cleanups;
 import io.statehouse.statemachine.erasure.ErasurePreview;
 import io.statehouse.statemachine.erasure.Erasures;
 import io.statehouse.statemachine.event.CommittedTransaction;
@@ -45,6 +46,7 @@ import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.state.LivingTimeline;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
+import io.statehouse.statemachine.storage.Scrub;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.StoreFigures;
 import io.statehouse.statemachine.storage.Table;
@@ -58,6 +60,7 @@ import io.statehouse.statemachine.view.Timelines;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -259,6 +262,17 @@ public final class StateMachine implements AutoCloseable {
 
     public Erasures erasures() {
         return new Erasures(store);
+    }
+
+    public Cleanups cleanups() {
+        return new Cleanups(store);
+    }
+
+    /** Begins to remove the rows that applied entries have deleted or overwritten from the files of the store. */
+    public Scrub scrub(Map<Table, byte[]> firstKeys) {
+        synchronized (wholeEntry) {
+            return store.scrub(firstKeys);
+        }
     }
 
     /** Counts what an erasure would remove now. The work is bounded, but may take seconds. */

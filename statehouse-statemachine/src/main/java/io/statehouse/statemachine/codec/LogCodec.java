@@ -38,6 +38,7 @@ import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ExpireDue;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.RaiseFeatureLevel;
+import io.statehouse.statemachine.command.RecordCleanup;
 import io.statehouse.statemachine.command.ResetLogTime;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.command.RetainDue;
@@ -138,6 +139,7 @@ public final class LogCodec {
             case RaiseFeatureLevel raise ->
                 stored.setRaiseFeatureLevel(LoggedRaiseFeatureLevel.newBuilder().setLevel(raise.level()));
             case Erase erase -> stored.setErase(ErasureCodec.toStored(erase));
+            case RecordCleanup cleanup -> stored.setRecordCleanup(CleanupCodec.toStored(cleanup.progress()));
             case ResetLogTime reset -> stored.setResetLogTime(LoggedResetLogTime.getDefaultInstance());
             case RetainDue due -> stored.setRetainDue(LoggedRetainDue.getDefaultInstance());
             case SetRetention set ->
@@ -214,6 +216,7 @@ public final class LogCodec {
                         id,
                         stored.getSetQuota().getNamespace(),
                         QuotaCodec.toQuota(stored.getSetQuota().getRules()));
+            case RECORD_CLEANUP -> new RecordCleanup(CleanupCodec.toProgress(stored.getRecordCleanup()));
             case RAISE_FEATURE_LEVEL -> toRaise(stored.getRaiseFeatureLevel().getLevel());
             case SET_RETENTION ->
                 new SetRetention(

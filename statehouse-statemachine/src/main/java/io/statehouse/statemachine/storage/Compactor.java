@@ -1,14 +1,18 @@
 package io.statehouse.statemachine.storage;
 
 import io.statehouse.statemachine.StoreFailedException;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.RocksDB;
@@ -88,6 +92,42 @@ public final class Compactor {
         return !isClosed;
     }
 
+    /** Returns whether {@link #rewrite} would leave enough free space. */
+    synchronized boolean hasRoomToRewrite(Table table) {
+        if (isClosed) {
+            return false;
+        }
+        long bytes = files(table).bytes();
+        long room = RocksSettings.isUniversal(table) ? roomBytes(bytes, 0) : roomBytes(0, bytes);
+        return freeBytes.getAsLong() - room >= FREE_BYTES_MIN;
+    }
+
+    /**
+     * Replaces every file of a table that has keys from the given one on, dropping all rows that no snapshot can see.
+     *
+     * @return false if one of these files is still in use, because the compaction was canceled or the store was closed
+     */
+    synchronized boolean rewrite(Table table, byte[] first) {
+        if (isClosed) {
+            return false;
+        }
+        Set<String> old = files(table).namesFrom(first);
+        // kForceOptimized would skip the output of a compaction that began while an earlier snapshot was still open.
+        return old.isEmpty()
+                || (compactRange(table, first.length == 0 ? null : first, null, BottommostLevelCompaction.kForce)
+                        && !isClosed
+                        && Collections.disjoint(old, files(table).namesFrom(first)));
+    }
+
+    /** Returns the names of the SST files in use, or none if the store is closed. */
+    synchronized Set<String> liveFiles() {
+        Set<String> names = new HashSet<>();
+        for (Table table : tables.keySet()) {
+            names.addAll(isClosed ? Set.of() : files(table).namesFrom(new byte[0]));
+        }
+        return names;
+    }
+
     void add(Map<Table, Garbage> more) {
         if (!more.isEmpty()) {
             synchronized (garbage) {
@@ -134,7 +174,8 @@ public final class Compactor {
         }
         Garbage taken = take(table);
         long free = freeBytes.getAsLong();
-        if (taken != null && !compactRange(table, taken)) {
+        if (taken != null
+                && !compactRange(table, taken.first(), taken.last(), BottommostLevelCompaction.kForceOptimized)) {
             add(Map.of(table, taken));
             retryAtFreeBytes.put(table, free + FREE_BYTES_MIN);
         } else {
@@ -166,15 +207,16 @@ public final class Compactor {
     }
 
     /** Returns false if the compaction was canceled. */
-    private boolean compactRange(Table table, Garbage range) {
+    private boolean compactRange(
+            Table table, byte @Nullable [] first, byte @Nullable [] last, BottommostLevelCompaction bottommost) {
         try (CompactRangeOptions options = new CompactRangeOptions()) {
             options.setExclusiveManualCompaction(false)
-                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
+                    .setBottommostLevelCompaction(bottommost)
                     // RocksDB watches the flag only if it was set before the compaction starts.
                     .setCanceled(false);
             setRunning(options);
             try {
-                database.compactRange(tables.get(table), range.first(), range.last(), options);
+                database.compactRange(tables.get(table), first, last, options);
                 return true;
             } finally {
                 setRunning(null);

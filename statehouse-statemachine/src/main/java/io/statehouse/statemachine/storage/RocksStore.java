@@ -285,6 +285,21 @@ public final class RocksStore implements Store {
     }
 
     @Override
+    public Scrub scrub(Map<Table, byte[]> firstKeys) {
+        return new Scrub(this, Path.of(database().getName()), new EnumMap<>(firstKeys));
+    }
+
+    Set<RocksSnapshot> openSnapshots() {
+        synchronized (snapshots) {
+            return new LinkedHashSet<>(snapshots);
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
     public void close() {
         if (isClosed) {
             return;

@@ -1,6 +1,7 @@
 package io.statehouse.statemachine.storage;
 
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * The port to a disk or a memory: ordered tables, written by atomic units.
@@ -35,6 +36,15 @@ public interface Store extends Rows, AutoCloseable {
 
     /** Flushes and writes a consistent copy into a directory that does not exist yet, by hard links where it can. */
     void checkpoint(Path directory);
+
+    /**
+     * Begins to remove deleted and overwritten rows from the files. Only a store on disk supports it.
+     *
+     * @param firstKeys the tables to rewrite, each from this key to its end
+     */
+    default Scrub scrub(Map<Table, byte[]> firstKeys) {
+        throw new UnsupportedOperationException("this store has no files");
+    }
 
     /** Flushes and closes. Nothing may read or write meanwhile or afterwards. */
     @Override

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -51,6 +52,18 @@ final class TableFiles {
         return level.files().stream()
                 .map(file -> new SmallFiles.File(file.fileName(), file.size(), file.beingCompacted()))
                 .toList();
+    }
+
+    long bytes() {
+        return metadata.size();
+    }
+
+    /** Returns the names, without a directory, of the files that have keys from the given one on. */
+    Set<String> namesFrom(byte[] first) {
+        return all().stream()
+                .filter(file -> Arrays.compareUnsigned(file.largestKey(), first) >= 0)
+                .map(file -> file.fileName().substring(file.fileName().lastIndexOf('/') + 1))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the size of the files that a compaction of the garbage would read. Universal compaction reads them all. */

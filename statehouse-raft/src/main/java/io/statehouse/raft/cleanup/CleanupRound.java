@@ -1,0 +1,109 @@
+package io.statehouse.raft.cleanup;
+
+import io.statehouse.raft.cleanup.CleanupStatus.Phase;
+import io.statehouse.raft.disk.CleanMark;
+import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.command.CleanupProgress;
+import io.statehouse.statemachine.command.MemberCleanup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One poll of all members by the leader, and the decisions that follow from it.
+ *
+ * @param members the peer ids in the configuration
+ * @param answers by peer id; a member that did not respond is missing
+ * @param isJoining whether a node is being added, which may have copied the state before it was clean
+ */
+record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answers, boolean isJoining) {
+    static final CleanupRound NONE = new CleanupRound(Set.of(), new TreeMap<>(), false);
+
+    /** A cleanup rewrites whole tables, so erasures that are not urgent share one. */
+    static final Duration INTERVAL = Duration.ofHours(1);
+
+    static final String NO_RESPONSE = "a response";
+
+    /**
+     * Returns the members that should start a cleanup now: all of them for an urgent erasure, and otherwise one at a time, so that
+     * only one disk is busy.
+     *
+     * @param turn counts the rounds, so that a member that cannot start yet does not hold up the others
+     */
+    List<String> due(CommitTs lastFinished, CommitTs urgentThrough, long nowMillis, long turn) {
+        List<String> idle = answers.keySet().stream()
+                .filter(id -> status(id).phase() == Phase.IDLE && lastFinished.isAfter(mark(id).through()))
+                .toList();
+        List<String> urgent = idle.stream()
+                .filter(id -> urgentThrough.isAfter(mark(id).through()))
+                .toList();
+        if (!urgent.isEmpty() || isAny(Phase.COMPACTION)) {
+            return urgent;
+        }
+        List<String> rested = idle.stream()
+                .filter(id -> Math.abs(nowMillis - mark(id).wallMillis()) >= INTERVAL.toMillis())
+                .toList();
+        return rested.isEmpty() ? rested : List.of(rested.get(Math.floorMod(turn, rested.size())));
+    }
+
+    boolean isAny(Phase phase) {
+        return answers.values().stream().anyMatch(status -> status.phase() == phase);
+    }
+
+    /** Returns the progress to record, given the previous round and the progress in the state. */
+    CleanupProgress progress(CleanupRound previous, CleanupProgress stored, CommitTs lastFinished) {
+        Map<String, MemberCleanup> all = new TreeMap<>();
+        members.forEach(id -> all.put(id, new MemberCleanup(id, CommitTs.ZERO, 0, false, NO_RESPONSE)));
+        for (MemberCleanup known : stored.members()) {
+            boolean isRemoved = !members.contains(known.peerId());
+            all.put(
+                    known.peerId(),
+                    new MemberCleanup(
+                            known.peerId(),
+                            known.cleanThrough(),
+                            known.cleanMillis(),
+                            isRemoved,
+                            isRemoved ? "" : NO_RESPONSE));
+        }
+        answers.forEach((id, status) -> {
+            CleanMark mark = status.mark();
+            String waitingFor =
+                    lastFinished.isAfter(mark.through()) ? status.phase().waitingFor() : "";
+            all.put(id, new MemberCleanup(id, mark.through(), mark.wallMillis(), false, waitingFor));
+        });
+        CommitTs closed = cleanEverywhere(previous);
+        return new CleanupProgress(
+                closed.isAfter(stored.closedThrough()) ? closed : stored.closedThrough(), List.copyOf(all.values()));
+    }
+
+    /**
+     * Members answer at different moments, and one that has answered can then install a snapshot from one that has not cleaned yet.
+     * Equal marks in two consecutive rounds show that all were clean at once.
+     */
+    private CommitTs cleanEverywhere(CleanupRound previous) {
+        boolean isStable = !isJoining
+                && !previous.isJoining
+                && members.equals(previous.members)
+                && answers.keySet().equals(members)
+                && previous.answers.keySet().equals(members)
+                && members.stream().allMatch(id -> mark(id).equals(previous.mark(id)));
+        return isStable
+                ? new CommitTs(members.stream()
+                        .mapToLong(id -> mark(id).through().value())
+                        .min()
+                        .orElse(0))
+                : CommitTs.ZERO;
+    }
+
+    private CleanMark mark(String id) {
+        return status(id).mark();
+    }
+
+    private CleanupStatus status(String id) {
+        return Objects.requireNonNull(answers.get(id));
+    }
+}
