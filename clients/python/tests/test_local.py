@@ -41,8 +41,8 @@ def processes(directory):
     return [int(line.split()[0]) for line in lines if line.endswith(f" local {directory}")]
 
 
-def until(condition):
-    deadline = time.monotonic() + TIMEOUT
+def until(condition, timeout=TIMEOUT):
+    deadline = time.monotonic() + timeout
     while not condition():
         assert time.monotonic() < deadline
         time.sleep(0.05)
@@ -63,7 +63,7 @@ def refusal(directory):
 
 @pytest.fixture(scope="module")
 def shared(tmp_path_factory):
-    directory = tmp_path_factory.mktemp("local") / "my 'state' ${für} 状态 100%"
+    directory = tmp_path_factory.mktemp("local") / "my 'state' ${für} 状态 🙂 100%"
     with pytest.MonkeyPatch.context() as environment:
         # These are meant for another cluster.
         environment.setenv("STATEHOUSE_TLS_CA", "/no/such/ca.pem")

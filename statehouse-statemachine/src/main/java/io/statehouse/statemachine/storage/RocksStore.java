@@ -129,8 +129,8 @@ public final class RocksStore implements Store {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB database = isReadOnly
-                    ? RocksDB.openReadOnly(settings.database(), directory.toString(), settings.tables(), handles)
-                    : RocksDB.open(settings.database(), directory.toString(), settings.tables(), handles);
+                    ? RocksDB.openReadOnly(settings.database(), NativePath.of(directory), settings.tables(), handles)
+                    : RocksDB.open(settings.database(), NativePath.of(directory), settings.tables(), handles);
             return new RocksStore(settings, database, byTable(handles), isReadOnly, freeBytes);
         } catch (RocksDBException e) {
             settings.close();
@@ -149,7 +149,7 @@ public final class RocksStore implements Store {
         }
         try (Options any = new Options();
                 SstFileReader reader = new SstFileReader(any)) {
-            reader.open(file.toString());
+            reader.open(NativePath.of(file));
             reader.verifyChecksum();
         } catch (RocksDBException e) {
             throw new StoreFailedException("the file " + file + " of the database is damaged", e);
@@ -278,7 +278,7 @@ public final class RocksStore implements Store {
     public void checkpoint(Path directory) {
         settings.requireHealthy();
         try (Checkpoint checkpoint = Checkpoint.create(database())) {
-            checkpoint.createCheckpoint(directory.toString());
+            checkpoint.createCheckpoint(NativePath.of(directory));
         } catch (RocksDBException e) {
             throw failed("cannot write a checkpoint to " + directory, e);
         }
