@@ -165,7 +165,7 @@ final class EventFeed<Q, R> {
         Duration wait = nextWait(verdict);
         if (wait.isNegative()) {
             String why = name() + ": " + (isUnconnected() ? "no node accepted a connection" : noMoreEvents())
-                    + ", last attempt at " + endpoint + ": " + verdict.message();
+                    + ", last attempt at " + endpoint.describe(verdict);
             end(CallObserver.Outcome.UNAVAILABLE, () -> sink.fail(new StatehouseException.Unavailable(why, null)));
         } else if (wait.isZero()) {
             open();

@@ -43,6 +43,13 @@ record NodeAddress(String host, int port) {
         return new NodeAddress(parsed.host(), parsed.port());
     }
 
+    /** Describes a failed attempt at this address. If it is the default and nothing listens, says how to start a node. */
+    String describe(AttemptFailure failure) {
+        boolean isDefault = port == PORT_DEFAULT && (host.equals("localhost") || host.equals("127.0.0.1"));
+        boolean isVacant = isDefault && failure.message().startsWith("connection refused");
+        return this + ": " + failure.message() + (isVacant ? "; start a node with: statehoused dev" : "");
+    }
+
     /** Whether gRPC accepts the host. gRPC itself throws only on the first call, and a retry on another node hides that error. */
     private static boolean isCallable(HostPort address) {
         try {

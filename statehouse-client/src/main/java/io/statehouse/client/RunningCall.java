@@ -305,7 +305,7 @@ final class RunningCall<Q, R> {
 
     private String told(String why) {
         return call.name() + ": " + why + " (" + tries + " attempts"
-                + (last == null ? "" : ", last attempt at " + lastTried + ": " + last.message()) + ")";
+                + (last == null || lastTried == null ? "" : ", last attempt at " + lastTried.describe(last)) + ")";
     }
 
     private void end(StatehouseException failure) {
