@@ -2,16 +2,13 @@
 
 import type { IndexConfig } from "@langchain/langgraph-checkpoint";
 import type { StatehouseOptions } from "statehouse-client";
+import { newNamespace, testAddress } from "statehouse-client/testing";
 
-let number = 0;
+const addresses = await testAddress();
 
 /** Returns client options for the running node and a new namespace. */
 export function options(): StatehouseOptions {
-  const addresses = process.env.STATEHOUSE_TEST_HTTP;
-  if (!addresses) {
-    throw new Error("STATEHOUSE_TEST_HTTP names no node; ./scripts/check-typescript starts one");
-  }
-  return { addresses, namespace: `test-js-${process.pid}-${Date.now()}-${++number}`, timeoutMs: 60_000 };
+  return { addresses, namespace: newNamespace(), timeoutMs: 60_000 };
 }
 
 /** Returns options like `options`, and the traffic that they have caused. */

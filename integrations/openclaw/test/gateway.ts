@@ -2,18 +2,15 @@
 
 import { fileURLToPath } from "node:url";
 import type { Statehouse } from "statehouse-client";
+import { newNamespace, testAddress } from "statehouse-client/testing";
 import type { Api, Assembled, Assembly, Block, Host, ToolCall, Turn } from "../src/host.js";
 import { register } from "../src/plugin.js";
 
-let number = 0;
+const addresses = await testAddress();
 
 /** Returns a plugin configuration for the test node, with a new namespace. */
 export function config(): { addresses: string; namespace: string } {
-  const addresses = process.env.STATEHOUSE_TEST_HTTP;
-  if (!addresses) {
-    throw new Error("STATEHOUSE_TEST_HTTP names no node; ./scripts/check-typescript starts one");
-  }
-  return { addresses, namespace: `test-openclaw-${process.pid}-${++number}` };
+  return { addresses, namespace: newNamespace() };
 }
 
 export interface Engine {
