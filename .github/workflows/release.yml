@@ -1,0 +1,55 @@
+# Builds the release artifacts for every platform and attaches them to the run. It publishes nothing.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  package:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # One job also builds the packages that are the same on every platform.
+          - { platform: linux-x64, runner: ubuntu-24.04, everything: true }
+          - { platform: linux-arm64, runner: ubuntu-24.04-arm }
+          - { platform: darwin-x64, runner: macos-15-intel }
+          - { platform: darwin-arm64, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The startup cache needs Java 25, and Temurin's runtime works with old versions of glibc.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "22"
+      - if: matrix.everything
+        run: ./scripts/package target/release
+      - if: ${{ !matrix.everything }}
+        run: ./scripts/package --programs target/release && ./scripts/package --local target/release
+      - name: Install the packages and run the README's examples
+        run: ./scripts/check-python --tests clients/python -- -m long tests/test_local_install.py
+        env:
+          STATEHOUSE_TEST_PACKAGES: ${{ github.workspace }}/target/release
+      - uses: actions/upload-artifact@v4
+        with:
+          name: statehouse-${{ matrix.platform }}
+          if-no-files-found: error
+          path: |
+            target/release/*.tar.gz*
+            target/release/*.tgz
+            target/release/*.whl

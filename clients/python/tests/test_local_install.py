@@ -1,0 +1,142 @@
+"""The built packages work in an empty folder, without a checkout and without a JDK on the PATH.
+
+STATEHOUSE_TEST_PACKAGES names a directory of packages that are already built. Ours are never looked up in a registry.
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import venv
+from pathlib import Path
+
+import pytest
+from nodes import ROOT, free_port
+from test_local import announced, processes, until
+
+import statehouse
+
+pytestmark = pytest.mark.long
+
+BROWSERS = ("chromium", "google-chrome", "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome")
+BROWSER_FLAGS = "--headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking"
+BROWSER_FLAGS += " --disable-component-update --disable-sync --virtual-time-budget=5000 --dump-dom"
+
+
+@pytest.fixture(scope="module")
+def packages(tmp_path_factory):
+    if built := os.environ.get("STATEHOUSE_TEST_PACKAGES"):
+        return Path(built)
+    directory = tmp_path_factory.mktemp("packages")
+    subprocess.run([ROOT / "scripts/package", "--local", directory], check=True)
+    return directory
+
+
+@pytest.fixture
+def project(tmp_path):
+    folder = tmp_path / "my project für"
+    (folder / "tools").mkdir(parents=True)
+    return folder
+
+
+def environment(project, programs, cache=os.devnull):
+    """By default the cache directory is unusable, which nodes tolerate, and which saves building the cache."""
+    return {"PATH": f"{programs}:{project / 'tools'}", "HOME": str(project), "XDG_CACHE_HOME": str(cache)}
+
+
+def readme_example(language):
+    return re.search(rf"^```{language}\n(.*?)^```$", (ROOT / "README.md").read_text(), re.MULTILINE | re.DOTALL)[1]
+
+
+def check_example(project, variables, command, agent, key):
+    """Runs an example that ends by printing the dashboard's URL and waiting, and uses its node meanwhile."""
+    state = project.resolve() / "state"
+    with subprocess.Popen(
+        command, cwd=project, env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as example:
+        url = next(line.strip() for line in example.stdout if line.startswith("http://"))
+        node = announced(state)
+        if sys.platform == "linux":
+            assert Path(f"/proc/{node['pid']}/exe").resolve().is_relative_to(project.resolve())
+
+        browser = next(filter(shutil.which, BROWSERS))
+        profile = f"--user-data-dir={project / 'browser'}"
+        page = subprocess.run([browser, *BROWSER_FLAGS.split(), profile, url], capture_output=True, timeout=300)
+        assert f"agent={agent}".encode() in page.stdout
+
+        # Only the full program has this command.
+        history = ["/bin/sh", "-c", f". state/local/env && statehousectl --timeout 2m history {agent} {key}"]
+        assert subprocess.check_output(history, cwd=project, env=variables)
+        example.kill()
+    until(lambda: processes(state) == [])
+
+
+@pytest.mark.parametrize("installer", ["pip", "uv"])
+def test_python_packages(installer, packages, project):
+    [wheel] = packages.glob("statehouse_server-*.whl")
+    assert wheel.stat().st_size < 100_000_000
+
+    programs = project / ".venv/bin"
+    venv.create(programs.parent, with_pip=installer == "pip")
+    if installer == "pip":
+        install = [programs / "python", "-m", "pip", "install", "--quiet"]
+    else:
+        install = [Path(sys.prefix, "bin/uv"), "pip", "install", "--quiet", "--python", programs / "python"]
+    outside = {**os.environ, "PYTHONPATH": "", "UV_SYSTEM_CERTS": "1"}
+    subprocess.run([*install, "grpcio", "protobuf"], check=True, env=outside)
+    subprocess.run(
+        [*install, "--no-index", "--find-links", packages, "statehouse-client[local]"], check=True, env=outside
+    )
+
+    (project / "example.py").write_text(readme_example("python") + "input()\n")
+    check_example(project, environment(project, programs), ["python", "-u", "example.py"], "buyer", "order")
+
+
+def test_npm_packages(packages, project):
+    (project / "package.json").write_text("{}")
+    tarballs = [*packages.glob("statehouse-client-*.tgz"), *packages.glob("statehouse-server-*.tgz")]
+    subprocess.run(["npm", "install", "--offline", "--no-audit", "--no-fund", *tarballs], cwd=project, check=True)
+    (project / "tools/node").symlink_to(shutil.which("node"))
+
+    (project / "example.mjs").write_text(readme_example("ts") + "process.stdin.resume();\n")
+    variables = environment(project, project / "node_modules/.bin")
+    check_example(project, variables, ["node", "example.mjs"], "ada", "plan")
+
+
+@pytest.fixture
+def home(packages, project):
+    """The programs of the server wheel, which is installed alone in the project's `site` directory."""
+    [wheel] = packages.glob("statehouse_server-*.whl")
+    install = [Path(sys.prefix, "bin/uv"), "pip", "install", "--quiet", "--python", sys.executable, "--no-index"]
+    subprocess.run([*install, "--target", project / "site", wheel], check=True)
+    return project / "site/statehouse_server/server"
+
+
+def test_first_use_builds_the_startup_cache_and_the_next_maps_it(home, project):
+    has_aot = int(re.search(r'JAVA_VERSION="(\d+)', (home / "runtime/release").read_text())[1]) >= 25
+    # At its usual low priority, the build would starve on a busy test machine.
+    (project / "tools/renice").symlink_to(shutil.which("true"))
+    cache = project / "cache/statehouse"
+    variables = environment(project, project / "tools", cache.parent) | {"PYTHONPATH": str(project / "site")}
+    use = [sys.executable, "-c", "import statehouse; statehouse.local().close()"]
+
+    subprocess.run(use, cwd=project, env=variables, check=True)
+    assert cache.exists() == has_aot
+    if has_aot:
+        until(lambda: [file.suffix for file in cache.iterdir()] == [".aot"], timeout=600)
+        # In this mode the JVM refuses to start without a usable cache.
+        subprocess.run(use, cwd=project, env=variables | {"STATEHOUSE_JVM_OPTS": "-XX:AOTMode=on"}, check=True)
+
+
+def test_dev_loads_the_example_agents(home, project):
+    dev = [home / "bin/statehoused", "dev", "--demo", "--addr=127.0.0.1:0", "--http-addr=127.0.0.1:0"]
+    dev.append(f"--raft-addr=127.0.0.1:{free_port()}")
+    variables = environment(project, os.defpath)
+    with subprocess.Popen(dev, cwd=project, env=variables, stdout=subprocess.PIPE) as node:
+        try:
+            assert b"is ready" in node.stdout.readline()
+            with statehouse.local(project / "state", timeout=120) as db:
+                assert db.get("purchase-agent", "decision").value["supplier"] == "acme"
+        finally:
+            node.terminate()
