@@ -30,13 +30,12 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
     names["db"].close()
 
 
-def test_the_example_of_the_repository_runs(address: str, namespace: str, monkeypatch: Any, capsys: Any) -> None:
-    monkeypatch.setenv("STATEHOUSE_NAMESPACE", namespace)
-    example, _ = examples(PACKAGE.parent.parent)
+def test_the_example_of_the_repository_runs(tmp_path: Path, monkeypatch: Any, capsys: Any) -> None:
+    monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {}
-    exec(compile(re.sub(r"localhost:50051[^\"]*", address, example), "README.md", "exec"), names)
-    assert capsys.readouterr().out == "100\n[('price', 100)]\n"
-    names["db"].close()
+    exec(compile(examples(PACKAGE.parent.parent)[0], "README.md", "exec"), names)
+    with names["db"] as db:
+        assert capsys.readouterr().out == f"100\n[('price', 100)]\n{db.dashboard_url}\n"
 
 
 def test_the_examples_of_the_agent_guide_run(address: str, namespace: str) -> None:

@@ -46,7 +46,7 @@ test("the examples of the README run, and a write that a dying node has read is 
     assert.match(shipped.run(command, ...args, "example.js"), PRINTED, runtime);
     assert.equal(shipped.run(command, ...args, "dying.js"), "OutcomeUnknown\n", runtime);
   }
-  assert.equal(shipped.run(process.execPath, "first.js"), "400\n");
+  assert.match(shipped.run(process.execPath, "first.js"), /budget: 400 }\nhttp:\/\/127\.0\.0\.1:\d+\/ui\/#token=\w+\n$/);
   assert.equal(shipped.run(process.execPath, "guide.js"), "1 sent done true\n");
 
   const required = "require('statehouse-client').newId() && require('statehouse-client/engine').StateEngineClient.name";

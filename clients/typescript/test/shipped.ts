@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
 import { freshNamespace } from "./common.js";
-import { PACKAGE } from "./nodes.js";
+import { PACKAGE, ROOT } from "./nodes.js";
 
 const STRICT =
   "--strict --exactOptionalPropertyTypes --skipLibCheck --module nodenext --target es2022 --lib es2023,dom,dom.asynciterable";
@@ -44,7 +44,7 @@ export class Shipped {
       writeFileSync(join(folder, name), around(examples.join("\n")).replaceAll(/localhost:3030(,localhost:\d+)*/g, node));
     };
     write("example.ts", join(PACKAGE, "README.md"));
-    write("first.ts", join(PACKAGE, "../../README.md"));
+    write("first.ts", join(PACKAGE, "../../README.md"), (code) => `${code}await db.close();`);
     write("guide.ts", join(PACKAGE, "../../docs/agents.md"), aroundGuide);
     const sources = ["example.ts", "first.ts", "guide.ts"];
     shipped.run(join(PACKAGE, "node_modules/.bin/tsc"), ...sources, "--types", "", ...STRICT.split(" "));
@@ -53,7 +53,8 @@ export class Shipped {
 
   /** Runs a program there, in a namespace of its own. */
   run(command: string, ...args: string[]): string {
-    const env = { ...process.env, STATEHOUSE_NAMESPACE: freshNamespace(), STATEHOUSE_TIMEOUT: "60" };
+    const variables = { STATEHOUSE_NAMESPACE: freshNamespace(), STATEHOUSE_TIMEOUT: "60" };
+    const env = { STATEHOUSE_DIST: join(ROOT, "dist"), ...process.env, ...variables };
     return execFileSync(command, args, { cwd: this.folder, encoding: "utf8", env });
   }
 }
