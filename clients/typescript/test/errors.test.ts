@@ -186,5 +186,5 @@ test("options that cannot work are refused at once", () => {
 test("a refused connection names statehoused dev only on the default address", async () => {
   const options = { fetch: () => Promise.reject(new Error("connect ECONNREFUSED")), retry: { connectTimeoutMs: 1 } };
   await assert.rejects(new Statehouse({ ...options, addresses: "localhost" }).get("a", "k"), /statehoused dev/);
-  await assert.rejects(new Statehouse({ ...options, addresses: "localhost:1" }).get("a", "k"), /refused[^:]*$/);
+  await assert.rejects(new Statehouse({ ...options, addresses: "localhost:1" }).get("a", "k"), /refused(?!.*dev)/);
 });
