@@ -17,6 +17,7 @@ PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob(
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
 SCRIPTS = ["scripts/set-version", "compatibility/record", str(SOAK)]
+BROWSER_SCRIPTS = "cluster-tests/src/test/python"
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
@@ -95,8 +96,8 @@ class Checks:
     def scripts(self) -> None:
         """Checks the Python programs outside the packages, and that all packages have the same version."""
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
-        self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS)
-        self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS)
+        self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS, BROWSER_SCRIPTS)
+        self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS, BROWSER_SCRIPTS)
         # python_adapters.py imports every framework, and only Python 3.12 has them all.
         mypy = ("mypy", "--strict", "--scripts-are-modules", f"--cache-dir={sys.prefix}/mypy-scripts")
         self.run("types of the scripts", *mypy, "--exclude=python_adapters", *SCRIPTS)
@@ -137,7 +138,7 @@ def main() -> None:
     own = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     parser = argparse.ArgumentParser(prog="check-python", add_help=False, allow_abbrev=False)
     only = parser.add_mutually_exclusive_group()
-    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak"):
+    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak", "--run"):
         only.add_argument(name, action="store_true")
     parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package)
     chosen, for_pytest = parser.parse_args(sys.argv[1:own]), sys.argv[own + 1 :]
@@ -155,6 +156,8 @@ def main() -> None:
         enter(home, [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")])
         if chosen.soak:
             os.execv(sys.executable, ["python", str(ROOT / SOAK / "soak.py"), *for_pytest])
+        if chosen.run:
+            os.execv(sys.executable, ["python", *for_pytest])
         if chosen.bench:
             home = ROOT / "integrations" / "langgraph"
             os.environ["PYTHONPATH"] = f"{home / 'tests'}{os.pathsep}{ROOT / CLIENT / 'tests'}"
