@@ -38,6 +38,7 @@ import io.statehouse.cli.history.RevertCommand;
 import io.statehouse.cli.history.TailCommand;
 import io.statehouse.cli.history.TimelineCommand;
 import io.statehouse.cli.history.WatchCommand;
+import io.statehouse.cli.notify.NotifyCommand;
 import io.statehouse.cli.transfer.DumpCommand;
 import io.statehouse.cli.transfer.ExportCommand;
 import io.statehouse.cli.transfer.ImportCommand;
@@ -88,6 +89,7 @@ public final class Commands {
         ALL.put("approval", ApprovalCommand::new);
         ALL.put("budget", BudgetCommand::new);
         ALL.put("tool", ToolCommand::new);
+        ALL.put("notify", NotifyCommand::new);
         ALL.put("mcp", McpCommand::new);
         ALL.put("token", TokenCommand::new);
         ALL.put("txn", TxnCommand::new);

@@ -48,8 +48,18 @@ final class Laws {
     private static final List<String> GRPC_LAYERS = List.of("endpoint", "stream", "forward", "mapping", "call");
 
     /** From top to bottom, as in statehouse-client/README.md. */
-    private static final List<String> CLI_LAYERS =
-            List.of("bench", "doctor", "cluster", "transfer", "agent", "history", "data", "command", "input", "output");
+    private static final List<String> CLI_LAYERS = List.of(
+            "bench",
+            "notify",
+            "doctor",
+            "cluster",
+            "transfer",
+            "agent",
+            "history",
+            "data",
+            "command",
+            "input",
+            "output");
 
     private static final String NODE = "io.statehouse.node..";
     private static final String CLIENT = "io.statehouse.client..";

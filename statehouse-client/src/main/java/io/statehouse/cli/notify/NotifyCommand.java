@@ -1,0 +1,151 @@
+package io.statehouse.cli.notify;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException;
+import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.proto.text.Printable;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "notify",
+        description = "Posts approval requests, unknown tool outcomes and budget alerts to a webhook, until Ctrl-C.",
+        footer = {
+            "",
+            "Each event is delivered at least once and retried until the webhook responds with",
+            "2xx. Progress is stored in the namespace; run several instances for failover.",
+            "",
+            "Examples:",
+            "  statehousectl notify --webhook https://ops.example/hook --secret-file secret",
+            "  statehousectl notify --webhook \"$SLACK_WEBHOOK_URL\" --format slack"
+        })
+public final class NotifyCommand extends CliCommand {
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
+    private static final int POLLS_PER_BUDGET_CHECK = 10;
+
+    /** Retrying cannot fix these. */
+    private static final Set<RefusalCode> FATAL =
+            Set.of(RefusalCode.UNAUTHENTICATED, RefusalCode.PERMISSION_DENIED, RefusalCode.INVALID_REQUEST);
+
+    @Option(names = "--webhook", required = true, paramLabel = "URL", description = "The http or https URL to post to.")
+    String webhook = "";
+
+    @Option(names = "--format", paramLabel = "FORMAT", description = "json (default) or slack.")
+    String format = "json";
+
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            description = "Sign requests with the Standard Webhooks secret (whsec_...) in this file.")
+    @Nullable
+    Path secretFile;
+
+    @Option(
+            names = "--dashboard",
+            paramLabel = "URL",
+            description = "The dashboard to link to. Default: http://HOST:3030/ui/ on the first node.")
+    String dashboard = "";
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Instances with one name share their progress. Default: a hash of the URL.")
+    String name = "";
+
+    @Option(names = "--once", description = "Deliver what is due and exit; fail instead of retrying.")
+    boolean isOnce;
+
+    @Override
+    public void run() throws IOException, InterruptedException {
+        session.requireMain();
+        session.willLast();
+        PayloadFormat payload = payloadFormat();
+        String links = dashboardUrl();
+        Webhook receiver = new Webhook(httpUrl("--webhook", webhook), signer(payload));
+        Notifier.Delivery delivery = notification -> {
+            receiver.post(notification.id(), payload.render(notification, session.namespace(), links));
+            session.output()
+                    .line(
+                            session.isJson()
+                                    ? PayloadFormat.JSON.render(notification, session.namespace(), links)
+                                    : notification.id() + "  " + Printable.of(notification.summary()));
+            session.output().flush();
+        };
+        String progress = name.isEmpty() ? Notification.digest(webhook) : name;
+        var notifier = new Notifier(session.client(), progress, delivery, session.output()::remark);
+        if (isOnce) {
+            notifier.drain();
+        } else {
+            follow(notifier);
+        }
+    }
+
+    private void follow(Notifier notifier) throws InterruptedException {
+        Duration backoff = POLL;
+        for (long polls = 0; !Thread.currentThread().isInterrupted(); ) {
+            try {
+                boolean isBehind = notifier.poll(polls % POLLS_PER_BUDGET_CHECK == 0);
+                polls++;
+                backoff = POLL;
+                LockSupport.parkNanos(isBehind ? 0 : POLL.toNanos());
+            } catch (IOException | StatehouseException e) {
+                if (e instanceof Refused refused && FATAL.contains(refused.code())) {
+                    throw refused;
+                }
+                session.output().remark(e.getMessage() + "; retrying in " + backoff.toSeconds() + " s");
+                LockSupport.parkNanos(backoff.toNanos());
+                backoff = Duration.ofMillis(Math.min(BACKOFF_MAX.toMillis(), 2 * backoff.toMillis()));
+            }
+        }
+    }
+
+    private PayloadFormat payloadFormat() {
+        return switch (format) {
+            case "json" -> PayloadFormat.JSON;
+            case "slack" -> PayloadFormat.SLACK;
+            default -> throw new UsageError("--format is '" + format + "'; use json or slack");
+        };
+    }
+
+    private @Nullable WebhookSigner signer(PayloadFormat payload) throws IOException {
+        if (secretFile != null) {
+            return new WebhookSigner(Files.readString(secretFile));
+        }
+        if (payload == PayloadFormat.JSON) {
+            session.output().remark("requests are not signed; pass --secret-file so that the receiver can verify them");
+        }
+        return null;
+    }
+
+    private String dashboardUrl() {
+        if (dashboard.isEmpty()) {
+            return "http://" + session.endpoints().get(0).replaceFirst(":[0-9]+$", "") + ":3030/ui/";
+        }
+        String base = httpUrl("--dashboard", dashboard).toString().replaceFirst("/+$", "");
+        return base.endsWith("/ui") ? base + "/" : base + "/ui/";
+    }
+
+    private static URI httpUrl(String option, String text) {
+        try {
+            URI url = new URI(text);
+            if (url.getHost() != null && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+                return url;
+            }
+        } catch (URISyntaxException e) {
+            throw new UsageError(option + " is not a URL: " + e.getReason(), e);
+        }
+        throw new UsageError(option + " must be an http or https URL with a host");
+    }
+}

@@ -1,0 +1,174 @@
+package io.statehouse.cli.notify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.statehouse.cli.CommandShell;
+import io.statehouse.cli.SteppedClockNode;
+import io.statehouse.cli.command.CommandExit;
+import io.statehouse.client.AgentClient;
+import io.statehouse.client.Budgets;
+import io.statehouse.client.ClientOptions;
+import io.statehouse.client.Json;
+import io.statehouse.client.Spend;
+import io.statehouse.client.Spender;
+import io.statehouse.client.StatehouseClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class NotifyCommandTest {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final List<String> RECEIVED = new CopyOnWriteArrayList<>();
+    private static volatile int status;
+    private static SteppedClockNode node;
+    private static StatehouseClient client;
+    private static HttpServer receiver;
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = SteppedClockNode.start();
+        client = StatehouseClient.connect(ClientOptions.of(node.address()).callTimeout(Duration.ofMinutes(1)));
+        receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        receiver.createContext("/", exchange -> {
+            RECEIVED.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        receiver.start();
+    }
+
+    @BeforeEach
+    void accept() {
+        status = 200;
+    }
+
+    @AfterAll
+    static void stop() {
+        receiver.stop(0);
+        client.close();
+        node.close();
+    }
+
+    private static CommandShell.Run notifyOnce(String namespace, String... options) {
+        RECEIVED.clear();
+        String url = "http://127.0.0.1:" + receiver.getAddress().getPort() + "/secret-path";
+        Stream<String> command = Stream.of("notify", "--once", "--webhook", url, "--namespace", namespace);
+        return CommandShell.on(node.address())
+                .run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+    }
+
+    private static List<String> received(String field) {
+        return RECEIVED.stream()
+                .map(body -> String.valueOf(Json.parse(body).toMap().get(field)))
+                .toList();
+    }
+
+    @Test
+    void firstRunReportsWhatIsOpenAndLaterRunsWhatHappenedSince() {
+        var approvals = client.inNamespace("shop").agentLayer().approvals("support");
+        approvals.approve(approvals.request("old", "refund", Json.of(1), "", DAY), "dana", "");
+        approvals.request("a&b", "refund", Json.of("confidential"), "", DAY);
+
+        notifyOnce("shop", "--dashboard", "https://ops.example/statehouse");
+        assertThat(received("url")).containsExactly("https://ops.example/statehouse/ui/approvals?ns=shop&id=a%26b");
+        assertThat(RECEIVED.get(0)).doesNotContain("confidential");
+
+        long commits = client.get("a", "k").readTs();
+        notifyOnce("shop");
+        assertThat(RECEIVED).isEmpty();
+        assertThat(client.get("a", "k").readTs())
+                .as("an idle notifier writes nothing")
+                .isEqualTo(commits);
+
+        approvals.approve(approvals.request("brief", "delete", Json.of(1), "", DAY), "dana", "");
+        notifyOnce("shop");
+        assertThat(received("summary")).containsExactly("support requests approval for delete.");
+    }
+
+    @Test
+    void rejectedDeliveryIsRepeatedWithTheSameId() {
+        AgentClient agents = client.inNamespace("retry").agentLayer();
+        notifyOnce("retry");
+        finish(agents, "fine", "succeeded");
+        finish(agents, "lost", "unknown");
+        status = 500;
+
+        CommandShell.Run failed = notifyOnce("retry");
+        assertThat(failed.code()).isNotEqualTo(CommandExit.OK);
+        assertThat(failed.err()).contains("HTTP 500").doesNotContain("secret-path");
+        List<String> ids = received("id");
+
+        status = 204;
+        notifyOnce("retry");
+        assertThat(received("summary")).containsExactly("The outcome of refund (lost) is unknown.");
+        assertThat(received("id")).isEqualTo(ids);
+
+        notifyOnce("retry", "--name", "newcomer");
+        assertThat(received("id")).as("from the backlog of another notifier").isEqualTo(ids);
+    }
+
+    private static void finish(AgentClient agents, String key, String outcome) {
+        var claim = Map.of("key", key, "tool", "refund", "input", 1, "holder", "w", "ttl_ms", 3_600_000);
+        Object token = Objects.requireNonNull(
+                agents.execute("tools.claim", claim).toMap().get("token"));
+        agents.execute("tools.finish", Map.of("key", key, "token", token, "outcome", outcome));
+    }
+
+    @Test
+    void budgetAlertsOnceWhenLowAndOnceWhenExhausted() {
+        Budgets budgets = client.inNamespace("money").agentLayer().budgets();
+        budgets.set("namespace", Budgets.Period.TOTAL, Spend.NONE.money("10"));
+
+        assertThat(spend(budgets, "7.99")).isEmpty();
+        assertThat(spend(budgets, "0.01")).containsExactly("budget.low");
+        assertThat(spend(budgets, "1")).isEmpty();
+        assertThat(spend(budgets, "1")).containsExactly("budget.exhausted");
+    }
+
+    private static List<String> spend(Budgets budgets, String money) {
+        Spend amount = Spend.NONE.money(money);
+        budgets.settle(budgets.reserve(Spender.agent("a"), amount, Duration.ofHours(1)), amount);
+        notifyOnce("money");
+        return received("type");
+    }
+
+    @Test
+    void slackMessageCannotMentionOrLink() {
+        client.inNamespace("chat").agentLayer().approvals("<!channel>").request("1", "<a|b>", Json.of(1), "", DAY);
+
+        notifyOnce("chat", "--format", "slack");
+
+        assertThat(received("text"))
+                .containsExactly("&lt;!channel&gt; requests approval for &lt;a|b&gt;."
+                        + " <http://127.0.0.1:3030/ui/approvals?ns=chat&amp;id=1|Open in Statehouse>");
+    }
+
+    @Test
+    void invalidOptionsNameTheRemedy(@TempDir Path directory) throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), "whsec_c2hvcnQ=");
+
+        assertThat(notifyOnce("x", "--secret-file", secret.toString()).err()).contains("is 5 bytes", "openssl rand");
+        assertThat(notifyOnce("x", "--secret-file", directory.resolve("none").toString())
+                        .err())
+                .contains("none");
+        assertThat(notifyOnce("x", "--format", "xml").err()).contains("use json or slack");
+        assertThat(notifyOnce("x", "--dashboard", "ops.example").err()).contains("http or https URL");
+    }
+}
