@@ -1,6 +1,6 @@
 /** The client for the node's API, over the Connect protocol. */
-import { parseResponse } from "./json.js";
-import { route } from "./router.js";
+import { parseResponse, stringifyPlain } from "./json.js";
+import { namespaceOf, route } from "./router.js";
 import { signal } from "./signal.js";
 import { token } from "./token.js";
 
@@ -10,7 +10,7 @@ const ENVELOPE_BYTES = 5;
 const END = 2;
 const BACKOFF_MAX_MS = 30_000;
 
-/** The RPCs that the dashboard calls. */
+/** The RPCs that the dashboard calls. Only actions.js may use `createTimeline` and `execute`. */
 export const CALLS = /** @type {const} */ ({
     activity: "ActivityService/GetActivity",
     commit: "ActivityService/GetCommit",
@@ -18,15 +18,19 @@ export const CALLS = /** @type {const} */ ({
     agentLayer: "AgentService/Query",
     agents: "StatehouseService/ListAgents",
     caller: "CallerService/GetCaller",
+    createTimeline: "TimelineService/CreateTimeline",
     diff: "HistoryService/Diff",
     examine: "ClusterService/ExamineNode",
+    execute: "AgentService/Execute",
     explain: "HistoryService/Explain",
     keys: "StatehouseService/ListKeys",
     members: "MemberService/ListMembers",
     namespaces: "StatehouseService/ListNamespaces",
+    part: "LargeValueService/GetPart",
     replay: "StatehouseService/Replay",
     scan: "StatehouseService/ScanPrefix",
     state: "StatehouseService/GetState",
+    states: "StatehouseService/GetStates",
     timelines: "TimelineService/ListTimelines",
     transaction: "StatehouseService/GetTransaction",
     version: "StatehouseService/GetStateAtVersion",
@@ -62,16 +66,18 @@ export const isLeaderless = signal(false);
 export const isSignedOut = signal(false);
 
 /** RPCs that take the timeline in their read options. The others take it per key, as a field, or not at all. */
-const ON_ONE_TIMELINE = new Set(["activity", "agents", "keys", "replay", "scan", "state", "version", "versions"]);
+const ON_ONE_TIMELINE = new Set(["activity", "agents", "keys", "replay", "scan", "state", "states", "version", "versions"]);
 
 /**
- * Serializes a request, adding the selected timeline unless the request names one.
+ * Serializes a request, adding the selected timeline unless the request names one or is for another namespace.
  *
  * @param {Call} name
  * @param {any} request
  */
 function serialize(name, request) {
-    const timeline = Number(route.peek().query.timeline ?? 0);
+    const selected = route.peek().query;
+    const { namespace } = [request, request.gets?.[0], request.version, request.after].find(part => part?.namespace) ?? {};
+    const timeline = namespace === namespaceOf(selected) ? Number(selected.timeline ?? 0) : 0;
     const placed = { ...request };
     if (ON_ONE_TIMELINE.has(name)) {
         placed.options = { timeline, ...request.options };
@@ -82,7 +88,7 @@ function serialize(name, request) {
             placed[part] = request[part] && { timeline, ...request[part] };
         }
     }
-    return JSON.stringify(timeline ? placed : request);
+    return stringifyPlain(timeline ? placed : request);
 }
 
 /** The server-side deadline of a unary call. */
@@ -91,7 +97,7 @@ const TIMEOUT_MS = 5_000;
 /** A live node responds, or sends a progress mark on a watch, within this time. */
 const SILENCE_MS = 3 * TIMEOUT_MS;
 
-const hex = (/** @type {number} */ bytes) =>
+export const randomHex = (/** @type {number} */ bytes) =>
     Array.from(crypto.getRandomValues(new Uint8Array(bytes)), byte => byte.toString(16).padStart(2, "0")).join("");
 
 /**
@@ -102,9 +108,9 @@ const hex = (/** @type {number} */ bytes) =>
  * @param {string} [bearer] overrides this tab's token
  */
 async function send(name, type, body, signal, bearer = token.value) {
-    const trace = hex(16);
+    const trace = randomHex(16);
     /** @type {Record<string, string>} */
-    const headers = { "Content-Type": type, traceparent: `00-${trace}-${hex(8)}-00` };
+    const headers = { "Content-Type": type, traceparent: `00-${trace}-${randomHex(8)}-00` };
     if (/[^ -~]/.test(bearer)) {
         throw new ApiError("INVALID_REQUEST", "The token contains invalid characters");
     }
@@ -356,4 +362,29 @@ export const backoffMs = retries => Math.min(BACKOFF_MAX_MS, 1_000 * 2 ** retrie
 export async function query(namespace, method, params, signal) {
     const { result } = await call("agentLayer", { namespace, method, params }, signal);
     return parseResponse(result);
+}
+
+/** Browsers open six connections to a host; this leaves some for the rest of the page. */
+const CONCURRENCY = 4;
+
+/**
+ * Maps items to responses, with a bounded number of requests in flight.
+ *
+ * @template T, R
+ * @param {T[]} items
+ * @param {(item: T) => Promise<R>} load
+ * @returns {Promise<R[]>}
+ */
+export async function eachOf(items, load) {
+    /** @type {R[]} */
+    const results = [];
+    let next = 0;
+    const work = async () => {
+        while (next < items.length) {
+            const index = next++;
+            results[index] = await load(items[index]);
+        }
+    };
+    await Promise.all(Array.from({ length: CONCURRENCY }, work));
+    return results;
 }

@@ -3,14 +3,18 @@ import { ApiError, call, isLeaderless, isSignedOut } from "./api.js";
 import { Layout } from "./components/layout.js";
 import { ErrorState, Loading } from "./components/states.js";
 import { useRequest } from "./hooks.js";
-import { Agents } from "./pages/agents.js";
+import { Home } from "./pages/home.js";
 import { route, setQuery } from "./router.js";
 import { aheadMs, caller, hasAskedTabs, namespacesOf, token } from "./token.js";
 import { html, render, useEffect, useState } from "./vendor/preact.js";
 
 /** @type {Record<string, () => Promise<any>>} */
 const PAGES = {
-    agents: async () => Agents,
+    "": async () => Home,
+    conversation: async () => (await import("./pages/conversation.js")).Conversation,
+    influence: async () => (await import("./pages/influence.js")).Influence,
+    tool: async () => (await import("./pages/tool.js")).Tool,
+    agents: async () => (await import("./pages/agents.js")).Agents,
     agent: async () => (await import("./pages/agent.js")).Agent,
     transaction: async () => (await import("./pages/transaction.js")).Transaction,
     sessions: async () => (await import("./pages/sessions.js")).Sessions,
@@ -45,9 +49,9 @@ async function loadCaller(signal) {
 
 function App() {
     const who = useRequest("caller", loadCaller);
-    const [shown, setShown] = useState({ name: "agents", Page: /** @type {any} */ (Agents) });
+    const [shown, setShown] = useState({ name: "", Page: /** @type {any} */ (Home) });
     const mustSignIn = isSignedOut.value && hasAskedTabs.value;
-    const asked = mustSignIn ? "signin" : PAGES[route.value.page] ? route.value.page : "agents";
+    const asked = mustSignIn ? "signin" : Object.hasOwn(PAGES, route.value.page) ? route.value.page : "";
     useEffect(() => {
         if (who.data) {
             caller.value = who.data;

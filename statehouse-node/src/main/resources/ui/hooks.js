@@ -137,6 +137,18 @@ export function useActivity(request, newest) {
     return response;
 }
 
+const DEBOUNCE_MS = 150;
+
+/** Returns a text once it has stopped changing. */
+export function useDebounced(/** @type {string} */ text) {
+    const [settled, setSettled] = useState(text);
+    useEffect(() => {
+        const timer = setTimeout(() => setSettled(text), DEBOUNCE_MS);
+        return () => clearTimeout(timer);
+    }, [text]);
+    return settled;
+}
+
 /** The current time, updated every second. */
 export const now = signal(Date.now());
 setInterval(() => {
@@ -195,8 +207,8 @@ export function useKeys(keys) {
 
 addEventListener("keydown", event => {
     const target = /** @type {HTMLElement} */ (event.target);
-    const isTyping = target.matches?.("input, textarea, select");
-    const isPressing = target.matches?.("button, a") && (event.key === " " || event.key === "Enter");
+    const isTyping = target.matches?.("input, textarea, select, dialog, dialog *");
+    const isPressing = target.matches?.("button, a, summary") && (event.key === " " || event.key === "Enter");
     if (isTyping || isPressing || event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) {
         return;
     }

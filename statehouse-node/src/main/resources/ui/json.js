@@ -299,3 +299,41 @@ export function briefStart({ start, valueBytes }, most = 80) {
  * @param {number} bytes
  */
 export const isWhole = (start, bytes) => new TextEncoder().encode(start).length >= bytes;
+
+/**
+ * @param {Value} value
+ * @returns {any}
+ */
+const toPlain = value => (value instanceof Map ? Object.fromEntries([...value].map(([name, member]) => [name, toPlain(member)])) : Array.isArray(value) ? value.map(toPlain) : value);
+
+/** Matches every number that a double may round, and some strings. */
+const LONG_NUMBER = /[\d.]{16}|\d[eE][+-]?\d{3}\s*([,\]}]|$)/;
+
+/**
+ * Parses JSON into ordinary objects. Numbers that a double would round become `Digits`.
+ *
+ * @param {string} text
+ * @returns {any}
+ */
+export const parsePlain = text => (LONG_NUMBER.test(text) ? toPlain(parseValue(text)) : JSON.parse(text));
+
+/**
+ * Reverses `parsePlain`, omitting undefined members.
+ *
+ * @param {any} value
+ * @param {boolean} [isCanonical] whether to sort members and normalize fractions, as RFC 8785 does
+ * @returns {string}
+ */
+export function stringifyPlain(value, isCanonical = false) {
+    if (value instanceof Digits) {
+        return isCanonical && !/^-?[1-9]\d*$/.test(value.text) ? JSON.stringify(Number(value.text)) : value.text;
+    }
+    if (Array.isArray(value)) {
+        return `[${value.map(item => stringifyPlain(item, isCanonical)).join(",")}]`;
+    }
+    if (typeof value !== "object" || value === null) {
+        return JSON.stringify(value ?? null);
+    }
+    const names = Object.keys(value).filter(name => value[name] !== undefined);
+    return `{${(isCanonical ? names.sort() : names).map(name => `${JSON.stringify(name)}:${stringifyPlain(value[name], isCanonical)}`).join(",")}}`;
+}

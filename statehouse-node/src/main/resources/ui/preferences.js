@@ -16,3 +16,12 @@ export function switchZone() {
     zone.value = zone.value === "UTC" ? "local" : "UTC";
     localStorage.setItem("zone", zone.value);
 }
+
+/** The style sheet's breakpoint. */
+const narrowScreen = matchMedia("(max-width: 900px)");
+
+export const isNarrow = signal(narrowScreen.matches);
+
+narrowScreen.addEventListener("change", () => {
+    isNarrow.value = narrowScreen.matches;
+});

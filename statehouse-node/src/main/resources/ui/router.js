@@ -9,7 +9,7 @@ const ROOT = new URL("../../", import.meta.url).pathname;
 /** @returns {Route} */
 function here() {
     const page = location.pathname.startsWith(ROOT) ? location.pathname.slice(ROOT.length) : "";
-    return { page: page || "agents", query: Object.fromEntries(new URLSearchParams(location.search)) };
+    return { page, query: Object.fromEntries(new URLSearchParams(location.search)) };
 }
 
 export const route = signal(here());

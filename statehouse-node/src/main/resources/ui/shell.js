@@ -8,7 +8,7 @@ import { signal } from "./signal.js";
 /** @typedef {import("./command.js").Command} Command */
 
 /** Pages that show the data of a timeline. */
-export const ON_TIMELINES = /^(agents?|sessions?|live)$/;
+export const ON_TIMELINES = /^(agents?|sessions?|conversation|influence|live)$/;
 
 /** The namespace's timelines other than main, as TimelineInfo messages. */
 export const timelines = signal(/** @type {any[]} */ ([]));
@@ -34,3 +34,7 @@ export const wordsOf = ([verb, names, options]) => command(verb, names, { ...opt
 
 /** Returns a complete command line. */
 export const shell = (/** @type {Command} */ ...asked) => `statehousectl ${commandLine(wordsOf(asked))}`;
+
+/** Returns a complete command line for a namespace that need not be the selected one. */
+export const shellIn = (/** @type {string} */ namespace, /** @type {Command} */ ...[verb, names, options]) =>
+    `statehousectl ${commandLine(command(verb, names, { ...options, ...here(), namespace }))}`;

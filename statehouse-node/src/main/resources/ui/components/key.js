@@ -49,7 +49,7 @@ export function Key({ who, name, response, view, at }) {
         v: { description: "show the key's versions", run: () => setQuery({ view: "versions" }, false) },
     });
     return html`<section class="card panel value">
-        <header><h2 class="mono cut">${printable(name)}</h2>${found && html`<span class="soft number">${versionsOf(found)}</span>`}${found && found.state.bytes > READ_BYTES_MAX && html`<span class="soft">${bytes(found.state.bytes)}</span>`}
+        <header><h2 class="mono whole">${printable(name)}</h2>${found && html`<span class="soft number">${versionsOf(found)}</span>`}${found && found.state.bytes > READ_BYTES_MAX && html`<span class="soft">${bytes(found.state.bytes)}</span>`}
             ${view === "diff" && found?.mark && html`<${Changes} mark=${found.mark} />`}<span class="grow" />
             ${found?.state.json && html`<${CopyButton} text=${found.state.json}>Copy value<//>`}
             <span class="segments" role="group" aria-label="View">${Object.entries(VIEWS).map(([id, title]) => html`<button aria-pressed=${view === id} onClick=${() => setQuery({ view: id === "diff" ? undefined : id }, false)}>${title}</button>`)}</span></header>

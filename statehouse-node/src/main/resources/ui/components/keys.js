@@ -3,6 +3,7 @@ import { useKeys } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, setQuery } from "../router.js";
 import { html, useState } from "../vendor/preact.js";
+import { Name } from "./controls.js";
 import { List, Prefix } from "./list.js";
 import { Empty } from "./states.js";
 
@@ -39,9 +40,9 @@ export function rowsOf({ items: keys, hasMore }, changes, prefix) {
 /** @param {string} key */
 const hrefOf = key => href("agent", { ...Object.fromEntries(new URLSearchParams(location.search)), key });
 
-/** @param {{ row: KeyRow, isChosen: boolean }} props */
-const Row = ({ row: { name, sign, version }, isChosen }) => html`<a role="listitem" class=${`key ${sign === "−" ? "lost" : ""}`} aria-current=${isChosen ? "true" : undefined} href=${hrefOf(name)}>
-    <i data-sign=${sign} aria-label=${SIGN_LABELS[sign] || undefined}>${sign}</i><span class="mono cut">${printable(name)}</span><span class="faint number">${sign === "−" ? "deleted" : `v${version}`}</span></a>`;
+/** @param {{ row: KeyRow, neighbors: (string | undefined)[], isChosen: boolean }} props */
+const Row = ({ row: { name, sign, version }, neighbors, isChosen }) => html`<a role="listitem" class=${`key ${sign === "−" ? "lost" : ""}`} aria-current=${isChosen ? "true" : undefined} href=${hrefOf(name)}>
+    <i data-sign=${sign} role=${sign ? "img" : undefined} aria-label=${SIGN_LABELS[sign] || undefined}>${sign}</i><${Name} name=${name} neighbors=${neighbors} /><span class="faint number">${sign === "−" ? "deleted" : `v${version}`}</span></a>`;
 
 /**
  * @param {object} props
@@ -71,7 +72,7 @@ export function Keys({ rows, chosen, filter, onFilter, changed, onEnd }) {
     return html`<section class="card panel keys">
         <header><h2>Keys</h2>${changed && html`<button class="chip" aria-pressed=${isOnlyChanged} title="Show only changed keys (x)" onClick=${toggle}>${changed} changed</button>`}<span class="grow" />
             <${Prefix} names="keys" onType=${onFilter} /></header>
-        <${List} label="Keys" count=${shown.length} height=${ROW_PX} chosen=${index} onEnd=${isOnlyChanged ? undefined : onEnd} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at].name} row=${shown[at]} isChosen=${at === index} />`} />
+        <${List} label="Keys" count=${shown.length} height=${ROW_PX} chosen=${index} onEnd=${isOnlyChanged ? undefined : onEnd} row=${(/** @type {number} */ at) => html`<${Row} key=${shown[at].name} row=${shown[at]} neighbors=${[shown[at - 1]?.name, shown[at + 1]?.name]} isChosen=${at === index} />`} />
         ${shown.length === 0 && html`<${Empty}>${isOnlyChanged ? "No key changed." : filter ? html`No key starts with “${printable(filter)}”.` : "No key had a value at this commit."}<//>`}
     </section>`;
 }

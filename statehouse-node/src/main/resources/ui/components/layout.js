@@ -8,21 +8,23 @@ import { href, route, setQuery } from "../router.js";
 import { ON_TIMELINES, shell, timelines, wordsOf } from "../shell.js";
 import { dateTime, plural } from "../time.js";
 import { caller, signOut, token } from "../token.js";
-import { html, useEffect, useRef, useState } from "../vendor/preact.js";
-import { Icon } from "./controls.js";
+import { html, useEffect, useState } from "../vendor/preact.js";
+import { Dialog, Icon } from "./controls.js";
 import { CopyButton, CopyFallback, copy } from "./copy.js";
 import { Search } from "./search.js";
 
 /** @typedef {import("../command.js").Command} Command */
 
+/** Each link's page and title, and the pages on which it is the current one. */
 const PAGES = [
+    ["", "Home", ["", "conversation", "influence", "tool"]],
+    ["approvals", "Approvals", ["approvals"]],
+    ["budgets", "Budgets", ["budgets"]],
     ["agents", "Agents", ["agents", "agent", "transaction"]],
     ["sessions", "Sessions", ["sessions", "session"]],
     ["live", "Live", ["live"]],
     ["timelines", "Timelines", ["timelines"]],
     ["leases", "Leases", ["leases"]],
-    ["approvals", "Approvals", ["approvals"]],
-    ["budgets", "Budgets", ["budgets"]],
     ["cluster", "Cluster", ["cluster"]],
 ];
 
@@ -38,7 +40,7 @@ function Health() {
     }, [response.data]);
     const to = href("cluster", { ns: route.value.query.ns });
     if (!response.data || response.problem) {
-        return html`<a class="health" href=${to}>${response.problem ? "cluster unknown" : ""}</a>`;
+        return response.problem && html`<a class="health" href=${to}>cluster unknown</a>`;
     }
     const all = response.data.members;
     const healthy = all.filter(isHealthy).length;
@@ -95,13 +97,8 @@ function CommandLine({ asked }) {
 
 function Help({ close = () => {} }) {
     const known = new Map(bound.value.toReversed().flatMap(keys => Object.entries(keys).map(([key, { description }]) => [key, description])));
-    const dialog = useRef(/** @type {any} */ (null));
-    useEffect(() => dialog.current.showModal(), []);
-    return html`<dialog ref=${dialog} onClose=${close} aria-label="Keyboard shortcuts">
-        <h2>Keyboard shortcuts</h2>
-        <dl>${[...known].map(([key, description]) => html`<dt><kbd>${key.replace("ArrowLeft", "←").replace("ArrowRight", "→")}</kbd></dt><dd>${description}</dd>`)}</dl>
-        <button class="button" autofocus onClick=${() => dialog.current.close()}>Close</button>
-    </dialog>`;
+    return html`<${Dialog} title="Keyboard shortcuts" onClose=${close}>
+        <dl>${[...known].map(([key, description]) => html`<dt><kbd>${key.replace("ArrowLeft", "←").replace("ArrowRight", "→")}</kbd></dt><dd>${description}</dd>`)}</dl><//>`;
 }
 
 /**
@@ -110,13 +107,16 @@ function Help({ close = () => {} }) {
  * @param {object} props
  * @param {string} props.title
  * @param {any} [props.head]
+ * @param {any} [props.tools] buttons at the end of the head
  * @param {Command} [props.words]
  * @param {any} [props.link] the permalink of this view, if it has one
  * @param {any} props.children
  */
-export function Layout({ title, head, words, link, children }) {
+export function Layout({ title, head, tools, words, link, children }) {
     const [isHelpOpen, setHelpOpen] = useState(false);
     const ns = route.value.query.ns;
+    // The home page covers all namespaces, so it is never on a timeline.
+    const home = href("", { ns, timeline: undefined });
     const address = link ? location.origin + link : "";
     useEffect(() => {
         document.title = title === "Statehouse" ? title : `${title} – Statehouse`;
@@ -130,8 +130,8 @@ export function Layout({ title, head, words, link, children }) {
     });
     return html`<div class="page">
         <header class="top">
-            <a class="brand" href=${href("agents", { ns })}><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M2.5 7 10 2.5 17.5 7M3.5 10.4h13M3.5 13.9h8.5M3.5 17.4h13" /></svg>Statehouse</a>
-            <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${href(String(page), { ns })} aria-current=${own.includes(route.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
+            <a class="brand" href=${home}><svg viewBox="0 0 20 20" aria-hidden="true"><path d="M2.5 7 10 2.5 17.5 7M3.5 10.4h13M3.5 13.9h8.5M3.5 17.4h13" /></svg>Statehouse</a>
+            <nav aria-label="Pages">${PAGES.map(([page, name, own]) => html`<a href=${page ? href(String(page), { ns }) : home} aria-current=${own.includes(route.value.page) ? "page" : undefined}>${name}</a>`)}</nav>
             <${Search} />
             <${Health} />
             <button class="icon" onClick=${switchZone} title="Switch between UTC and local time">${zone.value === "UTC" ? "UTC" : "local"}</button>
@@ -142,7 +142,7 @@ export function Layout({ title, head, words, link, children }) {
         </header>
         <${Banners} />
         ${(head || address) &&
-        html`<div class="head">${head}${ON_TIMELINES.test(route.value.page) && html`<${OnTimeline} />`}<span class="grow" />${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link<//>`}</div>`}
+        html`<div class="head">${head}${ON_TIMELINES.test(route.value.page) && html`<${OnTimeline} />`}<span class="grow" />${tools}${address && html`<${CopyButton} text=${address}><${Icon} d="M7 9.2a2.6 2.6 0 0 0 3.7 0l2-2a2.6 2.6 0 0 0-3.7-3.7l-.8.8M9 6.8a2.6 2.6 0 0 0-3.7 0l-2 2A2.6 2.6 0 0 0 7 12.5l.8-.8" />Copy link<//>`}</div>`}
         <main class="main">${children}</main>
         <${CopyFallback} />
         ${words ? html`<${CommandLine} asked=${words} />` : html`<footer />`}

@@ -6,6 +6,7 @@ import { href } from "../router.js";
 import { duration } from "../time.js";
 import { caller, namespacesOf } from "../token.js";
 import { html } from "../vendor/preact.js";
+import { Name } from "./controls.js";
 import { Loaded } from "./states.js";
 
 const NODE_PX = 44;
@@ -55,7 +56,7 @@ function SourceNode({ source, event }) {
     const isLate = lateness(source, event) !== 0;
     const to = isLate ? keyAt(ref, next.commitTs, event.commitTs) : keyAt(ref, event.commitTs);
     return html`<a class=${`node ${isLate ? "late" : ""}`} href=${to} title=${briefStart(source, 300)}>
-        <span class="mono cut">${own ? "" : `${printable(ref.agentId)} `}${printable(ref.key)}</span><span class="mono faint">v${ref.version}</span>
+        <${Name} name=${own ? ref.key : `${ref.agentId} ${ref.key}`} /><span class="mono faint">v${ref.version}</span>
         <small class="cut">${describeSource(source, event)}</small>
     </a>`;
 }
@@ -67,7 +68,7 @@ function ReaderNode({ reader, event }) {
     const when = reader.commit ? `${duration(Number(reader.commit.wallTimeMs) - Number(event.wallTimeMs))} later` : `at ${reader.commitTs.toLocaleString("en")}`;
     const description = `${when}, read ${printable(reader.ref.key)}${actor && actor !== written?.agentId ? `, by ${printable(actor)}` : ""}`;
     return html`<a class="node" href=${href("transaction", { ns: reader.ref.namespace, id: reader.txnId })}>
-        <span class="mono cut">${written ? `${printable(written.agentId)} ${printable(written.key)}` : printable(reader.txnId)}</span><span class="mono faint">${written && `v${written.version}`}</span>
+        <${Name} name=${written ? `${written.agentId} ${written.key}` : reader.txnId} /><span class="mono faint">${written && `v${written.version}`}</span>
         <small class="cut">${description}</small>
     </a>`;
 }
@@ -80,7 +81,7 @@ export const labelsOf = event =>
 function Self({ event, name, version }) {
     const labels = labelsOf(event);
     const actor = event.origin?.actor;
-    return html`<div class="node self"><b class="mono cut">${printable(name)}</b><span class="mono faint">${version}</span>
+    return html`<div class="node self"><${Name} name=${name} /><span class="mono faint">${version}</span>
         <small class="cut">${actor ? `by ${printable(actor)}` : event.operations[0]?.expired ? "expired by its TTL" : "no actor recorded"}${labels && `, ${labels}`}</small>
         <small class="mono faint cut">txn ${printable(event.txnId)}</small></div>`;
 }
@@ -145,6 +146,7 @@ export function Provenance({ subject, name = "", most = 3, isWhole = false }) {
             ${namespacesOf(caller.value?.token).length > 0 && html`<span class="faint">limited to your token's namespaces</span>`}
             ${known?.sourceCount > most && html`<span class="faint">${most} of ${known.sourceCount} sources</span>`}
             ${known?.hasMoreReaders && html`<span class="faint">first ${known.readers.length} readers</span>`}
+            ${subject && "version" in subject && html`<a class="soft" href=${href("influence", { ns: subject.version.namespace, agent: subject.version.agentId, key: name, version: subject.version.version })}>Conversations that read this</a>`}
             ${known && !isWhole && html`<a class="soft" href=${href("transaction", { ns: known.event.namespace, id: known.event.txnId })}>Open transaction</a>`}</header>
         ${subject && html`<${Loaded} response=${response}>${(/** @type {Explained} */ data) => html`<${Graph} explained=${data} name=${own?.key ?? ""} version=${own ? `v${own.version}` : ""} />`}<//>`}
     </section>`;

@@ -1,6 +1,7 @@
-/** The search box: names by prefix, ids exactly, and points in history by time. Values are not searched. */
-import { read } from "../api.js";
-import { TEMPORARY, now, useKeys, useRequest } from "../hooks.js";
+/** The search box: conversations by id or label, agents and keys by prefix, transactions by id, and points in history by time. Values are not searched. */
+import { isLeaderless, query, read } from "../api.js";
+import { findConversations, linkTo } from "../conversations/catalog.js";
+import { TEMPORARY, now, useDebounced, useKeys, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { zone } from "../preferences.js";
 import { href, navigate, route } from "../router.js";
@@ -8,6 +9,9 @@ import { dateTime, parseTime } from "../time.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 
 const EACH_MAX = 6;
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+/** @typedef {{ kind: string, name: string, detail?: string, to: string }} Suggestion */
 
 /**
  * Interprets text as a commit number or a time. Without an agent, the result links to the commits up to that point.
@@ -18,8 +22,8 @@ const EACH_MAX = 6;
  * @param {AbortSignal} signal
  */
 async function moments(text, ns, agent, signal) {
-    const { page, query } = route.value;
-    const to = (/** @type {string} */ at) => (agent ? href("agent", { ...query, at }) : href("live", { ...(page === "live" && query), ns, until: at }));
+    const { page, query: current } = route.value;
+    const to = (/** @type {string} */ at) => (agent ? href("agent", { ...current, at }) : href("live", { ...(page === "live" && current), ns, until: at }));
     if (/^\d{1,15}$/.test(text)) {
         return [{ kind: "commit", name: Number(text).toLocaleString("en"), to: to(text) }];
     }
@@ -28,34 +32,57 @@ async function moments(text, ns, agent, signal) {
         return [];
     }
     const { spans } = await read("activity", { namespace: ns, agentId: agent, end: { wallTimeMs: String(ms) } }, signal);
-    return spans.map((/** @type {any} */ span) => ({ kind: "moment", name: dateTime(ms, zone.value, now.value), to: to(span.lastCommitTs) }));
+    return spans.map((/** @type {any} */ span) => ({ kind: "point in time", name: dateTime(ms, zone.value, now.value), to: to(span.lastCommitTs) }));
 }
 
 /**
+ * Resolves to no suggestions if a lookup is refused, as it is where the token has no access.
+ *
+ * @param {Promise<Suggestion[]>} lookup
+ */
+const unlessRefused = lookup =>
+    lookup.catch(problem => {
+        if (!problem.kind || TEMPORARY.has(problem.kind)) {
+            throw problem;
+        }
+        return /** @type {Suggestion[]} */ ([]);
+    });
+
+/**
+ * @param {string} text
+ * @param {AbortSignal} signal
+ */
+async function conversations(text, signal) {
+    const { namespaces } = await read("namespaces", {}, signal);
+    const { items } = await findConversations(namespaces, { text }, EACH_MAX, signal);
+    return items.map(one => {
+        const label = Object.entries(one.session?.labels ?? {}).find(([, value]) => value === text);
+        return { kind: `conversation in ${one.ns}`, name: one.id, detail: label?.join("="), to: linkTo(one) };
+    });
+}
+
+/**
+ * Returns the suggestions for a text, exact matches first. An id is offered only if it exists.
+ *
  * @param {string} text
  * @param {string} ns
  * @param {string} agent
  * @param {AbortSignal} signal
+ * @returns {Promise<Suggestion[]>}
  */
 async function find(text, ns, agent, signal) {
-    const [agents, keys, times] = await Promise.all([
-        read("agents", { namespace: ns, prefix: text, pageSize: EACH_MAX }, signal),
-        agent ? read("keys", { namespace: ns, agentId: agent, prefix: text, pageSize: EACH_MAX }, signal) : { keys: [] },
+    const names = { namespace: ns, prefix: text, pageSize: EACH_MAX };
+    const lookups = [
+        agent && read("keys", { ...names, agentId: agent }, signal).then(({ keys }) => keys.map((/** @type {string} */ key) => ({ kind: "key", name: key, to: href("agent", { ...route.value.query, key }) }))),
+        !isLeaderless.peek() && conversations(text, signal),
+        read("agents", names, signal).then(({ agentIds }) => agentIds.map((/** @type {string} */ id) => ({ kind: "agent", name: id, to: href("agent", { ns, agent: id }) }))),
         moments(text, ns, agent, signal),
-    ]).catch(problem => {
-        // An id can be opened even if the token may not list anything.
-        if (!problem.kind || TEMPORARY.has(problem.kind)) {
-            throw problem;
-        }
-        return [{ agentIds: [] }, { keys: [] }, []];
-    });
-    return [
-        ...agents.agentIds.map((/** @type {string} */ id) => ({ kind: "agent", name: id, to: href("agent", { ns, agent: id }) })),
-        ...keys.keys.map((/** @type {string} */ key) => ({ kind: "key", name: key, to: href("agent", { ...route.value.query, key }) })),
-        ...times,
-        { kind: "transaction with the id", name: text, to: href("transaction", { ns, id: text }) },
-        { kind: "session with the id", name: text, to: href("session", { ns, id: text }) },
+        !isLeaderless.peek() && UUID.test(text) && query(ns, "get_session", { id: text }, signal).then(session => (session ? [{ kind: "session", name: text, to: href("session", { ns, id: text }) }] : [])),
+        !isLeaderless.peek() && read("transaction", { txnId: text }, signal).then(({ status }) => (status.endsWith("UNKNOWN") ? [] : [{ kind: "transaction", name: text, to: href("transaction", { ns, id: text }) }])),
     ];
+    const found = (await Promise.all(lookups.map(lookup => (lookup ? unlessRefused(lookup) : [])))).flat();
+    found.sort((one, other) => Number(other.name === text) - Number(one.name === text));
+    return [...found, { kind: "search all conversations", name: text, to: href("", { q: text, timeline: undefined }) }];
 }
 
 export function Search() {
@@ -65,9 +92,11 @@ export function Search() {
     const input = useRef(/** @type {any} */ (null));
     const ns = route.value.query.ns || "default";
     const agent = route.value.page === "agent" ? (route.value.query.agent ?? "") : "";
-    const response = useRequest(text && JSON.stringify([text, ns, agent]), signal => find(text, ns, agent, signal));
+    const term = useDebounced(text.trim());
+    const response = useRequest(term && JSON.stringify([term, ns, agent]), signal => find(term, ns, agent, signal));
+    const isCurrent = response.isCurrent && term === text.trim();
     const found = (text && response.data) || [];
-    useKeys({ "/": { description: "find an agent, a key, a time, a session or a transaction", run: () => input.current.focus() } });
+    useKeys({ "/": { description: "search", run: () => input.current.focus() } });
     /** @param {any} item */
     const open = item => {
         setText("");
@@ -77,10 +106,10 @@ export function Search() {
     };
     // The suggestions may still belong to earlier input.
     useEffect(() => {
-        if (isEntered && response.isCurrent) {
+        if (isEntered && isCurrent) {
             open(found[chosen] ?? found[0]);
         }
-    }, [isEntered, response.isCurrent]);
+    }, [isEntered, isCurrent]);
     /** @param {KeyboardEvent} event */
     const key = event => {
         const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
@@ -96,11 +125,11 @@ export function Search() {
     };
     return html`<div class="find" role="search">
         <svg viewBox="0 0 16 16" aria-hidden="true"><circle cx="7" cy="7" r="4.2" /><path d="m10.2 10.2 3 3" /></svg>
-        <input ref=${input} value=${text} placeholder="A name, an id or a time" aria-label="Find by the beginning of a name, by an id, or by a time" role="combobox" aria-expanded=${found.length > 0} aria-controls="found" aria-activedescendant=${found.length > 0 ? `found-${chosen}` : undefined}
+        <input ref=${input} value=${text} placeholder="Search" aria-label="Search by id, label, name prefix or time" role="combobox" aria-expanded=${found.length > 0} aria-controls="found" aria-activedescendant=${found.length > 0 ? `found-${chosen}` : undefined}
             onInput=${(/** @type {any} */ event) => (setChosen(0), setEntered(false), setText(event.currentTarget.value))} onKeyDown=${key} onBlur=${() => setEntered(false)} />
         <kbd>/</kbd>
         ${found.length > 0 &&
-        html`<ul id="found" role="listbox">${found.map((/** @type {any} */ item, /** @type {number} */ index) => html`<li role="option" id=${`found-${index}`} aria-selected=${index === chosen} onMouseDown=${(/** @type {Event} */ event) => (event.preventDefault(), open(item))}>
-            <span class="mono cut">${printable(item.name)}</span><span class="faint">${item.kind}</span></li>`)}</ul>`}
+        html`<ul id="found" role="listbox" aria-label="Suggestions">${found.map((/** @type {any} */ item, /** @type {number} */ index) => html`<li role="option" id=${`found-${index}`} aria-selected=${index === chosen} onMouseDown=${(/** @type {Event} */ event) => (event.preventDefault(), open(item))}>
+            <span class="mono">${printable(item.name)}${item.detail && html` <span class="soft">${printable(item.detail)}</span>`}</span><span class="faint">${item.kind}</span></li>`)}</ul>`}
     </div>`;
 }

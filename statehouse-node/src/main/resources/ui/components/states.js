@@ -95,10 +95,11 @@ export const hasData = ({ data, problem, isStale }) => data !== undefined && (!p
 /**
  * Renders loaded data, or else the loading or error state. Stale data is dimmed.
  *
- * @param {{ response: import("../hooks.js").RequestState, children: (data: any) => any }} props
+ * @param {{ response: import("../hooks.js").RequestState, isLive?: boolean, children: (data: any) => any }} props
+ *     isLive = the next response only adds to the data, so it is not dimmed meanwhile
  */
-export function Loaded({ response, children }) {
-    const isOld = unreachableSince.value > 0 || response.isStale;
+export function Loaded({ response, isLive = false, children }) {
+    const isOld = unreachableSince.value > 0 || (response.isStale && !isLive);
     if (hasData(response)) {
         return html`<div class=${`shown ${isOld ? "old" : ""}`}>${children(response.data)}</div>`;
     }

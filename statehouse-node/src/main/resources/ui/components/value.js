@@ -1,6 +1,6 @@
 /** Renders values and diffs line by line. */
 import { rows, unchanged } from "../diff.js";
-import { parseValue, printable } from "../json.js";
+import { brief, parseValue, printable } from "../json.js";
 import { html, useMemo } from "../vendor/preact.js";
 import { CopyButton } from "./copy.js";
 import { List } from "./list.js";
@@ -24,7 +24,7 @@ const SIGNS = { same: "", fold: "⋯", added: "+", removed: "−", replaced: "~"
 function Line({ row }) {
     const { state, depth, label, text, was, end = "" } = row;
     const inner = was === undefined ? text : html`<s>${was}</s> <ins>${text}</ins>`;
-    return html`<div class=${`line ${state}`} role="listitem"><i aria-label=${state === "same" ? undefined : state}>${SIGNS[state]}</i><code>${"  ".repeat(depth)}${label}${inner}${end}</code></div>`;
+    return html`<div class=${`line ${state}`} role="listitem"><i role=${state === "same" ? undefined : "img"} aria-label=${state === "same" ? undefined : state}>${SIGNS[state]}</i><code>${"  ".repeat(depth)}${label}${inner}${end}</code></div>`;
 }
 
 /**
@@ -57,30 +57,42 @@ export function ValueStart({ text }) {
     return html`<${List} kind="lines" label="Start of the value" count=${lines.length} height=${LINE_PX} row=${(/** @type {number} */ index) => html`<div class="line" role="listitem" key=${index}><i /><code>${printable(lines[index])}</code></div>`} />`;
 }
 
-/** @param {{ text: string, name: string }} props */
-export function Download({ text, name }) {
-    const save = () => {
-        const address = URL.createObjectURL(new Blob([text], { type: "application/json" }));
-        const link = Object.assign(document.createElement("a"), {
-            href: address,
-            download: `${name.replace(/[^\w.-]+/g, "-").slice(0, 80) || "value"}.json`,
-        });
-        link.click();
-        setTimeout(() => URL.revokeObjectURL(address), 60_000);
-    };
-    return html`<button class="button" onClick=${save}>Download</button>`;
+/**
+ * Saves JSON as a download, and returns the file's name.
+ *
+ * @param {string} text
+ * @param {string} name
+ */
+export function saveJson(text, name) {
+    const address = URL.createObjectURL(new Blob([text], { type: "application/json" }));
+    const download = `${name.replace(/[^\w.-]+/g, "-").replace(/^\.+/, "").slice(0, 80) || "value"}.json`;
+    Object.assign(document.createElement("a"), { href: address, download }).click();
+    setTimeout(() => URL.revokeObjectURL(address), 60_000);
+    return download;
+}
+
+/** A value up to this length is shown on one line. */
+const ONE_LINE_CHARS = 80;
+
+/** @param {string} text */
+function formatted(text) {
+    const value = parseValue(text);
+    return text.length <= ONE_LINE_CHARS
+        ? brief(value, Infinity)
+        : rows(unchanged(value), false, Infinity).map(line => `${"  ".repeat(line.depth)}${line.label}${line.text}${line.end ?? ""}`).join("\n");
 }
 
 /**
- * Renders a small value, such as a tool's input, in a box.
+ * Renders a value, such as a tool's input, in a box.
  *
- * @param {{ text: string | undefined, name: string }} props
+ * @param {{ text: string | undefined, name: string, isWhole?: boolean, isUnlimited?: boolean }} props
+ *     isWhole = do not truncate a large value, isUnlimited = grow instead of scrolling
  */
-export function Box({ text, name }) {
-    if (text === undefined || text === "null") {
+export function Box({ text = "null", name, isWhole = false, isUnlimited = false }) {
+    const isLarge = !isShownWhole(text);
+    const shown = useMemo(() => (isLarge && !isWhole ? `${printable(text.slice(0, 2_000))} …` : formatted(text)), [text, isWhole]);
+    if (text === "null") {
         return html`<p class="faint">None</p>`;
     }
-    const isLarge = !isShownWhole(text);
-    const lines = isLarge ? [] : rows(unchanged(parseValue(text)), false, SHOWN_CHARS);
-    return html`<div class="box"><div class="tool">${isLarge ? html`<${Download} text=${text} name=${name} />` : html`<${CopyButton} text=${text} />`}</div><pre>${isLarge ? `${printable(text.slice(0, 2_000))} …` : lines.map(line => `${"  ".repeat(line.depth)}${line.label}${line.text}${line.end ?? ""}\n`)}</pre></div>`;
+    return html`<div class=${`box ${isUnlimited ? "unlimited" : ""}`}><div class="tool">${isLarge ? html`<button class="button" onClick=${() => saveJson(text, name)}>Download</button>` : html`<${CopyButton} text=${text} />`}</div><pre>${shown}</pre></div>`;
 }

@@ -5,6 +5,7 @@ import { Layout } from "../components/layout.js";
 import { Provenance } from "../components/provenance.js";
 import { Empty, ErrorState, Loading, hasData } from "../components/states.js";
 import { TimeBar } from "../components/timebar.js";
+import { threadsAmong } from "../conversations/threads.js";
 import { commitOf } from "../explain.js";
 import { READ_BYTES_MAX, changesBetween, keyAt, keysAt, lastCommit } from "../history.js";
 import { WAIT, now, useActivity, useKeys, useRequest } from "../hooks.js";
@@ -75,13 +76,15 @@ export function Agent({ query }) {
     // While another key loads, this still describes the previous one.
     const shown = { name: key.data?.name ?? "", version: key.data?.state.version ?? 0 };
     useStepsOfKey(who, shown);
+    const thread = useRequest(who.agent && JSON.stringify(who), signal => threadsAmong(who.ns, [who.agent], signal));
 
     const view = query.view ?? "diff";
     const isNothing = last.isCurrent && !last.data;
     const link = href("agent", { ...query, ns: who.ns, at: query.at ?? (shownAt || undefined), key: name || undefined });
     const words = wordsOf(who, name, view, { prefix, at: query.at ? at : undefined, from, key: key.isCurrent ? key.data : undefined });
     const head = html`<h1 class="cut"><span class="faint">${printable(who.ns)} /</span> ${printable(who.agent)}</h1><${Facts} who=${who} keys=${keys.data} newest=${newest} last=${last.data} at=${query.at} />`;
-    const frame = { title: query.at ? `${who.agent} at commit ${Number(query.at).toLocaleString("en")}` : who.agent, head, words, ...(!isNothing && { link }) };
+    const tools = thread.data?.length > 0 && html`<a class="button" href=${href("conversation", { ns: who.ns, agent: who.agent })}>View as conversation</a>`;
+    const frame = { title: query.at ? `${who.agent} at commit ${Number(query.at).toLocaleString("en")}` : who.agent, head, tools, words, ...(!isNothing && { link }) };
     if (isNothing && at === undefined) {
         return html`<${Layout} ...${frame}><${Nothing} who=${who} /><//>`;
     }

@@ -1,6 +1,6 @@
 /** The list of a namespace's agents and its recent writes. */
 import { commits, listing } from "../api.js";
-import { Ago, Namespaces } from "../components/controls.js";
+import { Ago, Name, Namespaces } from "../components/controls.js";
 import { CodeBlock } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { List, Prefix, useRows } from "../components/list.js";
@@ -58,7 +58,7 @@ function Row({ ns, id, index, time }) {
     const most = Math.max(1, ...spans.map((/** @type {any} */ span) => Number(span.commits)));
     const step = SPARK_PX / SPANS;
     return html`<a class="row-agent" role="listitem" aria-busy=${!time || response.isStale} data-index=${index} href=${href("agent", { ns, agent: id })}>
-        <span class="mono cut">${printable(id)}</span>
+        <${Name} name=${id} />
         <svg width=${SPARK_PX} height="22" aria-hidden="true">${spans.map((/** @type {any} */ span) => {
             const height = Math.max(1.5, (Number(span.commits) / most) * 20);
             return html`<rect class="bar" x=${span.index * step} y=${22 - height} width=${step - 0.8} height=${height} />`;
@@ -75,7 +75,7 @@ function Latest({ ns }) {
         return null;
     }
     return html`<section class="card panel latest"><header><h2>Recently updated</h2></header>
-        <ul>${response.data.map((/** @type {any} */ last) => html`<li><a href=${href("agent", { ns, agent: last.id, key: last.key })}><span class="mono cut">${printable(last.id)}</span><span class="mono cut soft">${printable(last.key)}</span><${Ago} ms=${last.ms} /></a></li>`)}</ul></section>`;
+        <ul>${response.data.map((/** @type {any} */ last) => html`<li><a href=${href("agent", { ns, agent: last.id, key: last.key })}><${Name} name=${last.id} /><${Name} name=${last.key} /><${Ago} ms=${last.ms} /></a></li>`)}</ul></section>`;
 }
 
 /** @param {{ ns: string, choice: any }} props */

@@ -1,10 +1,12 @@
 /** Budgets and spending. */
+import { query as agentQuery, read } from "../api.js";
 import { Namespaces } from "../components/controls.js";
 import { CodeBlock, CopyButton } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { Pages } from "../components/list.js";
 import { Empty, Loaded } from "../components/states.js";
-import { useQuery } from "../hooks.js";
+import { linkTo, sessionsAmong } from "../conversations/catalog.js";
+import { useQuery, useRequest } from "../hooks.js";
 import { printable } from "../json.js";
 import { href, namespaceOf, route, setQuery } from "../router.js";
 import { shell } from "../shell.js";
@@ -27,14 +29,29 @@ const ROWS_MAX = 200;
 /** @param {any} amount an exact number, if any */
 const isSome = amount => amount !== undefined && amount !== null && Number(amount) !== 0;
 
-/** The pages that budget subjects link to. */
-const PAGES = { agent: (/** @type {string} */ ns, /** @type {string} */ agent) => href("agent", { ns, agent }), session: (/** @type {string} */ ns, /** @type {string} */ id) => href("session", { ns, id }) };
+/**
+ * Returns the page of a budget's agent or session, or null if it has none: a spender's name need not be an agent with keys.
+ *
+ * @param {string} ns
+ * @param {string} kind
+ * @param {string} name
+ * @param {AbortSignal} signal
+ */
+async function pageOf(ns, kind, name, signal) {
+    if (kind === "session") {
+        return (await sessionsAmong(ns, [name], signal)).map(session => linkTo(session))[0] ?? null;
+    }
+    if ((await agentQuery(ns, "events.list_sessions", { labels: { agent: name }, limit: 1 }, signal)).length > 0) {
+        return href("", { in: ns, by: name, timeline: undefined });
+    }
+    return (await read("keys", { namespace: ns, agentId: name, pageSize: 1 }, signal)).keys.length > 0 ? href("agent", { ns, agent: name }) : null;
+}
 
 /** @param {{ ns: string, subject: string }} props */
 function Subject({ ns, subject }) {
-    const [kind, ...rest] = subject.split(":");
-    const to = PAGES[/** @type {keyof typeof PAGES} */ (kind)];
-    return to ? html`${kind} <a class="link mono" href=${to(ns, rest.join(":"))}>${printable(rest.join(":"))}</a>` : html`<span class="mono">${printable(subject)}</span>`;
+    const [, kind, name] = /^(agent|session):(.+)$/s.exec(subject) ?? [];
+    const { data: to, isStale } = useRequest(kind ? `${ns}/${subject}` : "", signal => pageOf(ns, kind, name, signal));
+    return kind ? html`${kind} ${to ? html`<a class="link mono" href=${to}>${printable(name)}</a>` : html`<span class="mono" aria-busy=${isStale}>${printable(name)}</span>`}` : html`<span class="mono">${printable(subject)}</span>`;
 }
 
 /** @param {{ budget: any, unit: typeof UNITS[number] }} props */

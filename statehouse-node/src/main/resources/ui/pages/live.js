@@ -1,11 +1,11 @@
 /** A live feed of the commits to a namespace or an agent, with earlier commits on demand. */
 import { ApiError, backoffMs, commits, stream } from "../api.js";
-import { Namespaces } from "../components/controls.js";
+import { Name, Namespaces } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { List } from "../components/list.js";
 import { Empty, ErrorState, Loading } from "../components/states.js";
 import { REFUSED, useKeys } from "../hooks.js";
-import { briefStart, printable } from "../json.js";
+import { briefStart } from "../json.js";
 import { filledPage, newestRows } from "../paging.js";
 import { zone } from "../preferences.js";
 import { href, namespaceOf, setQuery } from "../router.js";
@@ -142,7 +142,7 @@ function Row({ row, ns }) {
     const { agent, key, at, ms, isPut, what, version } = row;
     return html`<a class="event live" role="listitem" href=${href("agent", { ns, agent, key, at })}>
         <span class="at mono">${stamp(ms, zone.value, Date.now())}</span><span class=${`lane ${isPut ? "put" : "del"}`} />
-        <span class="mono cut">${printable(agent)}</span><span class="mono cut">${printable(key)}</span>
+        <${Name} name=${agent} /><${Name} name=${key} />
         <span class="what mono cut">${what}</span>
         <span class="many number">v${version}</span></a>`;
 }

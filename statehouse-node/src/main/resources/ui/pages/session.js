@@ -1,21 +1,25 @@
 /** The raw events of a session, with its goals, tool executions and cost. */
 import { query as agentQuery, read as readState } from "../api.js";
 import { Chart } from "../components/chart.js";
-import { CopyButton } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { List } from "../components/list.js";
 import { Empty, ErrorState, Loading } from "../components/states.js";
+import { ToolCall } from "../components/toolcall.js";
 import { Box } from "../components/value.js";
+import { preview } from "../conversations/messages.js";
+import { contentOf } from "../conversations/steps.js";
 import { useCall, useKeys, useQuery, useRequest } from "../hooks.js";
-import { brief, parseValue, printable } from "../json.js";
+import { brief, parsePlain, parseValue, printable } from "../json.js";
 import { firstOnPage } from "../paging.js";
-import { zone } from "../preferences.js";
+import { isNarrow, zone } from "../preferences.js";
 import { href, namespaceOf, route, setQuery } from "../router.js";
-import { shell } from "../shell.js";
 import { dateTime, duration, plural, since } from "../time.js";
 import { html, useMemo } from "../vendor/preact.js";
 
 const ROW_PX = 25;
+
+/** On a narrow screen, an event's text gets lines of its own. */
+const NARROW_ROW_PX = 84;
 
 /** Events per page; most sessions fit on one. */
 const PAGE = 10_000;
@@ -87,6 +91,9 @@ function summary(event) {
     if (event.type === "state_updated" && value instanceof Map && typeof value.get("key") === "string") {
         return printable(String(value.get("key")));
     }
+    if (value instanceof Map && value.get("message") instanceof Map) {
+        return `“${printable(preview(contentOf(parsePlain(text))))}”`;
+    }
     const main = value instanceof Map ? (value.get("content") ?? value.get("text") ?? value.get("message") ?? value.get("error")) : value;
     return typeof main === "string" ? `“${printable(main.slice(0, 300))}”` : brief(value, 200);
 }
@@ -151,9 +158,9 @@ function Events({ data, query, count, begun }) {
             ${counts.some(({ kind, count }) => kind === "error" && count > 0) && html`<button class="button small" onClick=${onlyErrors}>${query.hide ? "Show all" : "Only errors"}</button>`}</div>
             ${count > PAGE && html`<span class="soft">from event ${first.toLocaleString("en")} on</span><button class="button small" disabled=${first === 1} onClick=${() => select(first - 1)}>Earlier</button><button class="button small" disabled=${first + PAGE > count} onClick=${() => select(first + PAGE)}>Later</button>`}</header>
         <div class="event names" aria-hidden="true"><span class="at">since start</span><span /><span>event</span><span /><span class="many">duration</span><span class="many">tokens</span></div>
-        <${List} kind="events" label="Events" count=${rows.length} height=${ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => {
+        <${List} kind="events" label="Events" count=${rows.length} height=${isNarrow.value ? NARROW_ROW_PX : ROW_PX} chosen=${chosen} row=${(/** @type {number} */ at) => {
             const row = rows[at];
-            return row.gap ? html`<div class="gap" key=${`gap ${at}`}>${duration(row.gap)} without an event</div>` : html`<${EventRow} key=${row.sequence_number} event=${row} start=${start} isChosen=${at === chosen} />`;
+            return row.gap ? html`<div class="gap" role="listitem" key=${`gap ${at}`}>${duration(row.gap)} without an event</div>` : html`<${EventRow} key=${row.sequence_number} event=${row} start=${start} isChosen=${at === chosen} />`;
         }} /></section>`;
 }
 
@@ -175,34 +182,12 @@ function Goals({ goals, chosen }) {
         executions.map(execution => {
             const [kind, sign] = SIGNS[/** @type {keyof typeof SIGNS} */ (execution.status)] ?? ["wait", "?"];
             return html`<button class="run" aria-current=${execution.id === chosen ? "true" : undefined} onClick=${() => setQuery({ run: execution.id, event: undefined }, false)}>
-                <i class=${kind} aria-label=${execution.status}>${sign}</i><span class="mono cut">${printable(execution.tool_name)}</span><span class="faint number">${tookOf(execution)}</span>
+                <i class=${kind} role="img" aria-label=${execution.status}>${sign}</i><span class="mono cut">${printable(execution.tool_name)}</span><span class="faint number">${tookOf(execution)}</span>
                 <span class="own mono cut">${printable(execution.idempotency_key ?? "")}</span></button>`;
         });
     return html`<section class="card panel goals"><header><h2>Goals</h2><span class="faint">${done} of ${goals.length} completed</span></header>
         <div class="scroll">${open.length > 0 && html`<div class="goal">${plural(open.length, "call")} unfinished</div>${runs(open)}`}
             ${goals.map(({ goal, executions }) => html`<div class="goal"><span class="cut">${printable(goal.title)}</span><span class=${`chip ${STATES[/** @type {keyof typeof STATES} */ (goal.status)]}`}>${goal.status.replace("_", " ")}</span></div>${runs(executions)}`)}</div></section>`;
-}
-
-/** Explanations of the statuses of a tool call. */
-const EFFECTS = {
-    running: "A worker holds the claim and is sending heartbeats.",
-    ambiguous: "The worker stopped without reporting an outcome. The call is not repeated until someone checks and records what happened.",
-    succeeded: "The call succeeded, and its result is stored.",
-    failed: "The call failed. The caller decides whether to retry.",
-};
-
-/** The outcomes that an operator can record for an ambiguous call. */
-const FOUND = { succeeded: "It happened", failed: "It did not" };
-
-/** @param {{ ns: string, name: string }} props */
-function Effect({ ns, name }) {
-    const response = useQuery(ns, "tools.get", { key: name }, LIVE_MS);
-    if (!response.data) {
-        return null;
-    }
-    const { status, attempt, holder } = response.data;
-    return html`<div><h3>Outcome</h3><p><b>${status}</b>, attempt ${String(attempt)} by ${printable(holder)}</p><p class="soft">${EFFECTS[/** @type {keyof typeof EFFECTS} */ (status)]}</p>
-        ${status === "ambiguous" && html`<div class="steps">${Object.entries(FOUND).map(([outcome, title]) => html`<${CopyButton} text=${shell("tool reconcile", [name], { [outcome]: true })}>${title}: copy the command<//>`)}</div>`}</div>`;
 }
 
 /**
@@ -246,9 +231,19 @@ function EventDetail({ ns, event, agent, spent }) {
             <${MomentOf} ns=${ns} event=${event} agent=${agent} /></div></section>`;
 }
 
+/**
+ * Shows an execution's entry in the tool ledger, if it has one.
+ *
+ * @param {{ ns: string, name: string }} props
+ */
+function LedgerEntry({ ns, name }) {
+    const { data } = useQuery(ns, "tools.get", { key: name }, LIVE_MS);
+    return data && html`<${ToolCall} ns=${ns} name=${name} known=${data} isListed=${true} />`;
+}
+
 /** @param {{ ns: string, execution: any }} props */
 const RunDetail = ({ ns, execution }) => html`<section class="card panel detail"><header><h2 class="mono cut">${printable(execution.tool_name)}</h2><span class="chip">${execution.status}</span><span class="grow" /><span class="faint number">${tookOf(execution)}</span></header>
-    <div class="scroll">${execution.idempotency_key && html`<div><h3>Idempotency key</h3><pre class="box">${printable(execution.idempotency_key)}</pre></div><${Effect} ns=${ns} name=${execution.idempotency_key} />`}
+    <div class="scroll">${execution.idempotency_key && html`<div><h3>Idempotency key</h3><pre class="box">${printable(execution.idempotency_key)}</pre></div><${LedgerEntry} key=${execution.id} ns=${ns} name=${execution.idempotency_key} />`}
         <div><h3>Input</h3><${Box} text=${execution.tool_input} name="input" /></div>
         ${execution.error ? html`<div><h3>Error</h3><pre class="box">${printable(execution.error)}</pre></div>` : html`<div><h3>Output</h3><${Box} text=${execution.output} name="output" /></div>`}</div></section>`;
 
@@ -302,7 +297,7 @@ export function Session({ query }) {
         <div class="facts">${audit.data && html`<span>${printable(audit.data.user.username ?? "")}</span>`}${about.data && html`<span>${plural(count, "event")}</span>${Number(about.data.tool_calls) > 0 && html`<span>${plural(Number(about.data.tool_calls), "tool call")}</span>`}${Number(about.data.errors) > 0 && html`<span>${plural(Number(about.data.errors), "error")}</span>`}`}</div>`;
     // An event session need not belong to a goal session.
     const failed = [own, about, read, ...(own.data === "" ? [audit] : [])].find(response => response.problem);
-    return html`<${Layout} title=${`Session ${own.data || id}`} head=${head} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
+    return html`<${Layout} title=${`Session ${own.data || id}`} head=${head} tools=${about.data && html`<a class="button" href=${href("conversation", { ns, id: own.data })}>View as conversation</a>`} link=${href("session", { ...query, ns, id })} words=${own.data ? ["session events", [own.data]] : ["session replay", [id]]}>
         <div class=${`session ${goals.length > 0 ? "with-goals" : ""}`}>
             ${goals.length > 0 && html`<${Goals} goals=${goals} chosen=${query.run ?? ""} />`}
             <div class="middle">${tokens && calls.length > 0 && html`<section class="card took"><div class="row"><span><b class="number">${total.toLocaleString("en")}</b> <span class="soft">tokens</span></span><span><b class="number">$${String(tokens.cost_usd)}</b> <span class="soft">cost</span></span><span class="grow" /><span class="faint"><i class="sample in" />in</span><span class="faint"><i class="sample out" />out</span><span class="faint"><i class="sample cost" />cost</span></div>

@@ -63,11 +63,7 @@ function Row({ ns, row, index }) {
 }
 
 /** @param {{ ns: string }} props */
-const First = ({ ns }) => html`<${Empty}><p>No agent has a session in ${printable(ns)} yet. In Java, this begins one:</p>
-    <pre class="box">AgentClient agents = client.agentLayer();
-agents.execute("events.create_session", Map.of("id", "research-7"));
-agents.execute("events.append", Map.of(
-    "session_id", "research-7", "type", "user_message", "payload", "find it"));</pre><//>`;
+const First = ({ ns }) => html`<${Empty}><p>No sessions in ${printable(ns)} yet. Threads that a saver or session adapter stores are on the <a class="link" href=${href("", { timeline: undefined })}>home page</a>.</p><//>`;
 
 /** @param {{ query: Record<string, string> }} props */
 export function Sessions({ query }) {

@@ -25,7 +25,7 @@ export function SignIn() {
     };
     return html`<${Layout} title="Sign in" head=${html`<h1>Sign in</h1>`}>
         <form class="card signin" onSubmit=${submit}>
-            <p>This node requires an access token. A reader token is enough to view the dashboard.</p>
+            <p>This node requires an access token. A reader token is enough to view the dashboard; deciding approvals requires an operator token.</p>
             ${isUnencrypted() && html`<p class="banner" role="alert">This connection is not encrypted: others on the network can read the token. Use https, or a tunnel to this machine.</p>`}
             <label>Token <input type="password" autocomplete="off" autofocus value=${text} placeholder="sh1.NAME.SECRET" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /></label>
             ${problem && html`<p class="bad" role="alert">${problem}.</p>`}

@@ -1,5 +1,5 @@
 /** The tree of a namespace's timelines, and each one's differences from its parent. */
-import { Ago, Namespaces } from "../components/controls.js";
+import { Ago, Name, Namespaces } from "../components/controls.js";
 import { CodeBlock, CopyButton } from "../components/copy.js";
 import { Layout } from "../components/layout.js";
 import { List } from "../components/list.js";
@@ -36,7 +36,7 @@ function Key({ ns, query, change, isChosen }) {
     const { agentId, key, conflict, deleted, appended, version, parentVersion } = change;
     const sign = conflict ? "!" : deleted ? "−" : parentVersion === "0" ? "+" : "~";
     return html`<a role="listitem" class="key" aria-current=${isChosen ? "true" : undefined} href=${href("timelines", { ...query, ns, agent: agentId, key })}>
-        <i data-sign=${sign} aria-label=${SIGN_LABELS[sign]}>${sign}</i><span class="mono cut">${printable(agentId)} ${printable(key)}</span><span class="faint number">${deleted ? "deleted" : appended ? `+${plural(appended, "item")}` : `v${version}`}</span></a>`;
+        <i data-sign=${sign} role="img" aria-label=${SIGN_LABELS[sign]}>${sign}</i><${Name} name=${`${agentId} ${key}`} /><span class="faint number">${deleted ? "deleted" : appended ? `+${plural(appended, "item")}` : `v${version}`}</span></a>`;
 }
 
 /** @param {{ ns: string, timeline: any, query: Record<string, string> }} props */

@@ -7,7 +7,12 @@ import java.util.function.Function;
 
 /** How the agent layer is served; {@link Setting} says what each part means. */
 public record NodeAgents(
-        boolean isStrict, List<String> hosts, List<String> origins, boolean hasMcp, NodeReducers reducers) {
+        boolean isStrict,
+        List<String> hosts,
+        List<String> origins,
+        boolean hasMcp,
+        boolean isDashboardReadOnly,
+        NodeReducers reducers) {
     /** Of a node whose HTTP port only this machine reaches. */
     private static final String LOCAL = "local";
 
@@ -22,6 +27,7 @@ public record NodeAgents(
                 list(settings.text(Setting.HTTP_HOSTS), BrowserNames::host),
                 list(settings.text(Setting.HTTP_ORIGINS), BrowserNames::origin),
                 hasMcp(settings),
+                settings.isOn(Setting.HTTP_DASHBOARD_READONLY),
                 NodeReducers.from(settings));
     }
 

@@ -51,6 +51,11 @@ public enum Setting {
             "Host names accepted in HTTP requests besides IP addresses and localhost, separated by"
                     + " commas; *.x = all subdomains of x."),
     HTTP_DASHBOARD("http.dashboard", Kind.SWITCH, "true", "Serve the dashboard at /ui/ of the HTTP port."),
+    HTTP_DASHBOARD_READONLY(
+            "http.dashboard.readonly",
+            Kind.SWITCH,
+            "false",
+            "Hide the dashboard's actions, and refuse changes that it requests."),
     HTTP_MCP(
             "http.mcp",
             Kind.TEXT,

@@ -86,6 +86,12 @@ public final class ConnectCalls implements AutoCloseable {
         return services.contains(service) || packages.stream().anyMatch(service::startsWith);
     }
 
+    /** Whether a path names a call that changes nothing. */
+    public boolean isRead(String path) {
+        ServerMethodDefinition<?, ?> method = methods.get(path);
+        return method != null && hasNoSideEffects(method.getMethodDescriptor());
+    }
+
     public void handle(Request request, Response response, Callback callback) {
         if (HttpMethod.OPTIONS.is(request.getMethod())) {
             preflight(

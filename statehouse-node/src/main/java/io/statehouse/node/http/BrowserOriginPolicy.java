@@ -84,7 +84,18 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
         return origin == null
                 || origins.contains(ANY)
                 || origins.contains(origin.toLowerCase(Locale.ROOT))
-                || origin.equals("http://" + host)
-                || origin.equals("https://" + host);
+                || isOwn(origin, host);
+    }
+
+    /** Whether a page of this node sent the request. Fetch metadata covers a proxy that rewrites the Host header. */
+    static boolean isFromOwnPage(Request request) {
+        return isOwn(
+                        request.getHeaders().get(HttpHeader.ORIGIN),
+                        request.getHeaders().get(HttpHeader.HOST))
+                || "same-origin".equals(request.getHeaders().get("Sec-Fetch-Site"));
+    }
+
+    private static boolean isOwn(@Nullable String origin, @Nullable String host) {
+        return ("http://" + host).equals(origin) || ("https://" + host).equals(origin);
     }
 }

@@ -22,19 +22,27 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the files of the dashboard as they are in the jar. They hold no data: the page asks for that by the calls of the contract.
+ * Serves the dashboard's static files from the jar. The page gets its data from the public API.
  *
- * <p>Files stand below a hash of all of them, so that a browser keeps them for good and sees an upgrade at once.
+ * <p>Their URLs contain a hash of all files, so a browser can cache them indefinitely and still sees an upgrade at once.
  * Links and redirects are relative, so the dashboard works under any path prefix of a reverse proxy.
  */
 final class DashboardFiles {
     static final List<String> NAMES = List.of(
+            "actions.js",
             "api.js",
             "app.js",
+            "attention.js",
             "command.js",
+            "components/action.js",
+            "components/approval.js",
+            "components/attention.js",
             "components/chart.js",
+            "components/content.js",
             "components/controls.js",
             "components/copy.js",
+            "components/download.js",
+            "components/fork.js",
             "components/key.js",
             "components/keys.js",
             "components/layout.js",
@@ -43,7 +51,21 @@ final class DashboardFiles {
             "components/search.js",
             "components/states.js",
             "components/timebar.js",
+            "components/toolcall.js",
+            "components/transcript.js",
             "components/value.js",
+            "components/why.js",
+            "conversations/catalog.js",
+            "conversations/events.js",
+            "conversations/langgraph.js",
+            "conversations/messages.js",
+            "conversations/reads.js",
+            "conversations/recording.js",
+            "conversations/request.js",
+            "conversations/sha256.js",
+            "conversations/steps.js",
+            "conversations/store.js",
+            "conversations/threads.js",
             "diff.js",
             "explain.js",
             "history.js",
@@ -53,17 +75,22 @@ final class DashboardFiles {
             "lineage.js",
             "links.js",
             "members.js",
+            "names.js",
             "pages/agent.js",
             "pages/agents.js",
             "pages/approvals.js",
             "pages/budgets.js",
             "pages/cluster.js",
+            "pages/conversation.js",
+            "pages/home.js",
+            "pages/influence.js",
             "pages/leases.js",
             "pages/live.js",
             "pages/session.js",
             "pages/sessions.js",
             "pages/signin.js",
             "pages/timelines.js",
+            "pages/tool.js",
             "pages/transaction.js",
             "paging.js",
             "preferences.js",
@@ -87,9 +114,10 @@ final class DashboardFiles {
     private static final String ROOT = "/ui";
     private static final String FILES = "/ui/files/";
     private static final String HASH = "@HASH@";
+    private static final String READ_ONLY = "@READ_ONLY@";
     private static final int HASH_BYTES = 8;
     private static final int REDIRECT_DEPTH_MAX = 100;
-    private static final String FOR_GOOD = "public, max-age=31536000, immutable";
+    private static final String IMMUTABLE = "public, max-age=31536000, immutable";
     private static final Map<String, String> TYPES = Map.of(
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
@@ -99,7 +127,7 @@ final class DashboardFiles {
     private final Map<String, File> files = new HashMap<>();
     private final File index;
 
-    /** A file in both forms that browsers take. */
+    /** A file, plain and compressed. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record File(String type, String caching, byte[] plain, byte[] zipped) {
         static File of(String name, String caching, byte[] plain) {
@@ -108,13 +136,16 @@ final class DashboardFiles {
         }
     }
 
-    DashboardFiles() {
+    /** @param isReadOnly whether the page must hide its actions */
+    DashboardFiles(boolean isReadOnly) {
         Map<String, byte[]> contents = new LinkedHashMap<>();
         NAMES.forEach(name -> contents.put(name, content(name)));
         byte[] sum = Sha256.of(contents.values().toArray(new byte[0][]));
         String hash = HexFormat.of().formatHex(sum, 0, HASH_BYTES);
-        contents.forEach((name, bytes) -> files.put(FILES + hash + "/" + name, File.of(name, FOR_GOOD, bytes)));
-        String page = new String(read("index.html"), StandardCharsets.UTF_8).replace(HASH, hash);
+        contents.forEach((name, bytes) -> files.put(FILES + hash + "/" + name, File.of(name, IMMUTABLE, bytes)));
+        String page = new String(read("index.html"), StandardCharsets.UTF_8)
+                .replace(HASH, hash)
+                .replace(READ_ONLY, Boolean.toString(isReadOnly));
         index = File.of("index.html", "no-cache", page.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -140,15 +171,15 @@ final class DashboardFiles {
         }
     }
 
-    /** Whether a browser asks for a page; what is sent to the same path is a call. */
+    /** Whether a request is for a page or a file. A POST to the same path is an API call. */
     boolean isMeant(Request request) {
         String path = Request.getPathInContext(request);
         boolean isRead = HttpMethod.GET.is(request.getMethod()) || HttpMethod.HEAD.is(request.getMethod());
-        return isRead && (path.equals(ROOT) || path.startsWith(ROOT + "/") || isLost(request, path));
+        return isRead && (path.equals(ROOT) || path.startsWith(ROOT + "/") || isBrowserAtRoot(request, path));
     }
 
-    /** A request for the bare address of the node. */
-    private static boolean isLost(Request request, String path) {
+    /** Whether a browser requests the node's root URL. */
+    private static boolean isBrowserAtRoot(Request request, String path) {
         String accepted = request.getHeaders().get(HttpHeader.ACCEPT);
         return path.equals("/") && accepted != null && accepted.contains("text/html");
     }
@@ -184,7 +215,7 @@ final class DashboardFiles {
     }
 
     private static void send(Request request, Response response, Callback callback, File file) {
-        boolean isZipped = takesGzip(request.getHeaders().get(HttpHeader.ACCEPT_ENCODING));
+        boolean isZipped = acceptsGzip(request.getHeaders().get(HttpHeader.ACCEPT_ENCODING));
         byte[] body = isZipped ? file.zipped() : file.plain();
         response.setStatus(HttpStatus.OK_200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, file.type());
@@ -198,7 +229,7 @@ final class DashboardFiles {
         response.write(true, hasBody ? ByteBuffer.wrap(body) : ByteBuffer.allocate(0), callback);
     }
 
-    private static boolean takesGzip(@Nullable String accepted) {
+    private static boolean acceptsGzip(@Nullable String accepted) {
         return accepted != null
                 && Arrays.stream(accepted.split(",", -1))
                         .map(String::strip)

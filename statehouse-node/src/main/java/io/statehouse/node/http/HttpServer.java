@@ -132,7 +132,8 @@ public final class HttpServer implements AutoCloseable {
             this.node = node;
             this.originPolicy = new BrowserOriginPolicy(
                     config.agents().hosts(), config.agents().origins());
-            this.dashboard = config.hasDashboard() ? new DashboardFiles() : null;
+            this.dashboard =
+                    config.hasDashboard() ? new DashboardFiles(config.agents().isDashboardReadOnly()) : null;
             this.connect = connect;
             this.mcp = config.agents().hasMcp() ? new McpCalls(connect) : null;
             this.rpc = new RpcPage(services.agents(), node, config.limits());
@@ -173,6 +174,14 @@ public final class HttpServer implements AutoCloseable {
             String path = Request.getPathInContext(request);
             if (dashboard != null && dashboard.isMeant(request)) {
                 dashboard.handle(request, response, callback);
+            } else if (config.agents().isDashboardReadOnly()
+                    && BrowserOriginPolicy.isFromOwnPage(request)
+                    && !connect.isRead(path)) {
+                RpcPage.refuseUnread(
+                        response,
+                        callback,
+                        HttpStatus.FORBIDDEN_403,
+                        "the dashboard is read-only (http.dashboard.readonly); use statehousectl or a client\n");
             } else if (connect.isMeant(path)) {
                 connect.handle(request, response, callback);
             } else if (!path.equals(McpCalls.PATH)) {

@@ -39,17 +39,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard's files: what is served, how, how much of it, and that it can only look. */
+/** The dashboard's files: their headers, size and imports, and who may change something through it. */
 class DashboardFilesTest {
     /** Over the wire, in bytes. */
     private static final int ALL_BYTES_MAX = 160 << 10;
 
-    private static final int FIRST_VIEW_BYTES_MAX = 80 << 10;
+    private static final int FIRST_VIEW_BYTES_MAX = 96 << 10;
 
     /** There for people and their tools. */
     private static final Set<String> NOT_SERVED =
             Set.of("index.html", "package.json", "vendor/preact.d.ts", "vendor/preact.LICENSE", "vendor/htm.LICENSE");
 
+    private static final String EXECUTE = "/statehouse.v1.AgentService/Execute";
     private static final Pattern IMPORT = Pattern.compile("(?:from |import )\"(\\.[^\"]+)\"");
     private static final Pattern LATE_IMPORT = Pattern.compile("import\\(\"(\\.[^\"]+)\"\\)");
     private static final Pattern CALL = Pattern.compile("\"([A-Z][A-Za-z]+Service)/([A-Za-z]+)\"");
@@ -246,17 +247,73 @@ class DashboardFilesTest {
     }
 
     @Test
-    void thePageAsksOnlyWhatChangesNothing() throws Exception {
+    void onlyTheActionsModuleChangesAnything() throws Exception {
+        Set<String> writes = new TreeSet<>();
         int calls = 0;
         for (String name : DashboardFiles.NAMES) {
             for (MatchResult call : CALL.matcher(read(name)).results().toList()) {
                 calls++;
-                assertThat(levelOf(call.group(1), call.group(2)))
-                        .as(name + ": " + call.group())
-                        .isEqualTo(IdempotencyLevel.NO_SIDE_EFFECTS);
+                if (levelOf(call.group(1), call.group(2)) != IdempotencyLevel.NO_SIDE_EFFECTS) {
+                    writes.add(call.group(2));
+                }
+            }
+            if (!name.equals("actions.js")) {
+                assertThat(read(name)).as(name).doesNotContain("\"execute\"", "\"createTimeline\"");
             }
         }
         assertThat(calls).isGreaterThan(10);
+        assertThat(writes).containsExactly("CreateTimeline", "Execute");
+    }
+
+    @Test
+    void importsHaveNoCycle() throws Exception {
+        Set<String> remaining = new TreeSet<>(DashboardFiles.NAMES);
+        for (int before = 0; before != remaining.size(); ) {
+            before = remaining.size();
+            for (String name : List.copyOf(remaining)) {
+                if (imports(name, IMPORT).stream().noneMatch(remaining::contains)) {
+                    remaining.remove(name);
+                }
+            }
+        }
+        assertThat(remaining).as("modules in a cycle, or that import one").isEmpty();
+    }
+
+    @Test
+    void otherOriginsCannotAct() throws Exception {
+        for (String path : List.of(EXECUTE, "/", "/mcp")) {
+            for (String origin : List.of("http://127.0.0.1:1", "https://other.example", "null")) {
+                assertThat(post(node, path, "Origin", origin)).as(origin + path).isEqualTo(403);
+            }
+        }
+        assertThat(post(node, EXECUTE, "Origin", "http://127.0.0.1:" + node.httpPort()))
+                .isEqualTo(200);
+    }
+
+    @Test
+    void readOnlySettingRefusesTheDashboardsChangesButNotThoseOfPrograms() throws Exception {
+        try (var readOnly = TestNode.start(Map.of(Setting.HTTP_DASHBOARD_READONLY, "true"))) {
+            String own = "http://127.0.0.1:" + readOnly.httpPort();
+            assertThat(get(readOnly, "/ui/").body()).contains("name=\"read-only\" content=\"true\"");
+            for (String path : List.of(EXECUTE, "/statehouse.v1.TimelineService/CreateTimeline", "/", "/mcp")) {
+                assertThat(post(readOnly, path, "Origin", own)).as(path).isEqualTo(403);
+                assertThat(post(readOnly, path, "Sec-Fetch-Site", "same-origin"))
+                        .as(path)
+                        .isEqualTo(403);
+            }
+            assertThat(post(readOnly, "/statehouse.v1.AgentService/Query", "Origin", own))
+                    .isEqualTo(200);
+            assertThat(post(readOnly, EXECUTE, "User-Agent", "a program")).isEqualTo(200);
+        }
+    }
+
+    private static int post(TestNode target, String path, String header, String value) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + target.httpPort() + path))
+                .header("Content-Type", "application/json")
+                .header(header, value)
+                .POST(HttpRequest.BodyPublishers.ofString("{\"method\":\"approval.list\"}"));
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     private static IdempotencyLevel levelOf(String service, String call) throws Exception {

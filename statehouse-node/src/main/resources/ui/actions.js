@@ -1,0 +1,71 @@
+/** The requests that change something. Every other module only reads. The node checks each of them against the caller's role. */
+import { call, randomHex } from "./api.js";
+import { parseResponse } from "./json.js";
+import { signal } from "./signal.js";
+import { caller } from "./token.js";
+
+const ROLES = ["ACCESS_ROLE_READER", "ACCESS_ROLE_WRITER", "ACCESS_ROLE_OPERATOR", "ACCESS_ROLE_ADMIN"];
+
+/** Whether the node's `http.readonly` setting is on. */
+export const isReadOnly = document.querySelector('meta[name="read-only"]')?.getAttribute("content") !== "false";
+
+/** The name that is recorded with decisions if authentication is off. */
+export const actorName = signal(localStorage.getItem("name") ?? "");
+
+/** @param {string} name */
+export function setActorName(name) {
+    actorName.value = name;
+    localStorage.setItem("name", name);
+}
+
+/**
+ * Whether the caller has at least a role in a namespace.
+ *
+ * @param {"WRITER" | "OPERATOR"} role
+ * @param {string} ns
+ */
+export const hasRole = (role, ns) =>
+    caller.value?.asksForTokens === false ||
+    (caller.value?.token?.grants ?? []).some((/** @type {any} */ grant) => [ns, "*"].includes(grant.namespace) && ROLES.indexOf(grant.role) >= ROLES.indexOf(`ACCESS_ROLE_${role}`));
+
+/** Whether to offer an action that requires a role. */
+export const mayAct = (/** @type {"WRITER" | "OPERATOR"} */ role, /** @type {string} */ ns) => !isReadOnly && hasRole(role, ns);
+
+/** With authentication, the node records the token's name. */
+const by = () => (caller.value?.asksForTokens ? undefined : actorName.value.trim() || "dashboard");
+
+/**
+ * @param {string} namespace
+ * @param {string} method
+ * @param {object} params
+ */
+const execute = async (namespace, method, params) => parseResponse((await call("execute", { namespace, method, params, txnId: randomHex(16) })).result);
+
+/**
+ * Decides an approval as it is displayed: the node refuses if its arguments differ, or if it was shown as pending and no longer is.
+ *
+ * @param {string} ns
+ * @param {any} approval
+ * @param {"approved" | "refused"} decision
+ * @param {string} reason
+ */
+export const decide = (ns, { id, digest, status }, decision, reason) =>
+    execute(ns, "approval.decide", { id, digest, decision, by: by(), reason: reason || undefined, if_pending: status === "pending" });
+
+/**
+ * Records the outcome of the displayed attempt of a tool call.
+ *
+ * @param {string} ns
+ * @param {any} toolCall
+ * @param {{ outcome: "succeeded", output: unknown } | { outcome: "failed", error: string }} outcome
+ */
+export const settle = (ns, { key, attempt }, outcome) => execute(ns, "tools.reconcile", { key, attempt, by: by(), ...outcome });
+
+/**
+ * Forks a namespace at a commit, and returns the new timeline's number.
+ *
+ * @param {string} namespace
+ * @param {{ name: string, parent: number, commitTs: string, withoutEffects: boolean }} timeline
+ * @returns {Promise<number>}
+ */
+export const fork = async (namespace, { commitTs, ...timeline }) => (await call("createTimeline", { namespace, ...timeline, at: { commitTs }, txnId: randomHex(16) })).number;

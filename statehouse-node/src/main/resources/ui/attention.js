@@ -1,0 +1,62 @@
+/** Finds what needs a person: pending approvals, tool calls with an unknown outcome, and budgets near their limit. */
+import { eachOf, query } from "./api.js";
+
+/** `statehousectl notify` reports `budget.low` at the same share. */
+const NEAR_LIMIT = 0.8;
+
+/** The most approvals and the most tool calls that are loaded per namespace. */
+const WANTED = 20;
+
+/** A filtered listing examines a bounded number of records per page; at most this many pages are read. */
+const PAGES_MAX = 50;
+
+/**
+ * Reads a listing until it has enough items.
+ *
+ * @param {string} ns
+ * @param {string} method
+ * @param {object} params
+ * @param {(page: any) => any[]} itemsOf
+ * @param {AbortSignal} signal
+ */
+async function collect(ns, method, params, itemsOf, signal) {
+    const items = [];
+    let after;
+    for (let pages = 0; pages < PAGES_MAX && items.length < WANTED && after !== null; pages++) {
+        const page = await query(ns, method, { ...params, after }, signal);
+        items.push(...itemsOf(page).map(item => ({ ns, item })));
+        after = page.next ?? null;
+    }
+    return { items, hasMore: after !== null };
+}
+
+/**
+ * Returns the most used limit of a budget, with the share of it that is spent or reserved.
+ *
+ * @param {any} budget
+ */
+export function tightestLimit({ limits, spent, reserved }) {
+    const share = (/** @type {string} */ unit) => (Number(limits[unit]) > 0 ? (Number(spent[unit] ?? 0) + Number(reserved[unit] ?? 0)) / Number(limits[unit]) : 1);
+    return Object.keys(limits)
+        .map(unit => ({ unit, share: share(unit) }))
+        .sort((one, other) => other.share - one.share)[0];
+}
+
+/**
+ * @param {string[]} namespaces
+ * @param {AbortSignal} signal
+ */
+export async function loadAttention(namespaces, signal) {
+    /** @type {(method: string, params: object, itemsOf: (page: any) => any[]) => Promise<{ items: { ns: string, item: any }[], more: string[] }>} */
+    const everywhere = async (method, params, itemsOf) => {
+        const lists = await eachOf(namespaces, ns => collect(ns, method, params, itemsOf, signal));
+        return { items: lists.flatMap(list => list.items), more: namespaces.filter((_, index) => lists[index].hasMore) };
+    };
+    const [approvals, calls, budgets] = await Promise.all([
+        everywhere("approval.list", { limit: WANTED }, page => page.approvals),
+        everywhere("tools.list", { status: "ambiguous", limit: WANTED }, page => page.calls),
+        everywhere("budget.list", { limit: 1_000 }, page => page.budgets.filter((/** @type {any} */ budget) => tightestLimit(budget)?.share >= NEAR_LIMIT)),
+    ]);
+    approvals.items.sort((one, other) => Date.parse(one.item.requested_at) - Date.parse(other.item.requested_at));
+    return { approvals, calls, budgets };
+}

@@ -1,0 +1,84 @@
+/** An approval request, with the buttons that decide it. */
+import { decide, hasRole, isReadOnly, mayAct } from "../actions.js";
+import { query } from "../api.js";
+import { now, useRequest } from "../hooks.js";
+import { printable } from "../json.js";
+import { href } from "../router.js";
+import { shellIn } from "../shell.js";
+import { duration } from "../time.js";
+import { aheadMs, caller } from "../token.js";
+import { html, useState } from "../vendor/preact.js";
+import { ActionError, NameField, useAction } from "./action.js";
+import { Ago } from "./controls.js";
+import { CopyButton } from "./copy.js";
+import { ErrorState, Loading } from "./states.js";
+import { Box, isShownWhole } from "./value.js";
+
+const LIVE_MS = 2_000;
+
+/** The class and label of each status. */
+const CHIPS = { pending: ["past", "needs approval"], approved: ["plus", "approved"], refused: ["minus", "rejected"], used: ["plus", "approved and used"], expired: ["", "expired"] };
+
+/** @param {{ decision: any }} props */
+const Decision = ({ decision: { decision, by, token, at, reason } }) =>
+    html`<p role="status">${decision === "approved" ? "Approved" : "Rejected"} by <b>${printable(by)}</b>${token && token !== by ? ` (token ${printable(token)})` : ""} <time datetime=${at}>at ${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC</time>${reason && `: ${printable(reason)}`}</p>`;
+
+/**
+ * The commands that decide, for a read-only dashboard. The digest binds them to the arguments shown.
+ *
+ * @param {{ ns: string, approval: any }} props
+ */
+function Commands({ ns, approval: { id, digest } }) {
+    const by = caller.value?.asksForTokens === false ? ' --by "$USER"' : "";
+    const text = (/** @type {string} */ decision) => shellIn(ns, `approval decide${by}`, [id], { [decision]: true, digest });
+    return html`<div class="form"><${CopyButton} text=${text("approve")}>Copy approve command<//><${CopyButton} text=${text("refuse")}>Copy reject command<//></div>`;
+}
+
+/**
+ * @param {object} props
+ * @param {string} props.ns
+ * @param {string} props.id
+ * @param {any} [props.known] the approval from a listing
+ * @param {boolean} [props.isListed] whether the listing still keeps `known` up to date
+ * @param {boolean} [props.isInline] whether it is shown within its conversation
+ * @param {boolean} [props.mayWithdraw] whether to offer withdrawing an unused approval
+ */
+export function Approval({ ns, id, known, isListed = false, isInline = false, mayWithdraw = false }) {
+    const action = useAction();
+    const [reason, setReason] = useState("");
+    const [isExpanded, setExpanded] = useState(false);
+    const isFetched = !isListed || action.finished > 0;
+    const [isFinal, setFinal] = useState(false);
+    const fetched = useRequest(
+        isFetched ? JSON.stringify([ns, id, action.finished]) : "",
+        async signal => {
+            const found = await query(ns, "approval.get", { id }, signal);
+            setFinal(found.status !== "pending" && found.status !== "approved");
+            return found;
+        },
+        isFinal ? 0 : LIVE_MS,
+    );
+    const approval = fetched.data ?? known;
+    if (!approval) {
+        return fetched.problem ? html`<${ErrorState} response=${fetched} />` : html`<${Loading} />`;
+    }
+    const { status, requester, decision, timeline, session } = approval;
+    const [chip, label] = CHIPS[/** @type {keyof typeof CHIPS} */ (status)];
+    const left = Date.parse(approval.expires_at) - now.value - aheadMs.value;
+    // Nobody may approve arguments that are not on the screen.
+    const isAllShown = isExpanded || isShownWhole(approval.arguments);
+    const isBusy = action.isBusy || (isFetched && fetched.isStale);
+    const button = (/** @type {"approved" | "refused"} */ choice, /** @type {string} */ text) =>
+        html`<button class=${`button ${choice === "approved" ? "first" : "danger"}`} disabled=${isBusy} onClick=${() => action.run(() => decide(ns, approval, choice, reason.trim()))}>${text}</button>`;
+    const buttons = status === "pending" ? [isAllShown && button("approved", "Approve"), button("refused", "Reject")] : status === "approved" && mayWithdraw && button("refused", "Withdraw approval");
+    return html`<article class=${`card request ${status}`} aria-label=${`Approval for ${printable(approval.action)}`}>
+        <header><b class="mono">${printable(approval.action)}</b><span class=${`chip ${chip}`}>${label}</span>${timeline && timeline !== "main" && html`<span class="chip accent">on timeline ${printable(timeline)}</span>`}<span class="grow" />${status === "pending" && html`<span class="soft">${left > 0 ? `expires in ${duration(left)}` : "expiring"}</span>`}</header>
+        <p class="soft">${requester ? printable(requester) : "An agent"} asked <${Ago} ms=${Date.parse(approval.requested_at)} />${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}${approval.reason && `: ${printable(approval.reason)}`}</p>
+        <${Box} text=${approval.arguments} name=${approval.action} isUnlimited=${true} isWhole=${isExpanded} />
+        ${!isAllShown && html`<div class="form"><button class="button" onClick=${() => setExpanded(true)}>Show all arguments</button></div>`}
+        ${decision && html`<${Decision} decision=${decision} />`}
+        <${ActionError} error=${action.error} lostRace=${action.error?.kind === "FENCED" && decision ? "Your decision was not recorded, because this request was already decided." : ""} />
+        ${buttons && mayAct("OPERATOR", ns) && html`<div class="form"><input class="field" value=${reason} placeholder="Reason (optional)" aria-label="Reason" maxlength="1000" onInput=${(/** @type {any} */ event) => setReason(event.currentTarget.value)} /><${NameField} /><span class="buttons">${buttons}</span></div>`}
+        ${status === "pending" && isAllShown && isReadOnly && hasRole("OPERATOR", ns) && html`<${Commands} ns=${ns} approval=${approval} />`}
+    </article>`;
+}

@@ -1,0 +1,62 @@
+/** A tool call in the ledger, with the buttons that settle an unknown outcome. */
+import { hasRole, isReadOnly, mayAct, settle } from "../actions.js";
+import { query } from "../api.js";
+import { useRequest } from "../hooks.js";
+import { parsePlain, printable } from "../json.js";
+import { href } from "../router.js";
+import { shellIn } from "../shell.js";
+import { html, useState } from "../vendor/preact.js";
+import { ActionError, NameField, useAction } from "./action.js";
+import { Ago } from "./controls.js";
+import { CopyButton } from "./copy.js";
+import { ErrorState, Loading } from "./states.js";
+
+const LIVE_MS = 3_000;
+
+/** The class and label of each status. */
+const CHIPS = { ambiguous: ["past", "outcome unknown"], running: ["accent", "running"], succeeded: ["plus", "succeeded"], failed: ["minus", "failed"] };
+
+/** Returns what was typed as JSON if it is JSON, and otherwise as text. */
+function outputOf(/** @type {string} */ text) {
+    try {
+        return parsePlain(text || "null");
+    } catch {
+        return text;
+    }
+}
+
+/**
+ * @param {object} props
+ * @param {string} props.ns
+ * @param {string} props.name the ledger key
+ * @param {any} [props.known] the call from a listing
+ * @param {boolean} [props.isListed] whether the listing still keeps `known` up to date
+ * @param {boolean} [props.isInline] whether it is shown within its conversation
+ */
+export function ToolCall({ ns, name, known, isListed = false, isInline = false }) {
+    const action = useAction();
+    const [text, setText] = useState("");
+    const isFetched = !isListed || action.finished > 0;
+    const fetched = useRequest(isFetched ? JSON.stringify([ns, name, action.finished]) : "", signal => query(ns, "tools.get", { key: name }, signal), LIVE_MS);
+    const call = fetched.data ? { ...known, ...fetched.data } : known;
+    if (!call) {
+        return fetched.problem ? html`<${ErrorState} response=${fetched} />` : html`<${Loading} />`;
+    }
+    const { tool, status, attempt, holder, error, session, claimed_at: claimedAt, reconciled_by: settledBy } = call;
+    const [chip, label] = CHIPS[/** @type {keyof typeof CHIPS} */ (status)] ?? ["", status];
+    const isUnknown = status === "ambiguous";
+    const isBusy = action.isBusy || (isFetched && fetched.isStale);
+    const command = (/** @type {string} */ outcome) => shellIn(ns, "tool reconcile", [name], { [outcome]: true });
+    return html`<article class=${`card request ${isUnknown ? "pending" : ""}`} aria-label=${`Tool call ${printable(tool)}`}>
+        <header><b class="mono">${printable(tool)}</b><span class=${`chip ${chip}`}>${label}</span></header>
+        <p class="soft"><span class="mono">${printable(name)}</span>, attempt ${String(attempt)} by ${printable(holder)}${claimedAt && html`, <${Ago} ms=${Date.parse(claimedAt)} />`}${session && !isInline && html` in <a class="link" href=${href("conversation", { ns, id: session })}>${printable(session)}</a>`}</p>
+        ${error && html`<p>${printable(error)}</p>`}
+        ${settledBy && !isUnknown && html`<p role="status">Settled by <b>${printable(settledBy)}</b></p>`}
+        ${isUnknown && html`<p class="soft">Check the external system, then record what happened. If it did not happen, the agent may run the call again.</p>`}
+        <${ActionError} error=${action.error} lostRace=${action.error?.kind === "RULE_BROKEN" ? "Your outcome was not recorded, because this attempt was already settled." : ""} />
+        ${isUnknown && mayAct("WRITER", ns) && html`<div class="form"><input class="field" value=${text} placeholder="Result or error (optional)" aria-label="Result or error" onInput=${(/** @type {any} */ event) => setText(event.currentTarget.value)} /><${NameField} />
+            <span class="buttons"><button class="button" disabled=${isBusy} onClick=${() => action.run(() => settle(ns, call, { outcome: "succeeded", output: outputOf(text.trim()) }))}>It happened</button>
+            <button class="button" disabled=${isBusy} onClick=${() => action.run(() => settle(ns, call, { outcome: "failed", error: text.trim() || "an operator confirmed that the call did not happen" }))}>It did not happen</button></span></div>`}
+        ${isUnknown && isReadOnly && hasRole("WRITER", ns) && html`<div class="form"><${CopyButton} text=${command("succeeded")}>It happened: copy command<//><${CopyButton} text=${command("failed")}>It did not: copy command<//></div>`}
+    </article>`;
+}

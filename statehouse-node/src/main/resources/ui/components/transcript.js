@@ -1,0 +1,96 @@
+/** The steps of a conversation, from top to bottom. */
+import { useKeys } from "../hooks.js";
+import { printable } from "../json.js";
+import { zone } from "../preferences.js";
+import { setQuery } from "../router.js";
+import { dollars, duration, plural, stamp } from "../time.js";
+import { html, useLayoutEffect, useMemo, useRef } from "../vendor/preact.js";
+import { Approval } from "./approval.js";
+import { Data, Parts } from "./content.js";
+import { ToolCall } from "./toolcall.js";
+
+/** @typedef {import("../conversations/steps.js").Step} Step */
+
+const TITLES = new Map(Object.entries({ user: "User", assistant: "Assistant", system: "System", tool: "Tool", error: "Error", event: "Event" }));
+
+/** The class and label of a tool call's status; a plain success has none. */
+const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], reused: ["accent", "stored result reused"] }));
+
+/** Within this distance of the end, the transcript follows new steps. */
+const FOLLOW_PX = 40;
+
+/** Returns the display name of a role. */
+export const titleOf = (/** @type {string} */ role) => TITLES.get(role) ?? printable(role);
+
+const awaitsApproval = (/** @type {Step} */ step) => Boolean(step.approvalId) && !step.decision && !step.status;
+
+const awaitsOutcome = (/** @type {Step} */ step) => Boolean(step.unknownKey) && !step.status;
+
+/** @param {Step} step */
+function metrics({ model, tokensIn, tokensOut, cost, durationMs }) {
+    const tokens = (tokensIn ?? 0) + (tokensOut ?? 0);
+    return [model && printable(model), tokens > 0 && plural(tokens, "token"), cost !== undefined && dollars(cost), durationMs !== undefined && duration(durationMs)].filter(Boolean).join(" · ");
+}
+
+/** @param {{ ns: string, step: Step }} props */
+function ToolBody({ ns, step }) {
+    const { input, parts, decision } = step;
+    const verdict = decision && { approved: "Approved", refused: "Rejected" }[decision.status];
+    return html`${awaitsApproval(step) ? html`<${Approval} ns=${ns} id=${step.approvalId} isInline=${true} />` : input !== undefined && html`<${Data} value=${input} name="arguments" />`}
+        ${decision && html`<p class="prose">${verdict ? html`${verdict} by <b>${printable(decision.by)}</b>` : "The approval expired"}${decision.reason && `: ${printable(decision.reason)}`}</p>`}
+        ${awaitsOutcome(step) ? html`<${ToolCall} ns=${ns} name=${step.unknownKey} isInline=${true} />` : parts.length > 0 && html`<div class="result"><span class="label">Result</span><${Parts} parts=${parts} /></div>`}`;
+}
+
+/** @param {{ ns: string, step: Step, isSelected: boolean }} props */
+function StepView({ ns, step, isSelected }) {
+    const { id, role, name, agent, status, ms } = step;
+    const isTool = role === "tool";
+    const [chip, label] = STATUSES.get(status ?? "") ?? (isTool && !status && !awaitsApproval(step) && !awaitsOutcome(step) ? ["", "no result yet"] : []);
+    const subject = name ?? (role === "assistant" ? agent : "");
+    return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
+        <header><b class="role">${titleOf(role)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
+            <span class="grow" /><span class="faint number">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
+            <button class="button small why-button" aria-expanded=${isSelected} onClick=${() => setQuery({ step: isSelected ? undefined : id })}>Why?</button></header>
+        ${isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} />` : html`<p class="faint">No content</p>`}
+    </li>`;
+}
+
+/**
+ * @param {object} props
+ * @param {string} props.ns
+ * @param {Step[]} props.steps
+ * @param {Step | undefined} props.selected
+ * @param {(() => void) | undefined} props.onEarlier loads earlier steps; undefined if all are shown
+ * @param {string} [props.note] shown after the last step
+ */
+export function Transcript({ ns, steps, selected, onEarlier, note }) {
+    const ref = useRef(/** @type {any} */ (null));
+    const isAtEnd = useRef(false);
+    const move = (/** @type {number} */ by) => {
+        const index = selected ? steps.indexOf(selected) + by : by > 0 ? 0 : steps.length - 1;
+        setQuery({ step: steps[index]?.id ?? selected?.id }, false);
+    };
+    useKeys({ j: { description: "next step", run: () => move(1) }, k: { description: "previous step", run: () => move(-1) } });
+    useLayoutEffect(() => {
+        const waiting = steps.find(step => awaitsApproval(step) || awaitsOutcome(step));
+        const target = selected ?? waiting ?? (onEarlier && steps.at(-1));
+        document.getElementById(`step-${target?.id}`)?.scrollIntoView({ block: target === waiting ? "start" : "nearest" });
+    }, []);
+    useLayoutEffect(() => {
+        document.getElementById(`step-${selected?.id}`)?.scrollIntoView({ block: "nearest" });
+    }, [selected?.id]);
+    useLayoutEffect(() => {
+        if (isAtEnd.current && !selected) {
+            ref.current.scrollTop = ref.current.scrollHeight;
+        }
+    }, [steps.at(-1)?.lastId]);
+    const onScroll = () => {
+        isAtEnd.current = ref.current.scrollHeight - ref.current.scrollTop - ref.current.clientHeight < FOLLOW_PX;
+    };
+    const list = useMemo(() => steps.map(step => html`<${StepView} key=${step.id} ns=${ns} step=${step} isSelected=${step === selected} />`), [steps, selected]);
+    return html`<section class="transcript" ref=${ref} onScroll=${onScroll} aria-label="Conversation">
+        ${onEarlier && html`<button class="button" onClick=${onEarlier}>Show earlier steps</button>`}
+        <ol>${list}</ol>
+        ${(note || steps.length === 0) && html`<p class="note">${note || "This conversation has no messages."}</p>`}
+    </section>`;
+}

@@ -1,0 +1,156 @@
+/** Reads the messages of a LangGraph thread's latest checkpoint, as the Python and the JavaScript saver store them. */
+import { parsePlain } from "../json.js";
+import { asList, firstText, isObject } from "./messages.js";
+import { itemNumber } from "./store.js";
+
+/** @typedef {import("./steps.js").Item} Item */
+/** @typedef {import("./store.js").AgentStore} AgentStore */
+/** @typedef {import("./threads.js").Thread} Thread */
+
+/**
+ * What differs between the two savers.
+ *
+ * @typedef {object} Saver
+ * @property {string} head the key that names the latest checkpoint
+ * @property {(stored: any) => any} decode returns the JSON of a stored value
+ * @property {(store: AgentStore, record: any, channel: string, limit?: number) => Promise<Item[] | undefined>} list
+ *     returns the list that a checkpoint stores for a channel, or undefined if it stores none
+ */
+
+const REMOVE_ALL = "__remove_all__";
+
+/** Returns the elements of a list that is stored under one key. */
+const elements = (/** @type {Item} */ holder, /** @type {unknown} */ list) => (Array.isArray(list) ? list : [list]).map(value => ({ ...holder, value }));
+
+/** Expands inclusive ranges of item numbers. */
+const expand = (/** @type {unknown} */ ranges) => asList(ranges).flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index));
+
+/**
+ * @param {AgentStore} store
+ * @param {string} channel
+ * @param {number[]} numbers
+ * @param {number} [limit]
+ */
+async function numbered(store, channel, numbers, limit) {
+    const prefix = `i//${channel.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
+    const found = new Map((await store.scan(prefix, limit)).map(item => [itemNumber(item), item]));
+    return numbers.flatMap(number => found.get(number) ?? []);
+}
+
+/** @type {Saver} */
+export const PYTHON = {
+    head: "h//",
+    decode: stored => stored,
+    async list(store, record, channel, limit) {
+        const stored = record.value.values?.[channel]?.["@delta"] ?? record.value.values?.[channel];
+        if (stored?.["@items"]) {
+            return numbered(store, channel, expand(stored["@items"]), limit);
+        }
+        if (stored?.["@item"]) {
+            return (await numbered(store, channel, [stored["@item"]], limit)).flatMap(item => elements(item, item.value));
+        }
+        if (stored?.["@transcript"]) {
+            const [id, length] = stored["@transcript"];
+            const numbers = expand((await store.get(`t//${id.replaceAll("%", "%25").replaceAll("/", "%2F")}`))?.value["@items"]);
+            return (await numbered(store, "@transcript", numbers.slice(0, length), limit)).map(item => ({ ...item, value: item.value.value }));
+        }
+        return stored === undefined ? undefined : elements(record, stored);
+    },
+};
+
+/** @type {Saver} */
+export const JAVASCRIPT = {
+    head: "h/",
+    decode(stored) {
+        if (stored?.base64 === undefined) {
+            return stored?.json;
+        }
+        const bytes = Uint8Array.from(atob(stored.base64), character => character.charCodeAt(0));
+        return stored.type === "json" ? parsePlain(new TextDecoder().decode(bytes)) : { "@binary": true };
+    },
+    async list(store, record, channel, limit) {
+        const version = this.decode(record.value.checkpoint)?.channel_versions?.[channel];
+        const holder = version === undefined ? undefined : await store.get(`v//${encodeURIComponent(channel)}/${encodeURIComponent(version)}`);
+        const segments = holder?.value.segments?.slice(0, limit && 1).map((/** @type {string[]} */ [digest]) => store.get(`s/${digest}`));
+        const holders = (segments ? await Promise.all(segments) : [holder]).filter(Boolean);
+        const lists = holders.map(one => this.decode(one.value));
+        // A delta channel's snapshot wraps its list.
+        return lists[0] === undefined ? undefined : holders.flatMap((one, index) => elements(one, lists[index]?.value ?? lists[index]));
+    },
+};
+
+/**
+ * Returns the channel writes that a stored pending write holds.
+ *
+ * @param {Item & { value: any }} write
+ * @returns {any[][]}
+ */
+const writesOf = ({ value }) => [[value.channel, value.value], ...asList(value.more)];
+
+/**
+ * Merges messages as LangGraph's `add_messages` does: one with a known id replaces or removes the earlier one.
+ *
+ * @param {Item[]} items
+ */
+function merged(items) {
+    /** @type {Map<unknown, Item>} */
+    const byId = new Map();
+    for (const item of items) {
+        const message = isObject(item.value) ? item.value : {};
+        const id = firstText(message.kwargs?.id, message.id);
+        if (message["@message"] !== "remove" && asList(message.id).at(-1) !== "RemoveMessage") {
+            byId.set(id || item, item);
+        } else if (id === REMOVE_ALL) {
+            byId.clear();
+        } else {
+            byId.delete(id);
+        }
+    }
+    return [...byId.values()];
+}
+
+/**
+ * Rebuilds a delta channel from the writes of a checkpoint's ancestors, back to the nearest one that stores its value.
+ *
+ * @param {Saver} saver
+ * @param {AgentStore} store
+ * @param {any} latest
+ * @param {string} channel
+ */
+async function replayed(saver, store, latest, channel) {
+    const [pruned, kept, writes] = await Promise.all(["a//", "c//", "w//"].map(prefix => store.scan(prefix)));
+    const records = new Map([...pruned, ...kept].map(record => [record.ref.key.slice(3), record]));
+    const byCheckpoint = Map.groupBy(writes, write => write.ref.key.split("/")[2]);
+    /** @type {Item[][]} */
+    const batches = [];
+    let seed;
+    for (let id = latest.value.parent; records.has(id) && !seed; ) {
+        const record = records.get(id);
+        records.delete(id);
+        const own = (byCheckpoint.get(id) ?? []).toSorted((one, other) => firstText(one.value.path).localeCompare(firstText(other.value.path), "en"));
+        batches.push(own.flatMap(write => writesOf(write).flatMap(([name, value]) => (name === channel ? elements(write, saver.decode(value)) : []))));
+        seed = await saver.list(store, record, channel);
+        id = record?.value.parent;
+    }
+    return merged([...(seed ?? []), ...batches.reverse().flat()]);
+}
+
+/**
+ * @param {Saver} saver
+ * @param {AgentStore} store
+ * @param {any} head the value of the head key
+ * @param {number} [limit] reads only about this many of the first messages
+ * @returns {Promise<Thread>}
+ */
+export async function readCheckpoint(saver, store, head, limit) {
+    const [record, pending] = await Promise.all([store.get(`c//${head.id}`), limit ? [] : store.scan(`w//${head.id}/`)]);
+    const channels = Object.keys({ ...record?.value.values, ...saver.decode(record?.value.checkpoint)?.channel_versions });
+    const channel = channels.includes("messages") ? "messages" : channels.find(name => /^[^:]*(messages|history|conversation)/i.test(name));
+    if (!record || !channel) {
+        return { items: [], note: "This thread's state has no list of messages." };
+    }
+    const items = (await saver.list(store, record, channel, limit)) ?? (limit ? [] : await replayed(saver, store, record, channel));
+    const written = pending.flatMap(writesOf).map(([name]) => name);
+    const note = written.includes("__interrupt__") ? "This thread is paused at an interrupt." : written.includes("__error__") ? "The last step of this thread failed." : "";
+    return { items, note };
+}

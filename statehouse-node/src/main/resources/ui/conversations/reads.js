@@ -1,0 +1,135 @@
+/** Provenance for conversations: the values that a step read, and the conversations that read a value. */
+import { eachOf, orNull, read } from "../api.js";
+import { commitOf } from "../explain.js";
+import { href } from "../router.js";
+import { EVENTS_AGENT } from "./events.js";
+import { asList, firstText, isObject } from "./messages.js";
+import { isMessageWrite, threadsAmong } from "./threads.js";
+
+/** @typedef {import("./steps.js").SessionEvent} SessionEvent */
+
+/**
+ * A version that a conversation read.
+ *
+ * @typedef {{ ref: any, by: string, ms: number }} Read ref = a VersionRef, by = the tool that read it, if any
+ */
+
+/**
+ * @typedef {object} Outcome
+ * @property {any} state the GetStateAtVersionResponse; null if the key did not exist or the version was erased
+ * @property {any} next the NextVersion that superseded it, if any
+ * @property {any} current the key's GetStateResponse now; set if it was superseded
+ * @property {boolean} isDenied whether the token may not read the namespace
+ */
+
+const START = "VALUE_FORMAT_START";
+const READERS_PAGE = 100;
+
+/** Keeps the first read of each version. */
+const distinct = (/** @type {Read[]} */ reads) => [...new Map(reads.toReversed().map(one => [JSON.stringify(one.ref), one])).values()];
+
+/**
+ * Converts a read of a recorded run, which names its timeline, to a VersionRef.
+ *
+ * @param {any} recorded
+ * @param {AbortSignal} signal
+ */
+export async function refOf({ namespace, agent, key, version, timeline: name }, signal) {
+    const timeline = name && name !== "main" ? (await read("timelines", { namespace }, signal)).timelines.find((/** @type {any} */ one) => one.name === name)?.number : 0;
+    return { namespace, agentId: agent, key, version: String(version), timeline };
+}
+
+/**
+ * Returns what a recorded run read up to an event, newest first. Earlier results are in the model's context, so they all count.
+ *
+ * @param {SessionEvent[]} events
+ * @param {AbortSignal} signal
+ */
+export async function recordedReads(events, signal) {
+    const all = events.flatMap(event => asList(event.payload?.reads).filter(isObject).map(recorded => ({ recorded, event })));
+    return distinct(await eachOf(all, async ({ recorded, event }) => ({ ref: await refOf(recorded, signal), by: firstText(event.metadata.tool_name), ms: event.ms })));
+}
+
+/**
+ * Returns the read sets of the commits that stored some steps, without the conversation's own keys.
+ *
+ * @param {import("./steps.js").Step[]} steps
+ * @param {AbortSignal} signal
+ */
+export async function committedReads(steps, signal) {
+    const stored = new Map(steps.flatMap(step => step.refs.map(ref => [ref.key, { ref, step }])));
+    const lists = await eachOf([...stored.values()], async ({ ref, step }) => {
+        const explained = await orNull(read("explain", { version: ref, options: { format: START } }, signal));
+        const written = new Set(explained?.event.operations.map((/** @type {any} */ operation) => operation.agentId)).add(ref.agentId);
+        const others = asList(explained?.reads).filter(one => one.ref.namespace !== ref.namespace || !written.has(one.ref.agentId));
+        return others.map(one => ({ ref: one.ref, by: step.role === "tool" ? (step.name ?? "") : "", ms: Number(explained.event.wallTimeMs) }));
+    });
+    return distinct(lists.flat());
+}
+
+/**
+ * Loads a value that was read, and what has become of it.
+ *
+ * @param {Read} one
+ * @param {AbortSignal} signal
+ * @returns {Promise<Read & Outcome>}
+ */
+export async function withOutcome(one, signal) {
+    const { timeline, version, ...key } = one.ref;
+    const options = { format: START, timeline };
+    const unknown = { ...one, state: null, next: null, current: null, isDenied: false };
+    if (timeline === undefined) {
+        // Its timeline was deleted.
+        return unknown;
+    }
+    try {
+        const [state, commit] = await Promise.all([Number(version) > 0 ? orNull(read("version", { ...key, version, options }, signal)) : null, commitOf({ version: one.ref }, signal)]);
+        const current = commit?.next || !commit ? await read("state", { ...key, options }, signal) : null;
+        return { ...unknown, state, current, next: commit?.next ?? (current && current.version !== version ? current : null) };
+    } catch (e) {
+        if (/** @type {any} */ (e).kind !== "PERMISSION_DENIED") {
+            throw e;
+        }
+        return { ...unknown, isDenied: true };
+    }
+}
+
+/**
+ * Returns the conversation that a commit belongs to, or null.
+ *
+ * @param {any} commit a GetCommitResponse
+ * @param {AbortSignal} signal
+ */
+async function conversationOf(commit, signal) {
+    const refs = asList(commit?.versions).map(written => written.ref);
+    const event = refs.find(ref => ref.agentId.startsWith(EVENTS_AGENT) && ref.key.startsWith("events/"));
+    const ref = event ?? refs.find(one => isMessageWrite(one.agentId, one.key));
+    if (!ref) {
+        return null;
+    }
+    const id = event ? event.agentId.slice(EVENTS_AGENT.length) : ((await threadsAmong(ref.namespace, [ref.agentId], signal))[0]?.id ?? ref.agentId);
+    const target = event ? { id, step: Number(event.key.slice("events/".length)) } : { agent: ref.agentId };
+    return { id, isSession: Boolean(event), ms: Number(commit.wallTimeMs), link: href("conversation", { ns: ref.namespace, timeline: ref.timeline || undefined, ...target }) };
+}
+
+/**
+ * Finds the conversations that read a version, in the order of their first read.
+ *
+ * @param {any} ref a VersionRef
+ * @param {number} pages how many pages of readers to examine
+ * @param {AbortSignal} signal
+ */
+export async function influenced(ref, pages, signal) {
+    const readers = [];
+    let token = "";
+    for (let page = 0; page < pages && (page === 0 || token); page++) {
+        const request = { version: ref, downstream: true, downstreamPageSize: READERS_PAGE, downstreamPageToken: token, options: { format: START } };
+        const { downstream, nextDownstreamPageToken } = await read("explain", request, signal);
+        readers.push(...asList(downstream).filter(reader => reader.ref.agentId === ref.agentId && reader.ref.key === ref.key));
+        token = nextDownstreamPageToken;
+    }
+    const found = await eachOf(readers, async ({ txnId }) => conversationOf(await commitOf({ txnId }, signal), signal));
+    // A recorded run and its saver both report the read; the run can link to the step.
+    const byId = Map.groupBy(found.filter(one => one !== null), one => one.id);
+    return { conversations: [...byId.values()].map(all => all.find(one => one.isSession) ?? all[0]), others: found.filter(one => !one).length, hasMore: token !== "" };
+}

@@ -1,0 +1,187 @@
+/** Builds the steps of a conversation from stored messages or from session events, pairing each tool call with its result. */
+import { firstText, isObject, messagesOf, partsOf, resultParts } from "./messages.js";
+
+/** @typedef {import("./messages.js").Part} Part */
+
+/**
+ * The key version that stores a message or an event, as a VersionRef.
+ *
+ * @typedef {{ namespace: string, agentId: string, key: string, version: string }} Ref
+ */
+
+/**
+ * A stored message. Several may share a key.
+ *
+ * @typedef {{ value: unknown, ref: Ref, ms: number }} Item
+ */
+
+/**
+ * An event of a session, with its payload parsed.
+ *
+ * @typedef {{ sequence: number, type: string, ms: number, payload: any, metadata: any, ref: Ref }} SessionEvent
+ */
+
+/**
+ * A message or a tool call.
+ *
+ * @typedef {object} Step
+ * @property {number} id the position of its first message or event, from 1
+ * @property {number} lastId the position of its last one
+ * @property {string} role that of a message, or "tool", "error" or "event"
+ * @property {Part[]} parts the message, or the tool's result
+ * @property {number} ms
+ * @property {Ref[]} refs what stores it, oldest first
+ * @property {string} [name] the tool or the event type
+ * @property {unknown} [input] the tool's arguments
+ * @property {string} [status] the tool's outcome; absent while it has none
+ * @property {string} [approvalId]
+ * @property {{ status: string, by: string, reason: string }} [decision]
+ * @property {string} [unknownKey] the ledger key of a call whose outcome was unknown
+ * @property {string} [agent]
+ * @property {boolean} [isNested] whether it happened inside a tool call, as a subagent's steps do
+ * @property {string} [model]
+ * @property {number} [tokensIn]
+ * @property {number} [tokensOut]
+ * @property {number} [cost]
+ * @property {number} [durationMs]
+ */
+
+/**
+ * @param {Item[]} items
+ * @returns {Step[]}
+ */
+export function stepsOfItems(items) {
+    /** @type {Step[]} */
+    const steps = [];
+    /** @type {{ id: string, step: Step }[]} */
+    let open = [];
+    for (const { value, ref, ms } of items) {
+        const add = (/** @type {Partial<Step>} */ fields) =>
+            steps[steps.push({ role: "tool", parts: [], ...fields, id: steps.length + 1, lastId: steps.length + 1, ms, refs: [ref] }) - 1];
+        for (const message of messagesOf(value)) {
+            const own = message.parts.filter(part => part.type !== "result");
+            if (own.length > 0 || message.parts.length === 0) {
+                add({ ...message, parts: own });
+            }
+            for (const part of message.parts) {
+                if (part.type === "call") {
+                    // Some providers reuse call ids in every turn.
+                    open = [...open.filter(call => !part.id || call.id !== part.id), { id: part.id, step: add({ name: part.name, input: part.input }) }];
+                } else if (part.type === "result") {
+                    const step = open.find(call => (part.id ? call.id === part.id : call.step.name === part.name))?.step ?? add({ name: part.name });
+                    open = open.filter(call => call.step !== step);
+                    Object.assign(step, { parts: part.parts, status: part.isError ? "error" : "ok", refs: [...new Set([...step.refs, ref])] });
+                }
+            }
+        }
+    }
+    return steps;
+}
+
+/** @param {unknown} value */
+const amount = value => (value === undefined || value === null ? undefined : Number(value));
+
+/**
+ * Returns the content of a message event, in the format of recorded runs or in the older conventions.
+ *
+ * @param {any} payload
+ */
+export function contentOf(payload) {
+    if (isObject(payload?.message)) {
+        return messagesOf(payload.message).flatMap(message => message.parts);
+    }
+    return partsOf(isObject(payload) ? (payload.content ?? payload.text ?? payload.message ?? payload) : payload);
+}
+
+/**
+ * Applies an event to its tool call.
+ *
+ * @param {Step} step
+ * @param {SessionEvent} event
+ */
+function updateCall(step, { type, payload, metadata, sequence, ref }) {
+    step.lastId = sequence;
+    step.refs = [...new Set([...step.refs, ref])];
+    if (type === "approval_requested") {
+        step.approvalId = firstText(payload?.id);
+    } else if (type === "approval_decided") {
+        step.decision = { status: firstText(payload?.status), by: firstText(payload?.by), reason: firstText(payload?.reason) };
+    } else if (type === "tool_outcome_unknown") {
+        step.unknownKey = firstText(payload?.id);
+    } else if (type === "error") {
+        step.parts = [{ type: "error", text: firstText(payload?.error) }];
+    } else if (type === "tool_result") {
+        const result = isObject(payload?.message) ? contentOf(payload).find(part => part.type === "result") : undefined;
+        step.parts = result?.parts ?? resultParts(payload?.result ?? payload?.error ?? payload);
+        step.status = firstText(payload?.status, payload?.error ? "error" : "ok");
+        step.durationMs = amount(metadata.duration_ms);
+    }
+}
+
+const OF_CALLS = new Set(["tool_called", "approval_requested", "approval_decided", "tool_outcome_unknown", "tool_result"]);
+
+/** Events that appear only in the "Why?" panel. */
+const HIDDEN = new Set(["llm_request", "state_read"]);
+
+/**
+ * Identifies the tool call of an event: by its record key in a recorded run, and otherwise by its call id or tool.
+ *
+ * @param {SessionEvent} event
+ */
+const callOf = ({ payload, metadata }) => /^tool\/[^/]+\/\d+/.exec(firstText(payload?.key))?.[0] ?? firstText(payload?.call_id, metadata.tool_name);
+
+/**
+ * @param {SessionEvent} event
+ * @returns {Partial<Step>}
+ */
+function describe({ type, payload, metadata }) {
+    switch (type) {
+        case "user_message":
+            return { role: "user", parts: contentOf(payload) };
+        case "llm_response":
+            return {
+                role: "assistant",
+                parts: contentOf(payload),
+                model: firstText(metadata.model),
+                tokensIn: amount(metadata.tokens_in),
+                tokensOut: amount(metadata.tokens_out),
+                cost: amount(metadata.cost_usd),
+                durationMs: amount(metadata.duration_ms),
+            };
+        case "error":
+            return { role: "error", parts: partsOf(payload?.error ?? payload) };
+        case "gap":
+            return { role: "error", parts: partsOf(`The recording has a gap here: ${Number.isInteger(payload?.dropped) ? payload.dropped : "some"} events were not stored.`) };
+        default:
+            return { role: "event", name: type, parts: resultParts(payload) };
+    }
+}
+
+/**
+ * @param {SessionEvent[]} events consecutive, but not necessarily from the session's first
+ * @returns {Step[]}
+ */
+export function stepsOfEvents(events) {
+    /** @type {Step[]} */
+    const steps = [];
+    /** @type {Map<string, Step>} */
+    const calls = new Map();
+    for (const event of events.filter(({ type }) => !HIDDEN.has(type))) {
+        const { sequence, type, payload, metadata, ms, ref } = event;
+        /** @type {Step} */
+        const step = { id: sequence, lastId: sequence, role: "tool", parts: [], ms, refs: [ref], agent: firstText(payload?.agent), isNested: Boolean(payload?.parent) };
+        const key = callOf(event);
+        if (!OF_CALLS.has(type) && !(type === "error" && payload?.call_id && calls.has(key))) {
+            steps.push({ ...step, ...describe(event) });
+            continue;
+        }
+        let call = type === "tool_called" ? undefined : (calls.get(key) ?? (key ? undefined : steps.findLast(one => one.role === "tool")));
+        if (!call || (type === "tool_result" && call.status)) {
+            call = { ...step, name: firstText(payload?.name, payload?.tool, metadata.tool_name), input: payload?.arguments ?? payload?.args };
+            calls.set(key, call);
+            steps.push(call);
+        }
+        updateCall(call, event);
+    }
+    return steps;
+}

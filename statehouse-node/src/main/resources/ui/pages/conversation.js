@@ -1,0 +1,111 @@
+/** One conversation: a session, such as a recorded run, or a thread that only a saver or session adapter stored. */
+import { DownloadTest } from "../components/download.js";
+import { Layout } from "../components/layout.js";
+import { Empty, Loaded } from "../components/states.js";
+import { Transcript } from "../components/transcript.js";
+import { Why } from "../components/why.js";
+import { EventCache } from "../conversations/events.js";
+import { stepsOfEvents, stepsOfItems } from "../conversations/steps.js";
+import { readThread, threadsAmong } from "../conversations/threads.js";
+import { useQuery, useRequest } from "../hooks.js";
+import { printable } from "../json.js";
+import { href, namespaceOf } from "../router.js";
+import { dollars, plural } from "../time.js";
+import { html, useMemo, useRef, useState } from "../vendor/preact.js";
+
+/** @typedef {import("../conversations/steps.js").Step} Step */
+
+const LIVE_MS = 2_000;
+
+/** A long conversation opens with this many of its last events or steps, and "Show earlier steps" adds as many. */
+const WINDOW = 200;
+
+/** A linked step is shown with this many before it. */
+const CONTEXT = 20;
+
+/**
+ * Returns the position at which the transcript starts, and a function that moves it back. New steps do not move it.
+ *
+ * @param {number} count the number of events or steps; 0 while it is unknown
+ * @param {string | undefined} linked the selected step
+ * @returns {[number, (() => void) | undefined]}
+ */
+function useWindow(count, linked) {
+    const [earlier, setEarlier] = useState(0);
+    const start = useRef(0);
+    if (count > 0 && !start.current) {
+        start.current = Math.max(1, Math.min(count - WINDOW + 1, (Number(linked) || Infinity) - CONTEXT));
+    }
+    const first = Math.max(1, start.current - earlier);
+    return [first, first > 1 ? () => setEarlier(earlier + WINDOW) : undefined];
+}
+
+/**
+ * Returns the step that contains an event. A model request has no step of its own, and belongs to the next one.
+ *
+ * @param {Step[]} steps
+ * @param {number} position
+ */
+const stepAt = (steps, position) => steps.find(step => step.id === position || step.lastId === position) ?? steps.find(step => step.id > position);
+
+/** @param {{ ns: string, id: string, steps: Step[], position: string | undefined, cache?: EventCache, onEarlier?: () => void, note?: string }} props */
+function Body({ ns, id, steps, position, cache, onEarlier, note }) {
+    const selected = stepAt(steps, Number(position));
+    return html`<div class=${`conversation ${selected ? "explained" : ""}`}><${Transcript} ...${{ ns, steps, selected, onEarlier, note }} />
+        ${selected && html`<${Why} key=${selected.id} ...${{ ns, id, steps, cache }} step=${selected} />`}</div>`;
+}
+
+/** @param {{ ns: string, name: string }} props */
+const Title = ({ ns, name }) => html`<h1 class="wrap"><span class="faint">${printable(ns)} /</span> ${printable(name)}</h1>`;
+
+/** @param {{ ns: string, id: string }} props */
+const NotFound = ({ ns, id }) =>
+    html`<${Empty}><p>There is no conversation ${printable(id)} in ${printable(ns)}.</p><a class="button" href=${href("", { q: id, timeline: undefined })}>Search all namespaces</a><//>`;
+
+/** @param {{ session: any }} props */
+function Totals({ session: { summary, labels = {} } }) {
+    const { in: input, out: output, cost_usd: cost } = summary.tokens;
+    const tokens = Number(input) + Number(output);
+    return html`<div class="facts">${Number(cost) > 0 && html`<b class="number">${dollars(Number(cost))}</b>`}${tokens > 0 && html`<span>${plural(tokens, "token")}</span>`}${summary.errors > 0 && html`<span class="chip minus">${plural(summary.errors, "error")}</span>`}
+        ${Object.entries(labels).map(([name, value]) => html`<a class="chip" href=${href("", { q: `${name}=${value}`, timeline: undefined })}><span class="cut">${printable(`${name}=${value}`)}</span></a>`)}</div>`;
+}
+
+/** @param {{ ns: string, id: string, query: Record<string, string> }} props */
+function SessionPage({ ns, id, query }) {
+    const session = useQuery(ns, "events.get_session", { id, summary: true }, LIVE_MS);
+    const count = Number(session.data?.event_count ?? 0);
+    const [first, onEarlier] = useWindow(count, query.step);
+    // A session that was erased and created again has other events under the same numbers.
+    const cache = useMemo(() => new EventCache(ns, id), [session.data?.created_at]);
+    const events = useRequest(session.data ? JSON.stringify([session.data.created_at, first, count]) : "", signal => cache.range(first, count, signal));
+    const steps = useMemo(() => stepsOfEvents(events.data ?? []), [events.data]);
+    const isMissing = /NOT_FOUND/.test(session.problem?.kind ?? "");
+    const isRecorded = events.data?.some((/** @type {any} */ event) => event.payload?.v === 1);
+    const head = html`<${Title} ns=${ns} name=${session.data?.name || id} />${session.data && !isMissing && html`<${Totals} session=${session.data} />`}`;
+    const tools = session.data && !isMissing && html`<a class="button" href=${href("session", { ns, id })}>Raw events</a>${isRecorded && html`<${DownloadTest} cache=${cache} count=${count} />`}`;
+    return html`<${Layout} title=${id} head=${head} tools=${tools} link=${href("conversation", { ...query, ns })} words=${["session events", [id]]}>
+        ${isMissing ? html`<${NotFound} ns=${ns} id=${id} />` : html`<${Loaded} response=${session.problem ? session : events} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, cache, onEarlier }} position=${query.step} />`}<//>`}<//>`;
+}
+
+/** @param {{ ns: string, agent: string, query: Record<string, string> }} props */
+function ThreadPage({ ns, agent, query }) {
+    const found = useRequest("thread", async signal => (await threadsAmong(ns, [agent], signal))[0] ?? null, LIVE_MS);
+    const info = found.data;
+    const thread = useRequest(info ? `messages ${info.revision}` : "", signal => readThread(info, signal));
+    const all = useMemo(() => stepsOfItems(thread.data?.items ?? []), [thread.data]);
+    const [first, onEarlier] = useWindow(all.length, query.step);
+    const steps = useMemo(() => all.slice(first - 1), [all, first]);
+    const id = info?.id ?? agent;
+    const tokens = all.reduce((sum, step) => sum + (step.tokensIn ?? 0) + (step.tokensOut ?? 0), 0);
+    const head = html`<${Title} ns=${ns} name=${id} />${info && html`<div class="facts"><span class="chip">${info.layout.framework}</span>${thread.data && html`<span>${plural(all.length, "step")}</span>`}${tokens > 0 && html`<span>${plural(tokens, "token")}</span>`}</div>`}`;
+    return html`<${Layout} title=${id} head=${head} tools=${html`<a class="button" href=${href("agent", { ns, agent })}>Raw keys</a>`} link=${href("conversation", { ...query, ns })} words=${["keys", [agent]]}>
+        ${info === null ? html`<${NotFound} ns=${ns} id=${agent} />` : html`<${Loaded} response=${found.problem ? found : thread} isLive=${true}>${() => html`<${Body} ...${{ ns, id, steps, onEarlier }} position=${query.step} note=${thread.data?.note} />`}<//>`}<//>`;
+}
+
+/** @param {{ query: Record<string, string> }} props */
+export function Conversation({ query }) {
+    const ns = namespaceOf(query);
+    const { id = "", agent, timeline } = query;
+    const key = JSON.stringify([ns, id, agent, timeline]);
+    return agent ? html`<${ThreadPage} key=${key} ns=${ns} agent=${agent} query=${query} />` : html`<${SessionPage} key=${key} ns=${ns} id=${id} query=${query} />`;
+}
