@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Browser implements AutoCloseable {
     private static final String PROGRAM = "/usr/bin/chromium";
     /** The machine may do much else; whoever waits for so long would wait for ever. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("statehouse.browser.seconds", 300));
 
     /** Between two looks, each of which costs the page a layout. */
     private static final Duration LOOK = Duration.ofMillis(100);
@@ -189,9 +189,13 @@ final class Browser implements AutoCloseable {
 
     /** What a script in the page comes to, as text. */
     String ask(String script) {
-        Map<?, ?> answer = tell(
-                "Runtime.evaluate",
-                Map.of("expression", "String(" + script + ")", "awaitPromise", true, "returnByValue", true));
+        return evaluate("String(" + script + ")");
+    }
+
+    /** Runs a script, waits for its promise if it returns one, and returns the result as text. */
+    String evaluate(String script) {
+        Map<?, ?> answer =
+                tell("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
         if (answer.get("exceptionDetails") != null) {
             throw new AssertionError(script + ": " + answer);
         }
@@ -253,6 +257,26 @@ final class Browser implements AutoCloseable {
                         "new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn)))",
                         "awaitPromise",
                         true));
+    }
+
+    /** Waits for the first enabled element with this text, and clicks on it with the mouse. */
+    void click(String selector, String text) {
+        String element = "[...document.querySelectorAll(" + Json.of(selector).text() + ")]"
+                + ".find(one => !one.disabled && one.innerText.trim() === "
+                + Json.of(text).text() + ")";
+        awaitTrue("Boolean(" + element + ")");
+        awaitSettled();
+        String middle = ask("(one => { one.scrollIntoView({ block: 'center' }); const box = one.getClientRects()[0];"
+                + " return JSON.stringify([box.x + box.width / 2, box.y + box.height / 2].map(Math.round)); })("
+                + element + ")");
+        int[] point = Json.parse(middle).toList().stream()
+                .mapToInt(value -> ((Number) Objects.requireNonNull(value)).intValue())
+                .toArray();
+        drag(point[0], point[0], point[1], 0);
+    }
+
+    void downloadTo(Path directory) {
+        tell("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
     /** Presses the mouse, moves it in steps from left to right or back, and lets go. */

@@ -26,6 +26,9 @@ abstract class BrowserCase {
     /** A name or value that would run a script, were it taken for markup. */
     static final String HOSTILE = "<img src=x onerror=document.title='hit'>";
 
+    /** The state of a page whose requests all succeed. */
+    static final String HEALTHY = "healthy";
+
     TestNode node;
     Browser browser;
 
@@ -52,7 +55,31 @@ abstract class BrowserCase {
 
     /** Opens a page of the dashboard; the path begins behind {@code /ui/}. */
     void open(String path) {
-        browser.open("http://127.0.0.1:" + node.httpPort() + "/ui/" + path);
+        open(node, path);
+    }
+
+    void open(TestNode served, String path) {
+        browser.open("http://127.0.0.1:" + served.httpPort() + "/ui/" + path);
+    }
+
+    /** Types into the search box and opens the first suggestion. */
+    void search(String text) {
+        browser.press("/");
+        browser.type(text);
+        browser.press("Enter");
+    }
+
+    String textOf(String selector) {
+        return browser.ask("document.querySelector('" + selector + "').innerText");
+    }
+
+    int count(String selector) {
+        return Integer.parseInt(browser.ask("document.querySelectorAll('" + selector + "').length"));
+    }
+
+    /** Checks the layout and accessibility of the open page, most thoroughly if it is healthy. */
+    void look(String page, String state) throws IOException {
+        PageChecks.check(browser, state + " " + page, state.equals(HEALTHY));
     }
 
     /** The command that the page offers for what it shows. */

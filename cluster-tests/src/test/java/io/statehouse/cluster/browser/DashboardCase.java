@@ -66,11 +66,11 @@ class DashboardCase extends BrowserCase {
 
     @Test
     void whatAnAgentKnewIsFoundOutByKeyboardAlone() throws Exception {
-        open("");
+        open("agents");
         browser.await(AGENT);
         browser.press("/");
         browser.type("purch");
-        browser.await("transaction with the id");
+        browser.await("search all conversations");
         browser.awaitTrue("document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))"
                 + "?.innerText.startsWith('" + AGENT + "')");
         browser.press("Enter");
@@ -138,7 +138,7 @@ class DashboardCase extends BrowserCase {
         browser.await("desk-2");
         browser.press("/");
         browser.type("desk-");
-        browser.await("transaction with the id");
+        browser.await("search all conversations");
 
         browser.ask(HOLD_BACK);
         browser.type("2");
@@ -240,7 +240,7 @@ class DashboardCase extends BrowserCase {
         }
 
         open("approvals");
-        browser.await("Copy the command that approves");
+        browser.await("Approve");
         assertThat(browser.text()).contains(" and the keys");
     }
 
@@ -258,7 +258,7 @@ class DashboardCase extends BrowserCase {
 
         open("approvals?ns=marked");
         browser.await("on timeline what-if");
-        assertThat(browser.text()).contains("Session research-7");
+        assertThat(browser.text()).contains("in research-7");
     }
 
     @Test
@@ -317,19 +317,19 @@ class DashboardCase extends BrowserCase {
             browser.type(token);
             browser.press("Enter");
 
-            browser.await("No agents in billing yet");
+            browser.await("No conversations yet");
             assertThat(browser.ask(
                             "location.href + document.cookie + JSON.stringify(localStorage) + document.body.innerHTML"))
                     .doesNotContain(token);
             browser.ask("document.querySelector('a.health').click()");
             browser.await("You are signed in as viewer: reader in billing.");
-            browser.ask("document.querySelector('nav a').click()");
+            browser.ask("document.querySelector('nav a[href*=agents]').click()");
             browser.await("No agents in billing yet");
             browser.open("http://127.0.0.1:" + secured.httpPort() + "/ui/agents?ns=other");
             browser.await("This requires reader access to other; your token viewer is reader in billing");
             browser.press("/");
             browser.type("order-7");
-            browser.await("transaction with the id");
+            browser.await("search all conversations");
 
             try (var client = connect(secured, Access.OPEN.token(BOOTSTRAP))) {
                 client.access().revokeToken("viewer");
@@ -367,7 +367,7 @@ class DashboardCase extends BrowserCase {
                     .filter(other -> other != served && !left.equals(Integer.toString(other.httpPort())))
                     .forEach(NodeProcess::kill);
             browser.await(" is serving local reads, as of commit ");
-            browser.ask("document.querySelector('nav a').click()");
+            browser.ask("document.querySelector('nav a[href*=agents]').click()");
             browser.await("No agents in default yet");
         }
     }

@@ -40,6 +40,46 @@ class DashboardSessionsCase extends BrowserCase {
     }
 
     @Test
+    void searchOpensWhatTheIdBelongsTo() {
+        String transaction;
+        try (var client = connect()) {
+            var agents = client.inNamespace("elsewhere").agentLayer();
+            agents.execute("events.create_session", Map.of("id", "ticket-7"));
+            agents.execute(
+                    "events.append", Map.of("session_id", "ticket-7", "type", "user_message", "payload", "oats"));
+            transaction = client.put("ada", "plan", Json.of(1)).transactionId();
+        }
+        Map.of("ticket-7", "oats", transaction, "Writes", "nothing", "No conversation matches")
+                .forEach((id, text) -> {
+                    open("cluster");
+                    browser.awaitSettled();
+                    search(id);
+                    browser.await(text);
+                });
+    }
+
+    @Test
+    void messagesWrapOnAPhone() {
+        try (var client = connect()) {
+            var agents = client.inNamespace("phone").agentLayer();
+            agents.execute("events.create_session", Map.of("id", "chat"));
+            String text = "The teapot from my order arrived with a cracked lid. Can I get my money back?";
+            agents.execute("events.append", Map.of("session_id", "chat", "type", "user_message", "payload", text));
+        }
+        browser.show(390, 800, "light");
+        try {
+            open("session?ns=phone&id=chat");
+            browser.await("teapot");
+            assertThat(browser.ask(
+                            "(text => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight)"
+                                    + "(document.querySelector('.what'))"))
+                    .isEqualTo("true");
+        } finally {
+            browser.show(1280, 800, "light");
+        }
+    }
+
+    @Test
     void aSessionThatIsUnknownIsNotShownAsTheOneBeforeIt() {
         try (var client = connect()) {
             var agents = client.agentLayer();
@@ -51,11 +91,7 @@ class DashboardSessionsCase extends BrowserCase {
         }
         open("session?id=paid");
         browser.await("rye");
-        browser.press("/");
-        browser.type("unpaid");
-        browser.await("session with the id");
-        browser.press("ArrowDown");
-        browser.press("Enter");
+        browser.ask("(history.pushState(null, '', '?id=unpaid'), dispatchEvent(new PopStateEvent('popstate')))");
 
         browser.awaitTrue("document.querySelector('.trouble')?.innerText.includes('unpaid') === true");
         assertThat(browser.text()).doesNotContain("rye");

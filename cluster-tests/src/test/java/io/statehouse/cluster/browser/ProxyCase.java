@@ -88,6 +88,7 @@ class ProxyCase {
                 var browser = new Browser(Files.createDirectory(directory.resolve("browser")))) {
             client.withTimeout(Browser.PATIENCE).put("proxied-agent", "k", Json.of(1));
             browser.open("http://127.0.0.1:" + plainPort + "/statehouse/ui");
+            browser.click("nav a", "Agents");
             browser.await("proxied-agent");
             browser.ask("[1, 2, 3, 4, 5].map(n => document.cookie = `sso${n}=${'c'.repeat(4000)}; path=/`).length");
 
