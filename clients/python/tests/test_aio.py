@@ -45,7 +45,7 @@ def test_calls_run_beside_each_other(address: str, namespace: str) -> None:
 def test_reads_at_once_see_one_moment(address: str, namespace: str, monkeypatch: pytest.MonkeyPatch) -> None:
     async def main() -> None:
         async with AsyncClient(address, namespace=namespace) as db:
-            ask, is_changed = db._calls.ask, asyncio.Event()
+            ask, is_changed = db._calls.send, asyncio.Event()
 
             async def overtaken(method: _wire.Method, *rest: Any) -> Any:
                 """Both keys are changed after "a" is read and before "b" is."""
@@ -59,7 +59,7 @@ def test_reads_at_once_see_one_moment(address: str, namespace: str, monkeypatch:
                 return answer
 
             await db.commit(Put("ada", "a", 1), Put("ada", "b", 1))
-            monkeypatch.setattr(db._calls, "ask", overtaken)
+            monkeypatch.setattr(db._calls, "send", overtaken)
             tx = db.transaction()
             read = await asyncio.gather(tx.get("ada", "a"), tx.get("ada", "b"))
             assert [entry.value for entry in read] == [1, 1]
@@ -148,17 +148,17 @@ def test_a_call_that_is_cancelled_while_it_is_settled_tells_its_own_id(monkeypat
     """And not the next one, which a node uses after a conflict."""
     asked: list[str] = []
 
-    async def ask(method: _wire.Method, request: Any, id: str, patience: float = 0.0) -> Any:
+    async def send(method: _wire.Method, request: Any, id: str, server_wait: float = 0.0) -> Any:
         asked.append(id)
         if method is _wire.EXECUTE:
             raise OutcomeUnknown("refused on a retry", id) from QuotaExceeded("none left", "QUOTA_EXCEEDED")
         if len(asked) == 2:
-            return method.answer(status="TRANSACTION_STATUS_REFUSED", refusal={"code": "CONFLICT"})
+            return method.response(status="TRANSACTION_STATUS_REFUSED", refusal={"code": "CONFLICT"})
         raise asyncio.CancelledError from OutcomeUnknown("interrupted", id)
 
     async def main() -> None:
         async with AsyncClient("localhost:1") as db:
-            monkeypatch.setattr(db._calls, "ask", ask)
+            monkeypatch.setattr(db._calls, "send", send)
             with pytest.raises(asyncio.CancelledError) as raised:
                 await db.execute("budget.reserve")
         cause = raised.value.__cause__

@@ -61,7 +61,7 @@ def test_a_failed_condition_writes_nothing(db: Client) -> None:
 
 
 def test_an_interrupted_upload_writes_nothing(db: Client, monkeypatch: pytest.MonkeyPatch) -> None:
-    ask, sent = db._calls.ask, []
+    ask, sent = db._calls.send, []
 
     def failing(method, *rest):  # type: ignore[no-untyped-def]
         if method is _wire.PUT_PART:
@@ -70,7 +70,7 @@ def test_an_interrupted_upload_writes_nothing(db: Client, monkeypatch: pytest.Mo
                 raise Unavailable("the network is gone")
         return ask(method, *rest)
 
-    monkeypatch.setattr(db._calls, "ask", failing)
+    monkeypatch.setattr(db._calls, "send", failing)
     with pytest.raises(Unavailable):
         db.commit(*(Put("ada", f"k{n}", f"{n:05}" * 1000) for n in range(1001)))
     assert list(db.keys("ada")) == []

@@ -118,7 +118,7 @@ def test_a_value_of_another_kind_is_told_with_the_one_that_is_wanted(vacant: str
     nowhere: Any = Client(vacant)
     calls: list[tuple[Callable[[], Any], str]] = [
         (lambda: nowhere.get("ada", "plan", at=time.time()), "must be a commit_ts .an int. or a datetime"),
-        (lambda: nowhere.diff("ada", before="2026-12-01"), "moment is '2026-12-01'"),
+        (lambda: nowhere.diff("ada", before="2026-12-01"), "point in time is '2026-12-01'"),
         (lambda: nowhere.put("ada", "plan", 1, ttl=timedelta(days=1)), "ttl is .*; it must be a number of seconds"),
         (lambda: nowhere.get_many("ada", "plan"), "keys is 'plan'; it must be a list of keys"),
         (lambda: Client([vacant]), "must be a comma-separated string"),  # type: ignore[arg-type]
@@ -149,7 +149,7 @@ def test_a_moment_that_has_not_come(db: Client) -> None:
 def test_a_node_that_is_older_than_the_client(db: Client) -> None:
     later = replace(_wire.HEALTH, name="Foresee", path="/statehouse.v1.StatehouseService/Foresee")
     with pytest.raises(Unsupported, match="older than this client; upgrade") as raised:
-        db._calls.ask(later, {})
+        db._calls.send(later, {})
     assert raised.value.code == "UNSUPPORTED"
 
 

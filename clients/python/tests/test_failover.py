@@ -181,7 +181,7 @@ class PlainProgram:
         options = [("grpc.enable_retries", 0), ("grpc.enable_http_proxy", 0)]
         with grpc.insecure_channel(self._node.api, options) as channel:
             commit: Any = channel.unary_unary(
-                _wire.COMMIT.path, _wire.COMMIT.request.SerializeToString, _wire.COMMIT.answer.FromString
+                _wire.COMMIT.path, _wire.COMMIT.request.SerializeToString, _wire.COMMIT.response.FromString
             )
             while not self.is_over.is_set():
                 key = f"{len(self.answers):06}"

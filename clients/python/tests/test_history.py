@@ -83,7 +83,7 @@ def test_a_watch_delivers_what_commits_after_it_began(db: Client) -> None:
 
 def test_a_watch_that_begins_with_an_event_can_be_resumed_before_it(monkeypatch: pytest.MonkeyPatch) -> None:
     """What commits while a watch is opened may come before the node's first mark."""
-    message = _wire.WATCH.answer(event={"commit_ts": 7})
+    message = _wire.WATCH.response(event={"commit_ts": 7})
     monkeypatch.setattr("statehouse.sync.history.Feed.read", lambda feed: message)
     with Client("localhost:1") as db, db.watch("ada") as watch:
         assert watch.resume_token == 6
@@ -211,7 +211,7 @@ def test_a_decision_is_explained(db: Client) -> None:
 def test_a_revert_goes_on_while_others_write(db: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     db.put("ada", "plan", 1)
     db.put("ada", "plan", 2)
-    ask, runs = db._calls.ask, 0
+    ask, runs = db._calls.send, 0
 
     def contended(method: Any, request: Any, id: str = "") -> Any:
         nonlocal runs
@@ -220,6 +220,6 @@ def test_a_revert_goes_on_while_others_write(db: Client, monkeypatch: pytest.Mon
             raise Conflict(f"changed {runs} times")
         return ask(method, request, id)
 
-    monkeypatch.setattr(db._calls, "ask", contended)
+    monkeypatch.setattr(db._calls, "send", contended)
     assert db.revert("ada", "plan", version=1).keys == ("plan",)
     assert (runs, db.get("ada", "plan").value) == (16, 1)

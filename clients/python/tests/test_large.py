@@ -26,12 +26,12 @@ def lay(db: Client, key: str, text: str) -> int:
     json = f'"{text}"'.encode()
     home = db.options.namespace
     names = [
-        db._calls.ask(_wire.PUT_PART, {"namespace": home, "content": json[start : start + (1 << 18)]}).sha256
+        db._calls.send(_wire.PUT_PART, {"namespace": home, "content": json[start : start + (1 << 18)]}).sha256
         for start in range(0, len(json), 1 << 18)
     ]
     put = {"namespace": home, "agent_id": "ada", "key": key, "parts": {"bytes": len(json), "sha256": names}}
     id = new_id()
-    return int(db._calls.ask(_wire.COMMIT, {"txn_id": id, "transaction": {"operations": [put]}}, id).commit_ts)
+    return int(db._calls.send(_wire.COMMIT, {"txn_id": id, "transaction": {"operations": [put]}}, id).commit_ts)
 
 
 OLD, NEW = "ä" * 700_000, "b" * 1_500_000
@@ -88,7 +88,7 @@ def test_an_event_whose_value_cannot_be_fetched_is_not_lost(db: Client, monkeypa
     with db.watch("ada") as watch:
         lay(db, "plan", NEW)
         with monkeypatch.context() as broken:
-            broken.setattr(db._calls, "ask", Mock(side_effect=Unavailable))
+            broken.setattr(db._calls, "send", Mock(side_effect=Unavailable))
             with pytest.raises(Unavailable):
                 next(watch)
         assert next(watch).operations[0].value == NEW
@@ -98,8 +98,8 @@ def test_a_watch_goes_past_a_value_that_retention_has_let_go(db: Client, monkeyp
     with db.watch("ada") as watch:
         lay(db, "plan", NEW)
         db.put("ada", "plan", "new")
-        ask = db._calls.ask
-        monkeypatch.setattr(db._calls, "ask", lambda *asked: ask(_wire.GET_PART, {**asked[1], "sha256": b"0" * 32}))
+        ask = db._calls.send
+        monkeypatch.setattr(db._calls, "send", lambda *asked: ask(_wire.GET_PART, {**asked[1], "sha256": b"0" * 32}))
         [gone] = next(watch).operations
         assert (gone.value, gone.erased, gone.deleted) == (None, True, False)
         assert next(watch).operations[0].value == "new"
@@ -109,7 +109,7 @@ def test_a_value_that_is_replaced_and_let_go_meanwhile_is_read_anew(
     db: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = lay(db, "plan", OLD)
-    ask = db._calls.ask
+    ask = db._calls.send
 
     def late(method: _wire.Method, *rest: Any) -> Any:
         if method is not _wire.GET_PART:
@@ -117,7 +117,7 @@ def test_a_value_that_is_replaced_and_let_go_meanwhile_is_read_anew(
         db.put("ada", "plan", "new")
         return ask(method, {**rest[0], "sha256": b"0" * 32})
 
-    monkeypatch.setattr(db._calls, "ask", late)
+    monkeypatch.setattr(db._calls, "send", late)
     assert db.get("ada", "plan").value == "new"
     with pytest.raises(Compacted):
         db.get("ada", "plan", at=first)
@@ -165,8 +165,8 @@ def test_a_transaction_may_have_more_than_a_message(db: Client) -> None:
 def test_parts_that_never_arrive_are_not_sent_for_ever(
     db: Client, asked: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    ask = db._calls.ask
-    monkeypatch.setattr(db._calls, "ask", lambda method, *rest: method is _wire.PUT_PART or ask(method, *rest))
+    ask = db._calls.send
+    monkeypatch.setattr(db._calls, "send", lambda method, *rest: method is _wire.PUT_PART or ask(method, *rest))
     with pytest.raises(Refused, match="is missing a part") as raised:
         db.put("ada", "plan", "never sent" * 200_000)
     assert (raised.value.code, asked) == ("PARTS_MISSING", ["Commit"] * 4)

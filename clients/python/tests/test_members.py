@@ -14,7 +14,7 @@ from statehouse import Client, Unavailable
 @pytest.fixture(autouse=True)
 def patient_search(monkeypatch: pytest.MonkeyPatch) -> None:
     """These tests take the only address away right after the first call, so a busy node must not miss the first search."""
-    monkeypatch.setattr("statehouse.sync._members._ANSWER_SECONDS", 60)
+    monkeypatch.setattr("statehouse.sync._members._RESPONSE_SECONDS", 60)
 
 
 def test_another_address_is_used_when_the_only_one_is_gone(address: str, namespace: str) -> None:
@@ -47,7 +47,7 @@ def test_members_are_asked_for_again_sooner_only_after_a_failure_that_may_pass(
         with monkeypatch.context() as patched:
             patched.setattr(db._calls._members, "_status", failing)
             while second < 200:
-                db._calls.answered(relay.address)
+                db._calls.on_response(relay.address)
                 second += 1
         assert asked == asked_at
 

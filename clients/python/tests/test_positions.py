@@ -46,11 +46,11 @@ def test_a_replay_that_has_all_it_wanted_asks_for_no_more() -> None:
 def test_a_watch_goes_on_behind_its_last_event_or_mark() -> None:
     position = WatchPosition({"agent_id": "ada"})
     assert "start_ts" not in position.request()
-    assert position.take(_wire.WATCH.answer(progress_ts=7)) is None
+    assert position.take(_wire.WATCH.response(progress_ts=7)) is None
     assert position.request()["start_ts"] == 8
-    position.take(_wire.WATCH.answer(event=event(9, "a", more=True)))
+    position.take(_wire.WATCH.response(event=event(9, "a", more=True)))
     assert position.request()["start_ts"] == 8
-    position.take(_wire.WATCH.answer(event=event(9, "a", more=True)))
-    assert keys(position.take(_wire.WATCH.answer(event=event(9, "b")))) == ["a", "b"]
-    position.take(_wire.WATCH.answer(progress_ts=3))
+    position.take(_wire.WATCH.response(event=event(9, "a", more=True)))
+    assert keys(position.take(_wire.WATCH.response(event=event(9, "b")))) == ["a", "b"]
+    position.take(_wire.WATCH.response(progress_ts=3))
     assert position.request()["start_ts"] == 10

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from statehouse import _verdict, _wire
-from statehouse._tries import Call, Nodes, Raise, Send, Tries, Wait
+from statehouse._attempts import Attempts, Call, Nodes, Raise, Send, Wait
 from statehouse._verdict import Kind, Verdict
 from statehouse.exceptions import OutcomeUnknown, Refused, Unavailable
 from statehouse.options import Retry
@@ -33,9 +33,9 @@ def test_a_failed_try_is_judged(case: dict[str, Any]) -> None:
 def test_a_call(case: dict[str, Any]) -> None:
     nodes = Nodes(tuple(case["nodes"]))
     if "reached" in case:
-        nodes.answered(case["reached"])
+        nodes.on_response(case["reached"])
     call = Call("Commit", case["timeout"], 2, "the-id" if case.get("write") else "")
-    tries = Tries(nodes, call, Retry(), 100.0, draw=lambda: 0.0)
+    tries = Attempts(nodes, call, Retry(), 100.0, draw=lambda: 0.0)
     address = ""
     for step in case["steps"]:
         if "failed" in step:
@@ -43,7 +43,7 @@ def test_a_call(case: dict[str, Any]) -> None:
         elif "mended" in step:
             tries.renew(100.0 + step["at"])
         elif "answered" in step:
-            tries.answered(address)
+            tries.on_response(address)
             assert nodes.in_order()[0] == address
         else:
             told = tries.next(100.0 + step["at"])
@@ -53,7 +53,7 @@ def test_a_call(case: dict[str, Any]) -> None:
 
 def test_the_cause_that_says_most_is_told() -> None:
     """The name localhost has two addresses, and a node listens at one."""
-    tries = Tries(Nodes(("localhost:1",)), Call("Get", 1, 2), Retry(), 0.0)
+    tries = Attempts(Nodes(("localhost:1",)), Call("Get", 1, 2), Retry(), 0.0)
     for cause in ("Connection refused", "WRONG_VERSION_NUMBER", "Connection refused"):
         tries.next(0.0)
         tries.failed("localhost:1", _verdict.judge("UNAVAILABLE", f"failed to connect to all addresses: {cause}"))

@@ -2,7 +2,7 @@
 
 interface Listening {
   readonly acts: Set<() => void>;
-  readonly tell: () => void;
+  readonly notify: () => void;
 }
 
 const listening = new WeakMap<AbortSignal, Listening>();
@@ -16,11 +16,11 @@ export function onAbort(signal: AbortSignal | undefined, act: () => void): () =>
   if (signal === undefined) {
     return () => undefined;
   }
-  const { acts, tell } = listening.get(signal) ?? listen(signal);
+  const { acts, notify } = listening.get(signal) ?? listen(signal);
   acts.add(act);
   return () => {
     if (acts.delete(act) && acts.size === 0) {
-      signal.removeEventListener("abort", tell);
+      signal.removeEventListener("abort", notify);
       listening.delete(signal);
     }
   };
@@ -29,19 +29,19 @@ export function onAbort(signal: AbortSignal | undefined, act: () => void): () =>
 /** What a call answers, or the signal's reason as soon as it aborts. The call goes on then, and `undo` gets its answer. */
 export function unlessAborted<T>(
   signal: AbortSignal | undefined,
-  answer: Promise<T>,
-  undo: (answer: T) => unknown,
+  response: Promise<T>,
+  undo: (response: T) => unknown,
 ): Promise<T> {
   if (signal === undefined) {
-    return answer;
+    return response;
   }
   return new Promise((resolve, reject) => {
     const forget = onAbort(signal, () => {
       reject(signal.reason);
       // A grant that cannot be undone expires.
-      answer.then(undo).catch(() => undefined);
+      response.then(undo).catch(() => undefined);
     });
-    answer.finally(forget).then(resolve, reject);
+    response.finally(forget).then(resolve, reject);
   });
 }
 
@@ -55,13 +55,13 @@ export function* untilAborted<T>(signal: AbortSignal | undefined, items: Iterabl
 
 function listen(signal: AbortSignal): Listening {
   const acts = new Set<() => void>();
-  const tell = (): void => {
+  const notify = (): void => {
     for (const act of acts) {
       act();
     }
   };
-  signal.addEventListener("abort", tell);
-  const made = { acts, tell };
+  signal.addEventListener("abort", notify);
+  const made = { acts, notify };
   listening.set(signal, made);
   return made;
 }

@@ -1,10 +1,10 @@
 /** The admin API. It is a separate module so that programs that do not need it do not load it. */
 
-import * as answers from "./answers.js";
 import { type CallOptions, Calls } from "./calls.js";
 import { StatehouseError } from "./errors.js";
 import { newId } from "./ids.js";
 import { readOptions, type StatehouseOptions } from "./options.js";
+import * as responses from "./responses.js";
 import type { Token } from "./values.js";
 import type { AccessGrant, AccessRole, Ask } from "./wire.js";
 
@@ -57,7 +57,7 @@ export class Admin {
 
   /** Transfers leadership to the member `to`, waits for the transfer, and returns the leader's id. */
   async transferLeadership(to: string, o: CallOptions = {}): Promise<string> {
-    return (await this.calls.ask("ClusterService/TransferLeadership", { nodeId: to }, o, this.patient)).leaderId;
+    return (await this.calls.send("ClusterService/TransferLeadership", { nodeId: to }, o, this.patient)).leaderId;
   }
 
   /**
@@ -68,28 +68,28 @@ export class Admin {
    */
   async addMember(id: string, raftAddress: string, address: string, o: CallOptions = {}): Promise<void> {
     const add = { nodeId: id, raftAddress, apiAddress: address };
-    await this.calls.ask("ClusterService/ChangeMembers", { add }, o, this.patient);
+    await this.calls.send("ClusterService/ChangeMembers", { add }, o, this.patient);
   }
 
   /** Replaces a lost member with a node that is waiting to join. Omitted fields keep the old member's values. */
   async replaceMember(id: string, o: Some<{ successor: string; raftAddress: string; address: string }> = {}): Promise<void> {
     const successor = { nodeId: o.successor, raftAddress: o.raftAddress, apiAddress: o.address };
-    await this.calls.ask("ClusterService/ChangeMembers", { replace: { nodeId: id, successor } }, o, this.patient);
+    await this.calls.send("ClusterService/ChangeMembers", { replace: { nodeId: id, successor } }, o, this.patient);
   }
 
   /** Removes a member from the cluster. Its process exits. */
   async removeMember(id: string, o: CallOptions = {}): Promise<void> {
-    await this.calls.ask("ClusterService/ChangeMembers", { remove: { nodeId: id } }, o, this.patient);
+    await this.calls.send("ClusterService/ChangeMembers", { remove: { nodeId: id } }, o, this.patient);
   }
 
   /** Resets log time, which drives key expiry, to the members' clocks. Returns how many milliseconds ahead it was. */
   async resetLogTime(o: CallOptions = {}): Promise<number> {
-    return Number((await this.calls.ask("ClusterService/ResetLogTime", {}, o, this.patient)).aheadMs);
+    return Number((await this.calls.send("ClusterService/ResetLogTime", {}, o, this.patient)).aheadMs);
   }
 
   /** Of changes to the cluster, which take longer. Asked again, each of them changes nothing more, so no id is needed. */
-  private get patient(): { patienceMs: number } {
-    return { patienceMs: this.calls.options.timeoutMs };
+  private get patient(): { serverWaitMs: number } {
+    return { serverWaitMs: this.calls.options.timeoutMs };
   }
 
   /**
@@ -115,29 +115,29 @@ export class Admin {
       txnId: id,
       expiresTimeMs: o.lifeMs === undefined ? 0 : (await this.clusterMillis(o)) + Math.ceil(o.lifeMs),
     };
-    await this.calls.ask("AccessService/CreateToken", request, o, { id });
+    await this.calls.send("AccessService/CreateToken", request, o, { id });
     return `sh1.${name}.${secret}`;
   }
 
   /** The time by which tokens end, whatever the clock here says. A release that does not tell it goes by its own clock. */
   private async clusterMillis(o: CallOptions): Promise<number> {
-    return Number((await this.calls.ask("AccessService/ListTokens", {}, o)).logTimeMs) || Date.now();
+    return Number((await this.calls.send("AccessService/ListTokens", {}, o)).logTimeMs) || Date.now();
   }
 
   /** Revokes a token. */
   async revokeToken(name: string, o: CallOptions = {}): Promise<void> {
     const id = newId();
-    await this.calls.ask("AccessService/RevokeToken", { name, txnId: id }, o, { id });
+    await this.calls.send("AccessService/RevokeToken", { name, txnId: id }, o, { id });
   }
 
   /** Lists the tokens that the caller may revoke, sorted by name. */
   async tokens(o: CallOptions = {}): Promise<Token[]> {
-    return (await this.calls.ask("AccessService/ListTokens", {}, o)).tokens.map(answers.token);
+    return (await this.calls.send("AccessService/ListTokens", {}, o)).tokens.map(responses.token);
   }
 
   /** Returns the quota and usage of a namespace. */
   async quota(namespace: string, o: CallOptions = {}): Promise<Quota> {
-    const { quota, bytes, agents, isCounted } = await this.calls.ask("QuotaService/GetQuota", { namespace }, o);
+    const { quota, bytes, agents, isCounted } = await this.calls.send("QuotaService/GetQuota", { namespace }, o);
     return {
       bytesMax: Number(quota?.bytesMax ?? 0),
       agentsMax: Number(quota?.agentsMax ?? 0),
@@ -152,12 +152,12 @@ export class Admin {
   async setQuota(namespace: string, o: Some<QuotaLimits> = {}): Promise<void> {
     const id = newId();
     const quota = { bytesMax: o.bytesMax, agentsMax: o.agentsMax, operationsPerSecondMax: o.operationsPerSecondMax };
-    await this.calls.ask("QuotaService/SetQuota", { namespace, quota, txnId: id }, o, { id });
+    await this.calls.send("QuotaService/SetQuota", { namespace, quota, txnId: id }, o, { id });
   }
 
   /** Returns the retention policy of a namespace. */
   async retention(namespace: string, o: CallOptions = {}): Promise<Retention> {
-    const { policy, floorTs } = await this.calls.ask("HistoryService/GetRetention", { namespace }, o);
+    const { policy, floorTs } = await this.calls.send("HistoryService/GetRetention", { namespace }, o);
     return {
       maxAgeMs: Number(policy?.maxAgeMs ?? 0),
       maxCommits: Number(policy?.maxCommits ?? 0),
@@ -170,7 +170,7 @@ export class Admin {
   async setRetention(namespace: string, o: Some<RetentionRules> = {}): Promise<void> {
     const id = newId();
     const policy = { maxAgeMs: o.maxAgeMs && Math.ceil(o.maxAgeMs), maxCommits: o.maxCommits, keepVersions: o.keepVersions };
-    await this.calls.ask("HistoryService/SetRetention", { namespace, policy, txnId: id }, o, { id });
+    await this.calls.send("HistoryService/SetRetention", { namespace, policy, txnId: id }, o, { id });
   }
 }
 

@@ -31,7 +31,7 @@ export interface Approval {
   readonly session?: string | undefined;
 }
 
-interface Told extends Omit<Approval, "expires" | "decision" | "timeline" | "session"> {
+interface WireForm extends Omit<Approval, "expires" | "decision" | "timeline" | "session"> {
   readonly timeline?: string | null;
   readonly session?: string | null;
   readonly expires_at: string;
@@ -39,7 +39,7 @@ interface Told extends Omit<Approval, "expires" | "decision" | "timeline" | "ses
 }
 
 const DECISIONS = "@decisions";
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 
 /**
  * Requests approvals on behalf of an agent, and records the decisions of a person or a policy.
@@ -66,8 +66,8 @@ export class Approvals {
     args: unknown,
     o: { reason?: string | undefined; ttlMs?: number | undefined; session?: string | undefined } & RepeatableOptions = {},
   ): Promise<Approval> {
-    const asked = { requester: this.requester, reason: o.reason ?? "", ttl_ms: Math.ceil(o.ttlMs ?? 86_400_000) };
-    return this.execute("approval.request", { id, action, arguments: args ?? null, session: o.session, ...asked }, o);
+    const params = { requester: this.requester, reason: o.reason ?? "", ttl_ms: Math.ceil(o.ttlMs ?? 86_400_000) };
+    return this.execute("approval.request", { id, action, arguments: args ?? null, session: o.session, ...params }, o);
   }
 
   /** Returns the approval, waiting up to `waitMs` for a decision if it is pending. */
@@ -75,9 +75,9 @@ export class Approvals {
     const end = performance.now() + (o.waitMs ?? 0);
     while (true) {
       const left = Math.max(0, end - performance.now());
-      const told = await this.query("approval.get", { id, wait_ms: Math.floor(Math.min(left, LOOK_MS)) }, o);
-      if (told.status !== "pending" || left === 0) {
-        return told;
+      const result = await this.query("approval.get", { id, wait_ms: Math.floor(Math.min(left, POLL_MS)) }, o);
+      if (result.status !== "pending" || left === 0) {
+        return result;
       }
     }
   }
@@ -127,7 +127,7 @@ export class Approvals {
     const found: Approval[] = [];
     let after: string | null = "";
     while (after !== null) {
-      const page: { approvals: Told[]; next: string | null } = await this.calls.query("approval.list", { after }, o);
+      const page: { approvals: WireForm[]; next: string | null } = await this.calls.query("approval.list", { after }, o);
       found.push(...page.approvals.map(approval));
       after = page.next;
     }
@@ -143,15 +143,15 @@ export class Approvals {
   }
 }
 
-function approval({ expires_at, decision, ...told }: Told): Approval {
+function approval({ expires_at, decision, ...result }: WireForm): Approval {
   return {
-    id: told.id,
-    status: told.status,
-    action: told.action,
-    arguments: told.arguments,
-    digest: told.digest,
-    timeline: told.timeline ?? undefined,
-    session: told.session ?? undefined,
+    id: result.id,
+    status: result.status,
+    action: result.action,
+    arguments: result.arguments,
+    digest: result.digest,
+    timeline: result.timeline ?? undefined,
+    session: result.session ?? undefined,
     expires: new Date(expires_at),
     decision:
       decision === null

@@ -45,7 +45,7 @@ export interface Spender {
 /** So many digits behind the point are counted. */
 const DIGITS_MAX = 18;
 
-type Told = Readonly<Record<string, string | number>> | null | undefined;
+type WireForm = Readonly<Record<string, string | number>> | null | undefined;
 
 /** Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`. */
 export class Budgets {
@@ -88,21 +88,26 @@ export class Budgets {
     const { agent, session, labels = [], model, tool } = most;
     const params = { agent, session, labels, model, tool, ...amounts(most), ttl_ms: Math.ceil(most.ttlMs ?? 600_000) };
     const how = { decimals: true };
-    const told = await this.calls.execute<{ id: string; reserved: Told; expires_at: string }>(
+    const result = await this.calls.execute<{ id: string; reserved: WireForm; expires_at: string }>(
       "budget.reserve",
       params,
       most,
       how,
     );
-    return { id: told.id, reserved: texts(told.reserved), expires: new Date(told.expires_at) };
+    return { id: result.id, reserved: texts(result.reserved), expires: new Date(result.expires_at) };
   }
 
   /** Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved. */
   async settle(reservation: Reservation, spent: Spending & RepeatableOptions = {}): Promise<Settlement> {
     const params = { id: reservation.id, ...amounts(spent) };
     const how = { decimals: true };
-    const told = await this.calls.execute<{ spent: Told; over: Told; late: boolean }>("budget.settle", params, spent, how);
-    return { spent: texts(told.spent), over: texts(told.over), isLate: told.late };
+    const result = await this.calls.execute<{ spent: WireForm; over: WireForm; late: boolean }>(
+      "budget.settle",
+      params,
+      spent,
+      how,
+    );
+    return { spent: texts(result.spent), over: texts(result.over), isLate: result.late };
   }
 
   /** Releases a reservation without charging anything. */
@@ -117,6 +122,6 @@ function amounts({ tokens, money, calls }: Spending): object {
   return { tokens, money: exact(counted), calls };
 }
 
-function texts(told: Told): Amounts {
-  return Object.fromEntries(Object.entries(told ?? {}).map(([unit, amount]) => [unit, String(amount)]));
+function texts(result: WireForm): Amounts {
+  return Object.fromEntries(Object.entries(result ?? {}).map(([unit, amount]) => [unit, String(amount)]));
 }

@@ -1,13 +1,13 @@
 /** Sends requests, with retries and failover, within each call's timeout. */
 
 import { onAbort } from "./aborts.js";
+import { Attempts } from "./attempts.js";
 import { OutcomeUnknown, Refused, StatehouseError } from "./errors.js";
-import { FailedTry, stream, unary } from "./http.js";
+import { FailedAttempt, stream, unary } from "./http.js";
 import { newId } from "./ids.js";
 import { encode, type JsonText } from "./json.js";
 import type { Options } from "./options.js";
 import { MAIN, placed } from "./placing.js";
-import { Tries } from "./tries.js";
 import { refusal } from "./verdict.js";
 import type { CommitResponse, Calls as Methods, ResolveTransactionResponse } from "./wire.js";
 
@@ -32,13 +32,13 @@ interface How {
   /** The start time of an enclosing call whose timeout this one shares. */
   readonly began?: number | undefined;
   /** How long the node may block before it responds. */
-  readonly patienceMs?: number | undefined;
+  readonly serverWaitMs?: number | undefined;
   /** Stops new attempts once aborted, unless an earlier one may have been applied. An attempt in flight continues. */
   readonly left?: AbortSignal | undefined;
   /** Whether to return fractional numbers as strings. */
   readonly decimals?: boolean | undefined;
   /** Uploads the data whose absence caused a refusal and returns the request to retry; undefined for other refusals. */
-  readonly mend?: ((refusal: Refused) => Promise<object | undefined>) | undefined;
+  readonly recover?: ((refusal: Refused) => Promise<object | undefined>) | undefined;
 }
 
 /** Parameters of an agent layer method. Undefined fields are omitted. */
@@ -70,7 +70,7 @@ export class Calls {
   async timeline(o: CallOptions): Promise<number> {
     const { namespace, timeline: name } = this.options;
     if (name !== MAIN && this.number === 0) {
-      this.number = (await this.onMain().ask("TimelineService/GetTimeline", { namespace, name }, o)).number;
+      this.number = (await this.onMain().send("TimelineService/GetTimeline", { namespace, name }, o)).number;
     }
     return this.number;
   }
@@ -81,42 +81,42 @@ export class Calls {
   }
 
   /** Creates the retry state of a call. */
-  tries(
+  attempts(
     name: string,
     id = "",
     timeoutMs = this.options.timeoutMs,
     tryTimeoutMs = this.options.retry.tryTimeoutMs,
     began = performance.now(),
-  ): Tries {
+  ): Attempts {
     const { nodes, retry } = this.options;
-    return new Tries(nodes, { name: name.replace(/.*\//, ""), id, timeoutMs, tryTimeoutMs }, retry, began);
+    return new Attempts(nodes, { name: name.replace(/.*\//, ""), id, timeoutMs, tryTimeoutMs }, retry, began);
   }
 
   /** Calls a method, retrying until it succeeds, is refused, or times out. */
-  async ask<M extends keyof Methods>(
+  async send<M extends keyof Methods>(
     method: M,
     request: Methods[M][0],
     o: CallOptions = {},
     how: How = {},
   ): Promise<Methods[M][1]> {
     // The timeline may have to be looked up first.
-    const { id = "", patienceMs = 0, mend, began = performance.now() } = how;
+    const { id = "", serverWaitMs = 0, recover, began = performance.now() } = how;
     const { timeoutMs, retry } = this.options;
-    const placedMend = async (refusal: Refused): Promise<object | undefined> => {
-      const again = (await mend?.(refusal)) as Methods[M][0] | undefined;
+    const placedRecover = async (refusal: Refused): Promise<object | undefined> => {
+      const again = (await recover?.(refusal)) as Methods[M][0] | undefined;
       return again === undefined ? undefined : this.placed(method, again, o);
     };
-    const asked = encode(await this.placed(method, request, o), method);
-    const tryTimeoutMs = retry.tryTimeoutMs + patienceMs + asked.text.length / CHARS_PER_MS;
-    const tries = this.tries(method, id, timeoutMs + patienceMs, tryTimeoutMs, began);
+    const placed = encode(await this.placed(method, request, o), method);
+    const tryTimeoutMs = retry.tryTimeoutMs + serverWaitMs + placed.text.length / CHARS_PER_MS;
+    const attempts = this.attempts(method, id, timeoutMs + serverWaitMs, tryTimeoutMs, began);
     try {
-      return (await this.answer(tries, method, asked, o.signal, { ...how, mend: placedMend })) as Methods[M][1];
+      return (await this.run(attempts, method, placed, o.signal, { ...how, recover: placedRecover })) as Methods[M][1];
     } catch (error) {
       // The agent layer commits under ids of its own, which the caller cannot resolve.
       if (!(error instanceof OutcomeUnknown && error.cause instanceof Refused) || method === "AgentService/Execute") {
         throw error;
       }
-      const fate = await this.settle(id, tries);
+      const fate = await this.settle(id, attempts);
       if (fate !== undefined && method === "StatehouseService/ResolveTransaction") {
         // Resolving the id has repeated this very call.
         return fate as Methods[M][1];
@@ -125,64 +125,65 @@ export class Calls {
         throw error.cause;
       }
       if (fate?.status === "TRANSACTION_STATUS_COMMITTED" && !UNTOLD.has(method)) {
-        const answer: CommitResponse = { ...fate, replayed: true };
-        return answer as Methods[M][1];
+        const response: CommitResponse = { ...fate, replayed: true };
+        return response as Methods[M][1];
       }
       throw error;
     }
   }
 
-  private async answer(
-    tries: Tries,
+  private async run(
+    attempts: Attempts,
     method: string,
-    asked: JsonText,
+    placed: JsonText,
     signal: AbortSignal | undefined,
-    { decimals = false, mend, left }: How = {},
+    { decimals = false, recover, left }: How = {},
   ): Promise<unknown> {
-    let request = asked;
+    let request = placed;
     while (true) {
-      const { address, timeoutMs } = await this.nextNode(tries, signal ?? (tries.isInDoubt ? undefined : left));
+      const { address, timeoutMs } = await this.nextNode(attempts, signal ?? (attempts.isInDoubt ? undefined : left));
       try {
-        const limits = { timeoutMs, wholeMs: tries.leftMs(performance.now()) };
-        const answer = await unary(this.options, address, method, request, limits, signal, decimals);
-        tries.answered(address);
-        return answer;
+        const limits = { timeoutMs, wholeMs: attempts.leftMs(performance.now()) };
+        const response = await unary(this.options, address, method, request, limits, signal, decimals);
+        attempts.onResponse(address);
+        return response;
       } catch (error) {
-        if (!(error instanceof FailedTry)) {
-          throw tries.interrupted(error);
+        if (!(error instanceof FailedAttempt)) {
+          throw attempts.interrupted(error);
         }
-        tries.failed(address, error.verdict);
-        const mended = error.verdict.kind === "refused" ? await this.mend(tries, mend?.(refusal(error.verdict))) : undefined;
-        request = mended === undefined ? request : encode(mended, method);
+        attempts.failed(address, error.verdict);
+        const recovered =
+          error.verdict.kind === "refused" ? await this.recover(attempts, recover?.(refusal(error.verdict))) : undefined;
+        request = recovered === undefined ? request : encode(recovered, method);
       }
     }
   }
 
   /** What to ask after a refusal, if something helps against it. */
-  private async mend(tries: Tries, mending: Promise<object | undefined> | undefined): Promise<object | undefined> {
+  private async recover(attempts: Attempts, recovery: Promise<object | undefined> | undefined): Promise<object | undefined> {
     try {
-      const request = await mending;
+      const request = await recovery;
       if (request !== undefined) {
-        tries.renew(performance.now());
+        attempts.renew(performance.now());
       }
       return request;
     } catch (error) {
       // There is time to resolve an earlier try.
-      tries.renew(performance.now());
-      throw tries.interrupted(error, "the missing parts could not be sent");
+      attempts.renew(performance.now());
+      throw attempts.interrupted(error, "the missing parts could not be sent");
     }
   }
 
   /** Resolves a write whose last try was refused and an earlier one not answered; undefined if still unknown. */
-  private async settle(id: string, tries: Tries): Promise<ResolveTransactionResponse | undefined> {
-    const left = tries.leftMs(performance.now());
+  private async settle(id: string, attempts: Attempts): Promise<ResolveTransactionResponse | undefined> {
+    const left = attempts.leftMs(performance.now());
     if (left <= 0) {
       return undefined;
     }
     const method = "StatehouseService/ResolveTransaction";
     const request = encode({ txnId: id }, method);
     try {
-      const fate = await this.answer(this.tries(method, id, left), method, request, undefined);
+      const fate = await this.run(this.attempts(method, id, left), method, request, undefined);
       return fate as ResolveTransactionResponse;
     } catch (error) {
       if (error instanceof StatehouseError) {
@@ -193,12 +194,12 @@ export class Calls {
   }
 
   /** Returns the node and timeout for the next attempt. Throws if the call was aborted or has timed out. */
-  async nextNode(tries: Tries, signal: AbortSignal | undefined): Promise<{ address: string; timeoutMs: number }> {
+  async nextNode(attempts: Attempts, signal: AbortSignal | undefined): Promise<{ address: string; timeoutMs: number }> {
     while (true) {
       if (signal?.aborted) {
-        throw tries.interrupted(signal.reason);
+        throw attempts.interrupted(signal.reason);
       }
-      const step = tries.next(performance.now());
+      const step = attempts.next(performance.now());
       if ("error" in step) {
         throw step.error;
       }
@@ -224,7 +225,7 @@ export class Calls {
   /** Calls a read-only method of the agent layer. */
   async query<T>(method: string, params: Params, o: CallOptions = {}, decimals = false): Promise<T> {
     const request = { namespace: this.options.namespace, method, params: encode(params, method) };
-    return (await this.ask("AgentService/Query", request, o, { decimals })).result as T;
+    return (await this.send("AgentService/Query", request, o, { decimals })).result as T;
   }
 
   /** Calls a method of the agent layer under one id, so that retries never apply it twice. */
@@ -232,26 +233,26 @@ export class Calls {
     method: string,
     params: Params,
     o: RepeatableOptions = {},
-    { patienceMs = 0, ...rest }: How = {},
+    { serverWaitMs = 0, ...rest }: How = {},
   ): Promise<T> {
     const id = o.id ?? rest.id ?? newId();
     const request = { namespace: this.options.namespace, method, params: encode(params, method), txnId: id };
     const began = performance.now();
-    const how = { ...rest, id, began, patienceMs: patienceMs * WAIT_MARGIN };
-    const ask = async (): Promise<T> => (await this.ask("AgentService/Execute", request, o, how)).result as T;
+    const how = { ...rest, id, began, serverWaitMs: serverWaitMs * WAIT_MARGIN };
+    const sendOnce = async (): Promise<T> => (await this.send("AgentService/Execute", request, o, how)).result as T;
     try {
-      return await ask();
+      return await sendOnce();
     } catch (error) {
       const refusal = error instanceof OutcomeUnknown ? error.cause : undefined;
       // The caller may want to use an id of its own again, and a call that waits commits under further ones.
-      const mayEnd = o.id === undefined && patienceMs === 0;
+      const mayEnd = o.id === undefined && serverWaitMs === 0;
       if (!mayEnd || !(refusal instanceof Refused) || !BY_STATE.has(refusal.code)) {
         throw error;
       }
       try {
         // No earlier try can be applied after that, and a repetition hears what one has done, or that the id was aborted.
         if (!(await this.isRefusedForGood(id, began, o))) {
-          return await ask();
+          return await sendOnce();
         }
       } catch (failure) {
         if (!(failure instanceof Refused && failure.code === "TXN_ABORTED")) {
@@ -264,14 +265,14 @@ export class Calls {
 
   /** Ends the id of a call of the agent layer. Answers whether a refusal is kept under it, as for a quota. */
   private async isRefusedForGood(id: string, began: number, o: CallOptions): Promise<boolean> {
-    let tried = id;
+    let attemptId = id;
     for (let conflicts = 1; ; conflicts++) {
-      const fate = await this.ask("StatehouseService/ResolveTransaction", { txnId: tried }, o, { id: tried, began });
+      const fate = await this.send("StatehouseService/ResolveTransaction", { txnId: attemptId }, o, { id: attemptId, began });
       if (fate.refusal?.code !== "CONFLICT") {
         return fate.refusal !== undefined;
       }
       // A node has decided anew then, under the next id of this row.
-      tried = `${id}#${conflicts}`;
+      attemptId = `${id}#${conflicts}`;
     }
   }
 }

@@ -2,7 +2,6 @@
 
 import { untilAborted } from "./aborts.js";
 import type { Token } from "./admin.js";
-import * as answers from "./answers.js";
 import { Approvals } from "./approvals.js";
 import { Budgets } from "./budgets.js";
 import { type CallOptions, Calls, type RepeatableOptions } from "./calls.js";
@@ -17,6 +16,7 @@ import { Leases } from "./leases.js";
 import { changedOptions, readOptions, type StatehouseOptions, type ViewOptions } from "./options.js";
 import { getMany, pages, type ReadingOptions, get as readOne, type ScanOptions, scan } from "./reads.js";
 import { type Moment, reading, transaction } from "./requests.js";
+import * as responses from "./responses.js";
 import { Sessions } from "./sessions.js";
 import { Timelines } from "./timelines.js";
 import { Tools } from "./tools.js";
@@ -80,8 +80,8 @@ export class Statehouse {
       throw new TypeError("a read can specify a version or a point in time, not both");
     }
     const request = { namespace, agentId: agent, key, version: o.version, options: reading(undefined, o.fresh) };
-    const answer = await this.calls.ask("StatehouseService/GetStateAtVersion", request, o);
-    return whole(this.calls, namespace, answer.parts, answers.entry<T>(key, answer, answer.readTs), o);
+    const response = await this.calls.send("StatehouseService/GetStateAtVersion", request, o);
+    return whole(this.calls, namespace, response.parts, responses.entry<T>(key, response, response.readTs), o);
   }
 
   /** Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request. */
@@ -131,12 +131,12 @@ export class Statehouse {
 
   /** Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed". */
   async fate(id: string, o: CallOptions = {}): Promise<values.Fate> {
-    return answers.fate(id, await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o));
+    return responses.fate(id, await this.calls.send("StatehouseService/GetTransaction", { txnId: id }, o));
   }
 
   /** Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently. */
   async resolve(id: string, o: CallOptions = {}): Promise<values.Fate> {
-    return answers.fate(id, await this.calls.ask("StatehouseService/ResolveTransaction", { txnId: id }, o, { id }));
+    return responses.fate(id, await this.calls.send("StatehouseService/ResolveTransaction", { txnId: id }, o, { id }));
   }
 
   /** Yields the agent's entries whose keys start with `prefix`, from one snapshot. The default order is ascending. */
@@ -162,7 +162,7 @@ export class Statehouse {
 
   /** Lists the namespaces that have ever been written to. */
   async namespaces(o: CallOptions = {}): Promise<string[]> {
-    return (await this.calls.ask("StatehouseService/ListNamespaces", {}, o)).namespaces;
+    return (await this.calls.send("StatehouseService/ListNamespaces", {}, o)).namespaces;
   }
 
   /**
@@ -190,7 +190,7 @@ export class Statehouse {
     const request = { namespace, agentId: agent, key, values: true };
     for await (const page of pages(this.calls, "HistoryService/ListVersions", request, o)) {
       for (const one of untilAborted(o.signal, page.versions)) {
-        yield whole(this.calls, namespace, one.parts, answers.keyVersion(one), o);
+        yield whole(this.calls, namespace, one.parts, responses.keyVersion(one), o);
       }
     }
   }
@@ -271,23 +271,23 @@ export class Statehouse {
 
   /** Returns "ok" if a node is serving. */
   async health(o: CallOptions = {}): Promise<string> {
-    return (await this.calls.ask("StatehouseService/Health", {}, o)).status;
+    return (await this.calls.send("StatehouseService/Health", {}, o)).status;
   }
 
   /** Returns the responding node's version and the Git commit from which it was built. */
   async version(o: CallOptions = {}): Promise<{ version: string; gitSha: string }> {
-    return this.calls.ask("StatehouseService/Version", {}, o);
+    return this.calls.send("StatehouseService/Version", {}, o);
   }
 
   /** Returns the cluster's members, leader and replication progress. */
   async cluster(o: CallOptions = {}): Promise<values.ClusterStatus> {
-    return answers.cluster(await this.calls.ask("ClusterService/GetClusterStatus", {}, o));
+    return responses.cluster(await this.calls.send("ClusterService/GetClusterStatus", {}, o));
   }
 
   /** Returns the grants and expiry of the client's token, or undefined if authentication is off. */
   async ownToken(o: CallOptions = {}): Promise<Token | undefined> {
-    const { token } = await this.calls.ask("CallerService/GetCaller", {}, o);
-    return token === undefined ? undefined : answers.token(token);
+    const { token } = await this.calls.send("CallerService/GetCaller", {}, o);
+    return token === undefined ? undefined : responses.token(token);
   }
 }
 

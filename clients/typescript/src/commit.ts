@@ -4,13 +4,13 @@
  * A part is named by its hash. The node returns it, because not every web page has a hash function.
  */
 
-import * as answers from "./answers.js";
 import { serialize } from "./binary.js";
 import type { CallOptions, Calls } from "./calls.js";
 import type { Operation } from "./changes.js";
 import type { Refused } from "./errors.js";
 import { each } from "./large.js";
 import { BULK_SERIALIZED_BYTES_MAX, LARGE_VALUE_BYTES_MAX, PART_BYTES, plan, requireAtMost, valueText } from "./plan.js";
+import * as responses from "./responses.js";
 import type { Commit } from "./values.js";
 import type { Ask, Transaction, ValueParts } from "./wire.js";
 
@@ -60,11 +60,11 @@ export async function commit(calls: Calls, id: string, transaction: Ask<Transact
     return { txnId: id, namespace, sha256: body.parts.map((one) => one.sha256) };
   };
   let uploads = 1;
-  const mend = async (refusal: Refused): Promise<object | undefined> =>
+  const recover = async (refusal: Refused): Promise<object | undefined> =>
     refusal.code === "PARTS_MISSING" && uploads++ < UPLOADS_MAX ? prepare() : undefined;
-  const how = isBulk || parts.length > 0 ? { id, patienceMs: isBulk ? BULK_MS : CHECK_MS, mend } : { id };
+  const how = isBulk || parts.length > 0 ? { id, serverWaitMs: isBulk ? BULK_MS : CHECK_MS, recover } : { id };
   const method = isBulk ? "LargeValueService/CommitBulk" : "StatehouseService/Commit";
-  return answers.commit(id, await calls.ask(method, await prepare(), o, how));
+  return responses.commit(id, await calls.send(method, await prepare(), o, how));
 }
 
 /** Uploads the payload of a session event for the call with this id, and returns its `payload_parts`. */
@@ -82,7 +82,7 @@ async function upload(calls: Calls, id: string, parts: readonly Part[], o: CallO
     // The first part reserves room for all parts of its namespace.
     const uploadParts = parts.filter((one) => one.namespace === namespace).length;
     const request = { namespace, content, upload: id, uploadParts };
-    part.sha256 = (await calls.ask("LargeValueService/PutPart", request, o)).sha256;
+    part.sha256 = (await calls.send("LargeValueService/PutPart", request, o)).sha256;
   });
 }
 

@@ -28,9 +28,9 @@ export async function untilNoConflict<T>(
       if (!(error instanceof Conflict)) {
         throw error;
       }
-      const told = error.message + JSON.stringify(error.details);
-      alike = told === last ? alike + 1 : 1;
-      last = told;
+      const result = error.message + JSON.stringify(error.details);
+      alike = result === last ? alike + 1 : 1;
+      last = result;
       if (runs >= RUNS_MIN && (alike >= RUNS_MIN || performance.now() >= end)) {
         throw error;
       }

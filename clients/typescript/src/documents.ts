@@ -32,7 +32,7 @@ export interface DocumentChange extends RepeatableOptions {
   fence?: Lease | undefined;
 }
 
-interface Told {
+interface WireForm {
   readonly state: Json;
   readonly version: number;
   readonly timestamp: number;
@@ -88,8 +88,8 @@ export class DocumentAccess {
 
   /** Returns the document, or its part at `path`. `version` or `at` selects a historical state. */
   async get(o: DocumentMoment = {}): Promise<StateDocument> {
-    const asked = { ...this.owner, state_path: o.path, version: o.version, timestamp: o.at?.getTime() };
-    return documentOf(await this.calls.query("state.fetch", asked, o));
+    const params = { ...this.owner, state_path: o.path, version: o.version, timestamp: o.at?.getTime() };
+    return documentOf(await this.calls.query("state.fetch", params, o));
   }
 
   /** Applies a JSON Merge Patch (RFC 7396): given fields are replaced, and null removes a field. */
@@ -118,11 +118,11 @@ export class DocumentAccess {
   }
 }
 
-function documentOf(told: Told): StateDocument {
+function documentOf(result: WireForm): StateDocument {
   return {
-    value: told.state,
-    version: told.version,
-    time: new Date(told.timestamp),
-    isLatest: told.is_latest ?? true,
+    value: result.state,
+    version: result.version,
+    time: new Date(result.timestamp),
+    isLatest: result.is_latest ?? true,
   };
 }

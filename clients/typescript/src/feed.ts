@@ -1,9 +1,9 @@
 /** The events of one replay or watch, carried on from node to node: no gap, no duplicate. */
 
+import type { Attempts } from "./attempts.js";
 import type { Calls } from "./calls.js";
-import { FailedTry } from "./http.js";
+import { FailedAttempt } from "./http.js";
 import { wholeEvent } from "./large.js";
-import type { Tries } from "./tries.js";
 import type { Event } from "./values.js";
 import { judge } from "./verdict.js";
 import type { Ask, ReplayEvent, ReplayRequest, WatchRequest, WatchResponse } from "./wire.js";
@@ -54,21 +54,21 @@ export class ReplayPosition implements Position<"StatehouseService/Replay", Ask<
   private seen = 0;
   private last = 0;
 
-  constructor(private readonly asked: Ask<ReplayRequest>) {}
+  constructor(private readonly params: Ask<ReplayRequest>) {}
 
   request(): Ask<ReplayRequest> {
     this.parts.clear();
     if (this.seen === 0) {
-      return this.asked;
+      return this.params;
     }
-    const rest = this.asked.reverse ? { endTs: this.last - 1 } : { startTs: this.last + 1 };
-    const limit = Number(this.asked.limit ?? 0);
-    return { ...this.asked, ...rest, limit: limit === 0 ? 0 : limit - this.seen };
+    const rest = this.params.reverse ? { endTs: this.last - 1 } : { startTs: this.last + 1 };
+    const limit = Number(this.params.limit ?? 0);
+    return { ...this.params, ...rest, limit: limit === 0 ? 0 : limit - this.seen };
   }
 
   isOver(): boolean {
-    const isAtTheFirst = this.asked.reverse === true && this.last === 1;
-    return this.seen > 0 && (isAtTheFirst || this.seen === Number(this.asked.limit ?? 0));
+    const isAtTheFirst = this.params.reverse === true && this.last === 1;
+    return this.seen > 0 && (isAtTheFirst || this.seen === Number(this.params.limit ?? 0));
   }
 
   take(message: ReplayEvent): ReplayEvent | undefined {
@@ -89,13 +89,13 @@ export class WatchPosition implements Position<"WatchService/Watch", Ask<WatchRe
   /** The first commit that was not delivered yet; undefined = whatever comes next. */
   next: number | undefined;
 
-  constructor(private readonly asked: Ask<WatchRequest>) {
-    this.next = asked.startTs === undefined ? undefined : Number(asked.startTs);
+  constructor(private readonly params: Ask<WatchRequest>) {
+    this.next = params.startTs === undefined ? undefined : Number(params.startTs);
   }
 
   request(): Ask<WatchRequest> {
     this.parts.clear();
-    return { ...this.asked, startTs: this.next };
+    return { ...this.params, startTs: this.next };
   }
 
   isOver(): boolean {
@@ -130,29 +130,29 @@ export async function* follow(
   position: ReplayPosition | WatchPosition,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Event | undefined, void, undefined> {
-  let search: Tries | undefined;
+  let search: Attempts | undefined;
   while (!position.isOver()) {
-    const tries = search ?? calls.tries(position.method);
+    const attempts = search ?? calls.attempts(position.method);
     const request = await calls.placed(position.method, position.request(), { signal });
-    const { address } = await calls.nextNode(tries, signal);
+    const { address } = await calls.nextNode(attempts, signal);
     try {
       for await (const message of calls.stream(address, position.method, request, signal)) {
-        tries.answered(address);
+        attempts.onResponse(address);
         search = undefined;
         const event = position.take(message as ReplayEvent & WatchResponse);
         yield event && wholeEvent(calls, event, { signal });
       }
       if (position.mayEnd) {
-        tries.answered(address);
+        attempts.onResponse(address);
         return;
       }
-      throw new FailedTry(ENDED);
+      throw new FailedAttempt(ENDED);
     } catch (error) {
-      if (!(error instanceof FailedTry)) {
+      if (!(error instanceof FailedAttempt)) {
         throw error;
       }
       // The time to find another node begins when this one has failed, not when it was asked.
-      search ??= calls.tries(position.method);
+      search ??= calls.attempts(position.method);
       search.failed(address, error.verdict);
     }
   }

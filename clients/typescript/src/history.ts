@@ -1,13 +1,13 @@
 /** History and change streams: replay, watch, versions, diff, revert and explain. */
 
 import { onAbort } from "./aborts.js";
-import * as answers from "./answers.js";
 import type { CallOptions, Calls } from "./calls.js";
 import { untilNoConflict } from "./conflicts.js";
 import { follow, ReplayPosition, WatchPosition } from "./feed.js";
 import { newId } from "./ids.js";
 import { whole, wholeEvent } from "./large.js";
 import { type Fresh, labels, type Moment, point, reading } from "./requests.js";
+import * as responses from "./responses.js";
 import type { Activity, Event, ExplainedRead, Explanation, KeyDiff, LaterRead, PatchStep, Revert } from "./values.js";
 import type { Ask, DiffRequest, EventFilter, ExplainRequest, ReplayEvent } from "./wire.js";
 
@@ -178,9 +178,9 @@ export async function diff(
   const found: KeyDiff[] = [];
   let pageToken = "";
   do {
-    const page = await calls.ask("HistoryService/Diff", { ...request, pageToken }, o);
+    const page = await calls.send("HistoryService/Diff", { ...request, pageToken }, o);
     for (const one of page.keys) {
-      const differing = answers.keyDiff(one);
+      const differing = responses.keyDiff(one);
       // Instead of a patch the later value was answered: it replaces whatever there was.
       const step: PatchStep = { op: "replace", path: "" };
       found.push(one.parts ? { ...differing, patch: [await whole(calls, namespace, one.parts, step, o)] } : differing);
@@ -204,9 +204,9 @@ export async function revert(calls: Calls, agent: string, key: string, o: Revert
     toVersion: o.version,
     origin: { actor: calls.options.actor },
   };
-  const ask = async (id: string): Promise<Revert> =>
-    answers.revert(id, await calls.ask("HistoryService/Revert", { ...request, txnId: id }, o, { id }));
-  return o.id === undefined ? untilNoConflict(calls.options, o.signal, () => ask(newId())) : ask(o.id);
+  const send = async (id: string): Promise<Revert> =>
+    responses.revert(id, await calls.send("HistoryService/Revert", { ...request, txnId: id }, o, { id }));
+  return o.id === undefined ? untilNoConflict(calls.options, o.signal, () => send(newId())) : send(o.id);
 }
 
 /** Identifies a transaction by its id or by a key version that it created. */
@@ -224,17 +224,17 @@ export async function explain(
       : { version: { namespace: calls.options.namespace, agentId: what.agent, key: what.key, version: what.version } }),
     downstream: o.later ?? false,
   };
-  const first = await calls.ask("HistoryService/Explain", request, o);
-  const later: LaterRead[] = first.downstream.map(answers.later);
+  const first = await calls.send("HistoryService/Explain", request, o);
+  const later: LaterRead[] = first.downstream.map(responses.later);
   let downstreamPageToken = first.nextDownstreamPageToken;
   while (downstreamPageToken !== "") {
-    const page = await calls.ask("HistoryService/Explain", { ...request, downstreamPageToken }, o);
-    later.push(...page.downstream.map(answers.later));
+    const page = await calls.send("HistoryService/Explain", { ...request, downstreamPageToken }, o);
+    later.push(...page.downstream.map(responses.later));
     downstreamPageToken = page.nextDownstreamPageToken;
   }
   const reads: ExplainedRead[] = [];
   for (const one of first.reads) {
-    reads.push(await whole(calls, one.ref?.namespace ?? "", one.parts, answers.explained(one), o));
+    reads.push(await whole(calls, one.ref?.namespace ?? "", one.parts, responses.explained(one), o));
   }
   return { event: await wholeEvent(calls, first.event as ReplayEvent, o), reads, later };
 }
@@ -260,5 +260,5 @@ export async function activity(calls: Calls, agent: string, o: ActivityOptions):
     spans: o.spans,
     options: reading(undefined, o.fresh),
   };
-  return answers.activity(await calls.ask("ActivityService/GetActivity", request, o));
+  return responses.activity(await calls.send("ActivityService/GetActivity", request, o));
 }

@@ -8,7 +8,7 @@ import { judge, unsent, type Verdict } from "./verdict.js";
 import type { StatehouseError as WireError } from "./wire.js";
 
 /** A try that was not answered, or with an error. */
-export class FailedTry extends Error {
+export class FailedAttempt extends Error {
   constructor(readonly verdict: Verdict) {
     super(verdict.message);
   }
@@ -22,7 +22,7 @@ interface ConnectError {
 }
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
-const ANSWER_BYTES_MAX = 64 << 20;
+const RESPONSE_BYTES_MAX = 64 << 20;
 const PREFIX_BYTES = 5;
 const END = 2;
 const BROKEN_OFF = judge("UNAVAILABLE", "the response was truncated");
@@ -116,20 +116,20 @@ class Guard {
       return this.caller.reason;
     }
     if (this.failure !== undefined) {
-      return new FailedTry(this.failure);
+      return new FailedAttempt(this.failure);
     }
-    return error instanceof FailedTry ? error : new FailedTry(unanswered(error));
+    return error instanceof FailedAttempt ? error : new FailedAttempt(unanswered(error));
   }
 }
 
 function unanswered(error: unknown): Verdict {
-  const told = [];
+  const result = [];
   for (let one = error; one instanceof Error; one = one.cause) {
     // Where a name has several addresses, each tells why it could not be connected to.
     const each = one instanceof AggregateError ? one.errors.map(String).join(", ") : "";
-    told.push(`${(one as { code?: string }).code ?? ""} ${one.message} ${each}`.trim());
+    result.push(`${(one as { code?: string }).code ?? ""} ${one.message} ${each}`.trim());
   }
-  const text = told.join(": ");
+  const text = result.join(": ");
   const cause = UNHEARD.find(([sign]) => sign.test(text));
   const remedy = UNEXPLAINED.test(text) ? "; is a node listening there, and does its http.origins allow this page?" : "";
   return cause === undefined ? judge("UNAVAILABLE", text + remedy) : unsent(cause[1]);
@@ -175,14 +175,14 @@ export async function unary(
     guard.expect(end - performance.now());
     const text = await response.text();
     if (!response.ok) {
-      throw new FailedTry(ofResponse(response, text));
+      throw new FailedAttempt(ofResponse(response, text));
     }
-    const answer = decode(text, decimals);
-    if (answer instanceof Object && "jsonrpc" in answer) {
+    const reply = decode(text, decimals);
+    if (reply instanceof Object && "jsonrpc" in reply) {
       // Nodes take a call to any other path for one of the agent engine.
-      throw new FailedTry(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
+      throw new FailedAttempt(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
     }
-    return answer;
+    return reply;
   } catch (error) {
     throw guard.explain(error);
   } finally {
@@ -217,7 +217,7 @@ export async function* stream(
       redirect: "manual",
     });
     if (!response.ok || response.body === null) {
-      throw new FailedTry(ofResponse(response, await response.text()));
+      throw new FailedAttempt(ofResponse(response, await response.text()));
     }
     const bytes = new Bytes(response.body.getReader());
     while (true) {
@@ -230,7 +230,7 @@ export async function* stream(
           // The node ends a stream when its token is revoked or expires. With a new token it can be resumed.
           const isDenied = error.code === "unauthenticated" || error.code === "permission_denied";
           const isRenewed = isDenied && credentials.authorization !== options.headers().authorization;
-          throw new FailedTry(isRenewed ? judge("UNAVAILABLE", "the token was renewed") : ofError(error));
+          throw new FailedAttempt(isRenewed ? judge("UNAVAILABLE", "the token was renewed") : ofError(error));
         }
         return;
       }
@@ -263,8 +263,8 @@ class Bytes {
   constructor(private readonly reader: ReadableStreamDefaultReader<Uint8Array>) {}
 
   async take(count: number): Promise<Uint8Array<ArrayBuffer>> {
-    if (count > ANSWER_BYTES_MAX) {
-      throw new FailedTry(judge("INTERNAL", `the response declares ${count} bytes; the limit is ${ANSWER_BYTES_MAX}`));
+    if (count > RESPONSE_BYTES_MAX) {
+      throw new FailedAttempt(judge("INTERNAL", `the response declares ${count} bytes; the limit is ${RESPONSE_BYTES_MAX}`));
     }
     const taken = new Uint8Array(count);
     let filled = 0;
@@ -278,7 +278,7 @@ class Bytes {
       }
       const { done, value } = await this.reader.read();
       if (done) {
-        throw new FailedTry(BROKEN_OFF);
+        throw new FailedAttempt(BROKEN_OFF);
       }
       this.rest = value;
     }
@@ -300,8 +300,8 @@ function ofResponse({ status, type, headers }: Response, text: string): Verdict 
   if (typeof error?.code === "string") {
     return ofError(error);
   }
-  const told = text.length > 0 && text.length < 200 ? text.trim() : "the server is not a Statehouse node";
-  return judge(STATUSES[status] ?? "UNKNOWN", `HTTP status ${status}: ${told}`);
+  const result = text.length > 0 && text.length < 200 ? text.trim() : "the server is not a Statehouse node";
+  return judge(STATUSES[status] ?? "UNKNOWN", `HTTP status ${status}: ${result}`);
 }
 
 function ofError(error: ConnectError): Verdict {

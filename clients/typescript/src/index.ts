@@ -3,6 +3,7 @@
 export type { Token } from "./admin.js";
 export type { Approval, Approvals, Decision } from "./approvals.js";
 export type { AsJson, ToolResult } from "./as-json.js";
+export type { Retry } from "./attempts.js";
 export type { Amounts, Budgets, Reservation, Settlement, Spender, Spending } from "./budgets.js";
 export type { CallOptions, RepeatableOptions } from "./calls.js";
 export {
@@ -52,7 +53,6 @@ export type { KeyOfAgent, MergeOptions, NewTimeline, Timeline, TimelineChange, T
 export type { Fetch, TlsFiles } from "./tls.js";
 export type { OnceOptions, ToolStatus, Tools } from "./tools.js";
 export type { Transaction } from "./transaction.js";
-export type { Retry } from "./tries.js";
 export type {
   Activity,
   ActivitySpan,

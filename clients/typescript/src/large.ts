@@ -1,10 +1,10 @@
 /** Reads values that are too large for one message, part by part. */
 
-import * as answers from "./answers.js";
 import type { CallOptions, Calls } from "./calls.js";
 import { Compacted } from "./errors.js";
 import { decode } from "./json.js";
 import { PART_BYTES } from "./plan.js";
+import * as responses from "./responses.js";
 import type { Event } from "./values.js";
 import type { ReplayEvent, ValueParts } from "./wire.js";
 
@@ -21,15 +21,15 @@ export async function whole<T extends { readonly value?: unknown }>(
   calls: Calls,
   namespace: string,
   parts: ValueParts | undefined,
-  answer: T,
+  response: T,
   o: CallOptions,
   again?: () => Promise<T>,
 ): Promise<T> {
   if (parts === undefined) {
-    return answer;
+    return response;
   }
   try {
-    return { ...answer, value: await fetchValue(calls, namespace, parts, o) };
+    return { ...response, value: await fetchValue(calls, namespace, parts, o) };
   } catch (error) {
     if (!(error instanceof Compacted)) {
       throw error;
@@ -40,13 +40,13 @@ export async function whole<T extends { readonly value?: unknown }>(
     const get = (): never => {
       throw error;
     };
-    return Object.defineProperty({ ...answer }, "value", { get, enumerable: true });
+    return Object.defineProperty({ ...response }, "value", { get, enumerable: true });
   }
 }
 
 /** A committed transaction with all its values. */
 export async function wholeEvent(calls: Calls, of: ReplayEvent, o: CallOptions): Promise<Event> {
-  const event = answers.event(of);
+  const event = responses.event(of);
   const operations = [];
   for (const [index, one] of event.operations.entries()) {
     operations.push(await whole(calls, one.namespace, of.operations[index]?.parts, one, o));
@@ -58,7 +58,7 @@ export async function wholeEvent(calls: Calls, of: ReplayEvent, o: CallOptions):
 export async function fetchValue(calls: Calls, namespace: string, parts: ValueParts, o: CallOptions): Promise<unknown> {
   const utf8 = new Uint8Array(Number(parts.bytes));
   await each(parts.sha256, async (sha256, index) => {
-    const content = atob((await calls.ask("LargeValueService/GetPart", { namespace, sha256 }, o)).content);
+    const content = atob((await calls.send("LargeValueService/GetPart", { namespace, sha256 }, o)).content);
     for (let at = 0; at < content.length; at++) {
       utf8[index * PART_BYTES + at] = content.charCodeAt(at);
     }

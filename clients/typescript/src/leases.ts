@@ -41,19 +41,19 @@ export class Leases {
     resources: string | readonly string[],
     o: LeaseOptions & { waitMs?: number | undefined } = {},
   ): Promise<Lease | undefined> {
-    return this.ask(resources, o, waitTime(o.waitMs ?? 0), false);
+    return this.send(resources, o, waitTime(o.waitMs ?? 0), false);
   }
 
   /** Acquires the resources immediately and fences their current holders. */
   async takeOver(resources: string | readonly string[], o: LeaseOptions = {}): Promise<Lease> {
-    const lease = await this.ask(resources, o, 0, true);
+    const lease = await this.send(resources, o, 0, true);
     if (lease === undefined) {
       throw new StatehouseError(`the node did not hand over ${resources}`);
     }
     return lease;
   }
 
-  private async ask(
+  private async send(
     resources: string | readonly string[],
     { signal, ...o }: LeaseOptions,
     waitMs: number,
@@ -69,8 +69,8 @@ export class Leases {
     };
     // Without the signal: a node may grant what is not waited for any more, and then nobody would hold it.
     const granted = this.calls
-      .execute<{ granted: boolean; leases: Fence[] }>("lease.acquire", params, o, { patienceMs: waitMs, left: signal })
-      .then((told) => (told.granted ? leaseOf(this.holder, told.leases) : undefined));
+      .execute<{ granted: boolean; leases: Fence[] }>("lease.acquire", params, o, { serverWaitMs: waitMs, left: signal })
+      .then((result) => (result.granted ? leaseOf(this.holder, result.leases) : undefined));
     return unlessAborted(signal, granted, (lease) => lease && this.release(lease));
   }
 

@@ -1,10 +1,10 @@
 /** Client configuration: addresses, authentication, timeouts and retries. */
 
+import { Nodes, type Retry } from "./attempts.js";
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
 import { MAIN } from "./placing.js";
 import { defaultAuthorities, type Fetch, type TlsFiles, tlsFetch } from "./tls.js";
-import { Nodes, type Retry } from "./tries.js";
 
 /** Client options. Omitted options are read from the environment, if there is one, or take their defaults. */
 export interface StatehouseOptions {

@@ -3,11 +3,11 @@
 import type { Options } from "./options.js";
 
 /** How often a node is asked whether it is there. */
-const ASK_EVERY_MS = 20_000;
+const PROBE_INTERVAL_MS = 20_000;
 /** After so many questions without an answer it counts as lost, so a busy node has 40 seconds for the first one. */
 const UNANSWERED_MAX = 2;
 /** How long it takes until a node counts as lost; calls that wait for less need no questions. */
-export const LOST_AFTER_MS = ASK_EVERY_MS * (UNANSWERED_MAX + 1);
+export const LOST_AFTER_MS = PROBE_INTERVAL_MS * (UNANSWERED_MAX + 1);
 
 /** A node where calls wait. */
 interface Watched {
@@ -37,7 +37,7 @@ function watch(options: Options, address: string): Watched {
   const acts = new Set<() => void>();
   const aborter = new AbortController();
   let unanswered = 0;
-  const ask = async (): Promise<void> => {
+  const send = async (): Promise<void> => {
     unanswered++;
     const response = await options.fetch(`${address}/statehouse.v1.StatehouseService/Health`, {
       method: "POST",
@@ -54,14 +54,14 @@ function watch(options: Options, address: string): Watched {
   const timer = setInterval(() => {
     if (unanswered < UNANSWERED_MAX) {
       // One lost question says nothing yet: a proxy may have closed the connection that it was sent on.
-      ask().catch(() => undefined);
+      send().catch(() => undefined);
       return;
     }
     unanswered = 0;
     for (const act of acts) {
       act();
     }
-  }, ASK_EVERY_MS);
+  }, PROBE_INTERVAL_MS);
   const stop = (): void => {
     clearInterval(timer);
     aborter.abort();

@@ -1,11 +1,11 @@
 /** Reads of keys, one or many, and listings in pages. */
 
 import { untilAborted } from "./aborts.js";
-import * as answers from "./answers.js";
 import type { CallOptions, Calls } from "./calls.js";
 import { LimitExceeded, Unsupported } from "./errors.js";
 import { whole } from "./large.js";
 import { type Fresh, type Listing, listing, type Moment, reading } from "./requests.js";
+import * as responses from "./responses.js";
 import type { Entry } from "./values.js";
 import type { Ask, Long, ReadOptions, ScanPrefixResponse, Calls as Wire } from "./wire.js";
 
@@ -37,11 +37,11 @@ export interface KeyName {
 export async function get<T>(calls: Calls, name: KeyName, o: ReadingOptions, gone = 0): Promise<Entry<T>> {
   const { namespace, agent, key } = name;
   const request = { namespace, agentId: agent, key, options: reading(o.at, o.fresh) };
-  const answer = await calls.ask("StatehouseService/GetState", request, o);
-  const entry = answers.entry<T>(key, answer, answer.readTs);
+  const response = await calls.send("StatehouseService/GetState", request, o);
+  const entry = responses.entry<T>(key, response, response.readTs);
   const mayBeReplaced = o.at === undefined && entry.version !== gone;
   const again = mayBeReplaced ? () => get<T>(calls, name, o, entry.version) : undefined;
-  return whole(calls, namespace, answer.parts, entry, o, again);
+  return whole(calls, namespace, response.parts, entry, o, again);
 }
 
 /** Reads several keys of an agent from one snapshot. */
@@ -54,12 +54,12 @@ export async function getMany<T>(calls: Calls, agent: string, keys: readonly str
     const some = keys.slice(found.length, found.length + count);
     const gets = some.map((key) => ({ namespace, agentId: agent, key }));
     try {
-      const answer = await calls.ask("StatehouseService/GetStates", { gets, options: how }, o);
-      for (const [index, one] of answer.gets.entries()) {
-        const entry = answers.entry<T>(some[index] as string, one, answer.readTs);
+      const response = await calls.send("StatehouseService/GetStates", { gets, options: how }, o);
+      for (const [index, one] of response.gets.entries()) {
+        const entry = responses.entry<T>(some[index] as string, one, response.readTs);
         found.push(await whole(calls, namespace, one.parts, entry, o));
       }
-      const readTs = Number(answer.readTs);
+      const readTs = Number(response.readTs);
       how = readTs === 0 ? how : reading(readTs, readTs);
     } catch (error) {
       if (!(error instanceof LimitExceeded) || some.length === 1) {
@@ -126,7 +126,7 @@ export async function* entries<T>(
   o: CallOptions,
 ): AsyncGenerator<Entry<T>, void, undefined> {
   for (const one of untilAborted(o.signal, page.entries)) {
-    yield whole(calls, namespace, one.parts, answers.entry<T>(one.key, one, page.readTs), o);
+    yield whole(calls, namespace, one.parts, responses.entry<T>(one.key, one, page.readTs), o);
   }
 }
 
@@ -145,7 +145,7 @@ export async function* pages<M extends Paged>(
   let options: Ask<ReadOptions> = reading(o.at, o.fresh);
   let pageToken = "";
   do {
-    const page = await calls.ask(method, { ...request, pageSize: PAGE, pageToken, options }, o);
+    const page = await calls.send(method, { ...request, pageSize: PAGE, pageToken, options }, o);
     yield page;
     pageToken = page.nextPageToken;
     // The first page fixes the cut, so later ones need only a node that has it.

@@ -98,7 +98,7 @@ export interface EventsOptions extends CallOptions {
   until?: Date | undefined;
 }
 
-interface ToldSession {
+interface WireSession {
   readonly id: string;
   readonly name?: string;
   readonly created_at: string;
@@ -108,7 +108,7 @@ interface ToldSession {
   readonly writers: string;
 }
 
-interface ToldEvent {
+interface WireEvent {
   readonly session_id: string;
   readonly sequence_number: number;
   readonly type: string;
@@ -127,7 +127,7 @@ interface ToldEvent {
   };
 }
 
-interface ToldState {
+interface WireState {
   readonly session_id: string;
   readonly version: number;
   readonly data: Record<string, Json>;
@@ -164,8 +164,8 @@ export class Sessions {
   async openWriter(id: string, writer: string, o: LeaseOptions & { waitMs?: number | undefined } = {}): Promise<Lease> {
     const waitMs = waitTime(o.waitMs ?? 0);
     const params = { id, writer, ttl_ms: Math.ceil(o.ttlMs ?? 30_000), wait_ms: waitMs };
-    const told = await this.calls.execute<{ leases: Fence[] }>("events.open_writer", params, o, { patienceMs: waitMs });
-    return leaseOf(writer, told.leases);
+    const result = await this.calls.execute<{ leases: Fence[] }>("events.open_writer", params, o, { serverWaitMs: waitMs });
+    return leaseOf(writer, result.leases);
   }
 
   /**
@@ -199,8 +199,8 @@ export class Sessions {
     const { text } = encode(payload, "payload");
     const parts = await uploadPayload(this.calls, id, new TextEncoder().encode(text), o);
     const referring = { ...params, payload: undefined, payload_parts: parts };
-    const told = await this.calls.execute<ToldEvent>("events.append", referring, { ...o, id });
-    return event({ ...told, payload: decode(text) as Json });
+    const result = await this.calls.execute<WireEvent>("events.append", referring, { ...o, id });
+    return event({ ...result, payload: decode(text) as Json });
   }
 
   /** Yields the events of a session in order. */
@@ -208,8 +208,8 @@ export class Sessions {
     const params = { id: sessionId, limit: PAGE, types: o.types ?? [], from_time: o.since, to_time: o.until };
     let following: number | null | undefined = o.from ?? 1;
     while (typeof following === "number") {
-      const asked: object = { ...params, from_seq: following };
-      const page: { events: ToldEvent[]; next_seq?: number | null } = await this.calls.query("events.read", { ...asked }, o);
+      const request: object = { ...params, from_seq: following };
+      const page: { events: WireEvent[]; next_seq?: number | null } = await this.calls.query("events.read", { ...request }, o);
       const events: SessionEvent[] = [];
       for (const one of page.events) {
         events.push(event(one.payload_parts ? { ...one, payload: await this.fetch(one.payload_parts, o) } : one));
@@ -221,20 +221,20 @@ export class Sessions {
 
   /** Returns the session's totals and the latest payload of each event type. */
   async state(sessionId: string, o: CallOptions = {}): Promise<SessionState> {
-    const told = await this.calls.query<ToldState>("events.state", { id: sessionId }, o);
-    for (const [type, parts] of Object.entries(told.data_parts ?? {})) {
-      told.data[type] = await this.fetch(parts, o);
+    const result = await this.calls.query<WireState>("events.state", { id: sessionId }, o);
+    for (const [type, parts] of Object.entries(result.data_parts ?? {})) {
+      result.data[type] = await this.fetch(parts, o);
     }
     return {
-      sessionId: told.session_id,
-      version: told.version,
-      data: told.data,
-      lastEvent: told.last_event_at === null ? undefined : new Date(told.last_event_at),
-      tokensIn: told.tokens.in,
-      tokensOut: told.tokens.out,
-      costUsd: told.tokens.cost_usd,
-      toolCalls: told.tool_calls,
-      errors: told.errors,
+      sessionId: result.session_id,
+      version: result.version,
+      data: result.data,
+      lastEvent: result.last_event_at === null ? undefined : new Date(result.last_event_at),
+      tokensIn: result.tokens.in,
+      tokensOut: result.tokens.out,
+      costUsd: result.tokens.cost_usd,
+      toolCalls: result.tool_calls,
+      errors: result.errors,
     };
   }
 
@@ -265,7 +265,7 @@ export class Sessions {
       from_time: o.since,
       to_time: o.until,
     };
-    return (await this.calls.query<ToldSession[]>("events.list_sessions", params, o)).map(session);
+    return (await this.calls.query<WireSession[]>("events.list_sessions", params, o)).map(session);
   }
 
   /**
@@ -276,9 +276,9 @@ export class Sessions {
    */
   async delete(sessionId: string, o: RepeatableOptions & { purge?: boolean | undefined } = {}): Promise<void> {
     const params = { id: sessionId, purge: o.purge || undefined };
-    let told = await this.calls.execute<{ purged: boolean }>("events.delete_session", params, o);
-    while (o.purge && !told.purged) {
-      told = await this.calls.execute("events.delete_session", params, { signal: o.signal });
+    let result = await this.calls.execute<{ purged: boolean }>("events.delete_session", params, o);
+    while (o.purge && !result.purged) {
+      result = await this.calls.execute("events.delete_session", params, { signal: o.signal });
     }
   }
 
@@ -315,26 +315,26 @@ export function exact(amount: Money | undefined): JsonText | undefined {
   return new JsonText(String(amount));
 }
 
-function session(told: ToldSession): SessionInfo {
+function session(result: WireSession): SessionInfo {
   return {
-    id: told.id,
-    name: told.name ?? "",
-    created: new Date(told.created_at),
-    updated: new Date(told.updated_at),
-    eventCount: told.event_count,
-    labels: told.labels ?? {},
-    writers: told.writers,
+    id: result.id,
+    name: result.name ?? "",
+    created: new Date(result.created_at),
+    updated: new Date(result.updated_at),
+    eventCount: result.event_count,
+    labels: result.labels ?? {},
+    writers: result.writers,
   };
 }
 
-function event(told: ToldEvent): SessionEvent {
-  const about = told.metadata;
+function event(result: WireEvent): SessionEvent {
+  const about = result.metadata;
   return {
-    sessionId: told.session_id,
-    sequence: told.sequence_number,
-    type: told.type,
-    payload: told.payload,
-    time: new Date(told.timestamp),
+    sessionId: result.session_id,
+    sequence: result.sequence_number,
+    type: result.type,
+    payload: result.payload,
+    time: new Date(result.timestamp),
     tokensIn: about.tokens_in ?? 0,
     tokensOut: about.tokens_out ?? 0,
     costUsd: about.cost_usd ?? 0,

@@ -1,12 +1,12 @@
 /** Timelines: branches of a namespace for experimenting on real state, then merging or discarding the result. */
 
-import { time } from "./answers.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { untilNoConflict } from "./conflicts.js";
 import { NotFound, OutcomeUnknown, StatehouseError } from "./errors.js";
 import { newId } from "./ids.js";
 import { encode } from "./json.js";
 import { type Moment, point } from "./requests.js";
+import { time } from "./responses.js";
 import type { TimelineInfo } from "./wire.js";
 
 /** A branch of a namespace. */
@@ -94,7 +94,7 @@ export class Timelines {
     const id = o.id ?? newId();
     const ttlMs = o.ttlMs && Math.ceil(o.ttlMs);
     const request = { ...this.changing(id), name, parent, at: point(o.at), ttlMs, withoutEffects };
-    await this.calls.ask("TimelineService/CreateTimeline", request, o, { id });
+    await this.calls.send("TimelineService/CreateTimeline", request, o, { id });
     try {
       return await this.get(name, o);
     } catch (cause) {
@@ -112,20 +112,20 @@ export class Timelines {
   }
 
   private find(name: string, o: CallOptions): Promise<TimelineInfo> {
-    return this.calls.ask("TimelineService/GetTimeline", { namespace: this.calls.options.namespace, name }, o);
+    return this.calls.send("TimelineService/GetTimeline", { namespace: this.calls.options.namespace, name }, o);
   }
 
   /** Lists all timelines except main, sorted by name. */
   async list(o: CallOptions = {}): Promise<Timeline[]> {
     const { namespace } = this.calls.options;
-    return (await this.calls.ask("TimelineService/ListTimelines", { namespace }, o)).timelines.map(timeline);
+    return (await this.calls.send("TimelineService/ListTimelines", { namespace }, o)).timelines.map(timeline);
   }
 
   /** Returns the keys that a timeline changed since its fork or last merge and that differ from its parent. */
   async compare(name: string, o: CallOptions = {}): Promise<TimelineChange[]> {
     const { namespace } = this.calls.options;
     const { number } = await this.find(name, o);
-    const { keys } = await this.calls.ask("TimelineService/CompareTimeline", { namespace, number }, o);
+    const { keys } = await this.calls.send("TimelineService/CompareTimeline", { namespace, number }, o);
     return keys.map(({ agentId, key, version, parentVersion, deleted, appended, conflict }) => ({
       agent: agentId,
       key,
@@ -147,11 +147,11 @@ export class Timelines {
       ...(o.values ?? []).map((one) => ({ ...keyOf(one), json: encode(one.value, `the value of '${one.key}'`) })),
     ];
     const conflicts = `MERGE_CHOICE_${(o.conflicts ?? "refuse").toUpperCase() as "REFUSE" | "OURS" | "THEIRS"}` as const;
-    const ask = async (id: string): Promise<number> => {
+    const send = async (id: string): Promise<number> => {
       const request = { ...this.changing(id), number, conflicts, ...(decisions.length > 0 && { decisions }) };
-      return (await this.calls.ask("TimelineService/MergeTimeline", request, o, { id, patienceMs: CHECKED_MS })).keys;
+      return (await this.calls.send("TimelineService/MergeTimeline", request, o, { id, serverWaitMs: CHECKED_MS })).keys;
     };
-    return o.id === undefined ? untilNoConflict(this.calls.options, o.signal, () => ask(newId())) : ask(o.id);
+    return o.id === undefined ? untilNoConflict(this.calls.options, o.signal, () => send(newId())) : send(o.id);
   }
 
   /** Deletes a timeline and its data. Refused while it has child timelines. */
@@ -159,16 +159,16 @@ export class Timelines {
     const id = o.id ?? newId();
     try {
       const request = { ...this.changing(id), number: (await this.find(name, o)).number };
-      await this.calls.ask("TimelineService/DeleteTimeline", request, o, { id });
+      await this.calls.send("TimelineService/DeleteTimeline", request, o, { id });
     } catch (error) {
       // An earlier call with this id may have deleted it.
       if (!(error instanceof NotFound)) {
         throw error;
       }
-      const answer = await this.calls.ask("StatehouseService/GetTransaction", { txnId: id }, o).catch((cause: unknown) => {
+      const response = await this.calls.send("StatehouseService/GetTransaction", { txnId: id }, o).catch((cause: unknown) => {
         throw new OutcomeUnknown(`timeline ${name} is gone, possibly deleted by this call`, id, { cause });
       });
-      if (answer.status !== "TRANSACTION_STATUS_COMMITTED") {
+      if (response.status !== "TRANSACTION_STATUS_COMMITTED") {
         throw error;
       }
     }

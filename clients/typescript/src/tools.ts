@@ -130,14 +130,14 @@ export class Tools {
       approval: o.approval,
     };
     // Without the signal: a node may grant what is not waited for any more, and no caller would record its outcome.
-    const ask = (id?: string): Promise<Claim> =>
-      this.calls.execute("tools.claim", params, { id }, { patienceMs: waitMs, left: o.signal });
-    const claimed = ask(o.id).catch((error: unknown) => {
+    const send = (id?: string): Promise<Claim> =>
+      this.calls.execute("tools.claim", params, { id }, { serverWaitMs: waitMs, left: o.signal });
+    const claimed = send(o.id).catch((error: unknown) => {
       if (o.id === undefined || !(error instanceof TransactionIdRefused)) {
         throw error;
       }
       // The in-doubt id was that of the call that recorded the outcome, not that of the claim.
-      return ask();
+      return send();
     });
     const claim = await unlessAborted(o.signal, claimed, (late) => this.leave(late));
     if (typeof claim.token !== "number") {
@@ -149,7 +149,7 @@ export class Tools {
       const delayMs = Math.min((o.retryAfterMs ?? 0) * 2 ** (claim.attempt - 1), RETRY_AFTER_MS_MAX);
       // No other worker can take over while the claim lasts, so recording the outcome is retried for that long.
       const recorder = new Tools(this.calls.onMain(claimMs), this.holder);
-      return await recorder.tell(granted, await recorder.do(granted, effect, delayMs));
+      return await recorder.record(granted, await recorder.do(granted, effect, delayMs));
     } finally {
       stop();
     }
@@ -204,7 +204,7 @@ export class Tools {
   }
 
   /** Says that an effect happened. Where that cannot be said or kept, the error has what it came to. */
-  private async tell<T>(claim: Granted, output: T): Promise<T> {
+  private async record<T>(claim: Granted, output: T): Promise<T> {
     try {
       return (await this.keep(claim, output)) as T;
     } catch (error) {
@@ -241,8 +241,8 @@ export class Tools {
         throw error;
       }
       // By itself it would say that nothing happened.
-      const told = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
-      throw new AmbiguousEffect(`${told}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
+      const data = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
+      throw new AmbiguousEffect(`${data}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
     }
   }
 
@@ -279,8 +279,8 @@ export class Tools {
 
   /** Returns the record of a call, with its complete output. */
   async get(key: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>> {
-    const told = await this.calls.query<Record<string, Json>>("tools.get", { key }, o);
-    return { ...told, output: (await this.whole(told.output)) as Json };
+    const data = await this.calls.query<Record<string, Json>>("tools.get", { key }, o);
+    return { ...data, output: (await this.whole(data.output)) as Json };
   }
 
   /**
@@ -306,11 +306,11 @@ export class Tools {
 
   /** Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`. */
   async reconcile(key: string, outcome: { output: unknown } | { error: string }, o: RepeatableOptions = {}): Promise<void> {
-    const told =
+    const data =
       "error" in outcome
         ? { outcome: "failed", error: outcome.error }
         : { outcome: "succeeded", output: await this.recorded(encode(outcome.output ?? null, "the result")) };
-    await this.calls.execute("tools.reconcile", { key, ...told }, o);
+    await this.calls.execute("tools.reconcile", { key, ...data }, o);
   }
 }
 

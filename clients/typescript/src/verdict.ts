@@ -125,8 +125,8 @@ export function refusal(of: Verdict): Refused {
 
 /** How long an overloaded node asks to be left alone, in milliseconds; at most a second. */
 export function retryAfterMs(of: Verdict): number {
-  const asked = of.code === "OVERLOADED" ? Number(of.details.retry_after_ms) : 0;
-  return asked > 0 ? Math.min(asked, 1000) : 0;
+  const requested = of.code === "OVERLOADED" ? Number(of.details.retry_after_ms) : 0;
+  return requested > 0 ? Math.min(requested, 1000) : 0;
 }
 
 function verdict(kind: Kind, code: string, message: string, details: Details = {}): Verdict {

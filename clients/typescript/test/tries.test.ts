@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Attempts, Nodes, type Step } from "../src/attempts.js";
 import { OutcomeUnknown, Refused, Unavailable } from "../src/index.js";
-import { Nodes, type Step, Tries } from "../src/tries.js";
 import { judge, unsent, type Verdict } from "../src/verdict.js";
 import type { ErrorCode } from "../src/wire.js";
 import { PACKAGE } from "./nodes.js";
@@ -78,10 +78,10 @@ for (const one of table.calls) {
   test(one.name, () => {
     const nodes = new Nodes(one.nodes);
     if (one.reached !== undefined) {
-      nodes.answered(one.reached);
+      nodes.onResponse(one.reached);
     }
     const call = { name: "Commit", timeoutMs: one.timeout * 1000, tryTimeoutMs: 2000, id: one.write ? "the-id" : "" };
-    const tries = new Tries(nodes, call, retry, 100_000, () => 0);
+    const tries = new Attempts(nodes, call, retry, 100_000, () => 0);
     let address = "";
     for (const step of one.steps) {
       if (step.failed !== undefined) {
@@ -89,7 +89,7 @@ for (const one of table.calls) {
       } else if (step.mended) {
         tries.renew(100_000 + step.at * 1000);
       } else if (step.answered) {
-        tries.answered(address);
+        tries.onResponse(address);
         assert.equal(nodes.inOrder()[0], address);
       } else {
         const told = tries.next(100_000 + step.at * 1000);

@@ -29,7 +29,7 @@ def _one(text: str) -> str:
     return f"[{match['v6']}]:{port}" if match["v6"] else f"{match['host']}:{port}"
 
 
-def asks_for_tls(text: str) -> bool:
+def requires_tls(text: str) -> bool:
     """Whether one of the addresses begins with https://."""
     return any(part.strip().lower().startswith("https://") for part in text.split(","))
 

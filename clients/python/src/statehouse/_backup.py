@@ -8,7 +8,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import IO, Any
 
-from . import _answers
+from . import _responses
 from .exceptions import StatehouseError
 from .operators import Backup
 
@@ -42,8 +42,8 @@ class Arriving:
         try:
             self._staging.mkdir(mode=0o700)
         except FileExistsError:
-            told = f"{self._staging} already exists: another backup is being written there, or one was interrupted; delete it"
-            raise StatehouseError(told) from None
+            result = f"{self._staging} already exists: another backup is being written there, or one was interrupted; delete it"
+            raise StatehouseError(result) from None
         return self
 
     def take(self, piece: Any) -> None:
@@ -91,7 +91,7 @@ class Arriving:
         _force_directory(self._staging)
         self._staging.replace(self._target)
         _force_directory(self._target.parent)
-        when = _answers.time(manifest.wall_time_ms)
+        when = _responses.time(manifest.wall_time_ms)
         return Backup(self._target, manifest.cluster_id, manifest.node_id, manifest.commit_ts, when, self._bytes)
 
     def _write(self, name: str, text: str) -> None:

@@ -11,7 +11,7 @@ import grpc
 from . import _addresses, _text
 from .options import File, Tls
 
-_ANSWER_BYTES_MAX = 64 << 20
+_RESPONSE_BYTES_MAX = 64 << 20
 
 _CONNECT_MS_MAX = 20_000
 """A connection may take no longer than gRPC allows by default, however long a try may last."""
@@ -26,7 +26,7 @@ Nodes close a connection that is pinged more often than every 5 seconds.
 def channel_options(address: str, try_timeout: float) -> list[tuple[str, int]]:
     """The settings of a connection to a node, for tries that last so many seconds."""
     return [
-        ("grpc.max_receive_message_length", _ANSWER_BYTES_MAX),
+        ("grpc.max_receive_message_length", _RESPONSE_BYTES_MAX),
         ("grpc.max_send_message_length", -1),
         # This client decides itself what is tried again, and soon after a node is back.
         ("grpc.enable_retries", 0),

@@ -158,5 +158,5 @@ def _referring(operation: Fields, planned: Plan) -> Fields:
 
 def _require(limit: str, most: int, actual: int) -> None:
     if actual > most:
-        told = f"{limit} is {most}, the request has {actual}; divide it among several keys or commits"
-        raise LimitExceeded(told, "LIMIT_EXCEEDED", {"limit": limit, "max": str(most), "actual": str(actual)})
+        result = f"{limit} is {most}, the request has {actual}; divide it among several keys or commits"
+        raise LimitExceeded(result, "LIMIT_EXCEEDED", {"limit": limit, "max": str(most), "actual": str(actual)})

@@ -37,7 +37,7 @@ class Verdict:
     """Nothing came in the time of the try, neither an answer nor a connection; that says less than any other failure."""
 
     @property
-    def says_little(self) -> bool:
+    def is_vague(self) -> bool:
         """Whether any other failure says more: a name may have a second address, at which nobody listens."""
         return self.is_silence or self.message == _CAUSES["Connection refused"]
 
@@ -48,8 +48,8 @@ class Verdict:
     @property
     def retry_after(self) -> float:
         """How long an overloaded node asks to be left alone, in seconds; at most one."""
-        asked = self.details.get("retry_after_ms", "") if self.code == "OVERLOADED" else ""
-        return min(int(asked) / 1000, 1.0) if asked.isdecimal() else 0.0
+        requested = self.details.get("retry_after_ms", "") if self.code == "OVERLOADED" else ""
+        return min(int(requested) / 1000, 1.0) if requested.isdecimal() else 0.0
 
 
 _CLASSES: dict[str, type[Refused]] = {
@@ -130,8 +130,8 @@ def judge(status: str, text: str, error: Any | None = None) -> Verdict:
     if code := _BEFORE_THE_HANDLER.get(status):
         return Verdict(Kind.REFUSED, code, _with_remedy(code, text))
     if status == "DEADLINE_EXCEEDED":
-        told = "no response; raise the call's timeout=, or the attempt timeout with retry=Retry(try_timeout=…)"
-        return Verdict(Kind.DOUBT, status, told, is_silence=True)
+        details = "no response; raise the call's timeout=, or the attempt timeout with retry=Retry(try_timeout=…)"
+        return Verdict(Kind.DOUBT, status, details, is_silence=True)
     return Verdict(Kind.DOUBT, status, _cause(text) if status == "UNAVAILABLE" else f"{status}: {text}")
 
 

@@ -31,9 +31,9 @@ class Method:
     name: str
     path: str
     request: Any
-    answer: Any
+    response: Any
 
-    def asked(self, fields: Mapping[str, Any]) -> Any:
+    def make_request(self, fields: Mapping[str, Any]) -> Any:
         """The request with these fields. Of one that is no text and should be, the error tells the name."""
         try:
             return self.request(**fields)
@@ -59,8 +59,8 @@ def _no_text(fields: Mapping[str, Any], kind: Any) -> str:
 def _method(service: str, name: str) -> Method:
     full = f"statehouse.v1.{service}"
     found = _pool.FindServiceByName(full).FindMethodByName(name)
-    request, answer = (message_factory.GetMessageClass(kind) for kind in (found.input_type, found.output_type))
-    return Method(name, f"/{full}/{name}", request, answer)
+    request, response = (message_factory.GetMessageClass(kind) for kind in (found.input_type, found.output_type))
+    return Method(name, f"/{full}/{name}", request, response)
 
 
 HEALTH = _method("StatehouseService", "Health")

@@ -74,8 +74,8 @@ class Options:
         if not isinstance(self.timeout, (int, float)) or not self.timeout > 0:
             raise ValueError(f"timeout is {self.timeout!r}; it must be a positive number of seconds")
         object.__setattr__(self, "timeout", min(self.timeout, WAIT_MAX))
-        if strange := next((one for one in self.token or "" if not "!" <= one <= "~"), None):
-            raise ValueError(f"the token contains the invalid character {strange!a}; copy it again")
+        if invalid := next((one for one in self.token or "" if not "!" <= one <= "~"), None):
+            raise ValueError(f"the token contains the invalid character {invalid!a}; copy it again")
         exposed = [address for address in self.addresses if not _addresses.is_loopback(address)]
         if self.token and self.tls is None and exposed:
             raise ValueError(
@@ -111,7 +111,7 @@ def read(
         _addresses.parse(addresses),
         namespace if namespace is not None else _text.variable(environment, "STATEHOUSE_NAMESPACE") or "default",
         _tokens.bare(_text.read(token_file) if token_file else token or "") or None,
-        _tls(tls, environment) or (Tls() if tls is not False and _addresses.asks_for_tls(addresses) else None),
+        _tls(tls, environment) or (Tls() if tls is not False and _addresses.requires_tls(addresses) else None),
         timeout
         if timeout is not None
         else _seconds(_text.variable(environment, "STATEHOUSE_TIMEOUT"), timeout_default),

@@ -239,7 +239,7 @@ export class Cluster {
   private async awaitFeatures(): Promise<void> {
     const calls = new Calls(readOptions(this.clientOptions));
     await poll("the cluster did not raise its feature level", async () => {
-      const { featureLevel = 0, featureLevelMax = 0 } = await calls.ask("ClusterService/GetClusterStatus", {}, {});
+      const { featureLevel = 0, featureLevelMax = 0 } = await calls.send("ClusterService/GetClusterStatus", {}, {});
       return featureLevel >= featureLevelMax || undefined;
     });
   }

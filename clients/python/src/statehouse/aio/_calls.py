@@ -6,11 +6,11 @@ from copy import copy
 from dataclasses import replace
 from typing import Any
 
-from .. import _ambient, _answers, _json, _placing, _verdict, _wire
+from .. import _ambient, _json, _placing, _responses, _verdict, _wire
+from .._attempts import Attempts, Call, Nodes, Raise, Send, Wait
 from .._ids import new_id
 from .._placing import MAIN
 from .._requests import Fields
-from .._tries import Call, Nodes, Raise, Send, Tries, Wait
 from .._wire import Method
 from ..exceptions import Conflict, OutcomeUnknown, Refused, StatehouseError
 from ..options import Options
@@ -37,7 +37,7 @@ _MAY_BE_NONE = ("input", "tool_input", "arguments")
 """Parameters of the agent layer that are any JSON: there are tools without an input."""
 
 
-Mend = Callable[[Refused], Awaitable[bool]]
+Recover = Callable[[Refused], Awaitable[bool]]
 """Sends the server what it lacked when it refused a call; False when that was not the reason."""
 
 
@@ -66,31 +66,31 @@ class AsyncCalls:
         one._nodes = Nodes((address,))
         return one
 
-    def tries(
+    def attempts(
         self,
         name: str,
         id: str = "",
         timeout: float | None = None,
         try_timeout: float | None = None,
         began: float | None = None,
-    ) -> Tries:
+    ) -> Attempts:
         """The tries of a call that begins now, or has begun already."""
         retry = self.options.retry
         call = Call(name, timeout or self.options.timeout, try_timeout or retry.try_timeout, id)
-        return Tries(self._nodes, call, retry, time.monotonic() if began is None else began)
+        return Attempts(self._nodes, call, retry, time.monotonic() if began is None else began)
 
     async def timeline(self) -> int:
         """The number of the client's timeline. It is looked up once: the name may be given to another one later."""
         if (fork := _ambient.fork(self.role, self.options)) is not None:
             return fork
         if self.options.timeline != MAIN and self._timeline == 0:
-            asked = {"namespace": self.options.namespace, "name": self.options.timeline}
-            self._timeline = (await self.view(timeline=MAIN).ask(_wire.GET_TIMELINE, asked)).number
+            params = {"namespace": self.options.namespace, "name": self.options.timeline}
+            self._timeline = (await self.view(timeline=MAIN).send(_wire.GET_TIMELINE, params)).number
         return self._timeline
 
     async def request(self, method: Method, fields: Fields) -> Any:
         """A request as it is sent: about the client's timeline."""
-        message = method.asked(fields)
+        message = method.make_request(fields)
         if number := await self.timeline():
             _placing.place(message, number)
         return message
@@ -100,12 +100,12 @@ class AsyncCalls:
         if self.role is (_ambient.Role.STORE if is_reported else _ambient.Role.APPLICATION):
             _ambient.observe(namespace or self.options.namespace, self.options.timeline, self._timeline, entries)
 
-    async def ask(
-        self, method: Method, request: Fields, id: str = "", patience: float = 0.0, mend: Mend | None = None
+    async def send(
+        self, method: Method, request: Fields, id: str = "", server_wait: float = 0.0, recover: Recover | None = None
     ) -> Any:
         """Calls a method until it is answered, refused, or its time is over.
 
-        `id` is the transaction id of a write. `patience` is how long the node may wait before it answers. `mend` is asked about
+        `id` is the transaction id of a write. `server_wait` is how long the node may wait to respond. `recover` is asked about
         each refusal.
         """
         retry, timeout = self.options.retry, self.options.timeout
@@ -113,34 +113,36 @@ class AsyncCalls:
         began = time.monotonic()
         message = await self.request(method, request)
         of_size = message.ByteSize() * _SECONDS_PER_BYTE
-        tries = self.tries(method.name, id, timeout + patience, retry.try_timeout + patience + of_size, began)
+        attempts = self.attempts(
+            method.name, id, timeout + server_wait, retry.try_timeout + server_wait + of_size, began
+        )
         try:
-            return await self._answer(tries, method, message, mend)
+            return await self._run(attempts, method, message, recover)
         except Interrupted as interruption:
             if id:
                 interruption.__cause__ = OutcomeUnknown(f"{method.name} was interrupted, and may have been applied", id)
             raise
         except OutcomeUnknown as unknown:
-            refusal, left = unknown.__cause__, tries.left(time.monotonic())
+            refusal, left = unknown.__cause__, attempts.left(time.monotonic())
             if not isinstance(refusal, Refused) or method in _UNTOLD or left <= 0:
                 raise
-            answer = await self._settled(method, id, refusal, left)
-            if answer is None:
+            response = await self._settled(method, id, refusal, left)
+            if response is None:
                 raise
-            return answer
+            return response
 
     async def _settled(self, method: Method, id: str, refusal: Refused, timeout: float) -> Any | None:
         """The answer of a write that was refused on its last try, when an earlier one had been applied.
 
         None when the outcome is unknown; raises the refusal when none was applied.
         """
-        tries = self.tries(_wire.RESOLVE_TRANSACTION.name, id, timeout)
+        attempts = self.attempts(_wire.RESOLVE_TRANSACTION.name, id, timeout)
         try:
-            fate = await self._answer(tries, _wire.RESOLVE_TRANSACTION, _wire.RESOLVE_TRANSACTION.request(txn_id=id))
-            status = _answers.fate(id, fate).status
+            fate = await self._run(attempts, _wire.RESOLVE_TRANSACTION, _wire.RESOLVE_TRANSACTION.request(txn_id=id))
+            status = _responses.fate(id, fate).status
             keys = []
             if status == "committed" and method is _wire.REVERT:
-                why = await self._answer(tries, _wire.EXPLAIN, _wire.EXPLAIN.request(txn_id=id))
+                why = await self._run(attempts, _wire.EXPLAIN, _wire.EXPLAIN.request(txn_id=id))
                 keys = [one.key for one in why.event.operations]
         except StatehouseError:
             return None
@@ -148,65 +150,65 @@ class AsyncCalls:
             return fate
         if status in ("aborted", "refused"):
             raise refusal from None
-        return _answers.repeated(method.answer, fate, keys) if status == "committed" else None
+        return _responses.repeated(method.response, fate, keys) if status == "committed" else None
 
-    async def _answer(self, tries: Tries, method: Method, request: Any, mend: Mend | None = None) -> Any:
+    async def _run(self, attempts: Attempts, method: Method, request: Any, recover: Recover | None = None) -> Any:
         while True:
-            address, limit = await self.next_node(tries)
-            if not (tries.is_in_doubt or is_wanted()):
-                raise tries.given_up("the caller cancelled")
+            address, limit = await self.next_node(attempts)
+            if not (attempts.is_in_doubt or is_wanted()):
+                raise attempts.give_up("the caller cancelled")
             try:
-                answer = await self.connections.call(address, method, request, limit)
+                response = await self.connections.call(address, method, request, limit)
             except RpcError as failure:
                 verdict = _verdict.of_failure(failure)
-                tries.failed(address, verdict)
-                if mend is not None and verdict.kind is _verdict.Kind.REFUSED:
-                    await self._mend(tries, mend, verdict.refusal())
+                attempts.failed(address, verdict)
+                if recover is not None and verdict.kind is _verdict.Kind.REFUSED:
+                    await self._recover(attempts, recover, verdict.refusal())
             else:
-                tries.answered(address)
-                await self.answered(address)
-                return answer
+                attempts.on_response(address)
+                await self.on_response(address)
+                return response
 
-    async def _mend(self, tries: Tries, mend: Mend, refusal: Refused) -> None:
+    async def _recover(self, attempts: Attempts, recover: Recover, refusal: Refused) -> None:
         try:
-            if await mend(refusal):
-                tries.renew(time.monotonic())
+            if await recover(refusal):
+                attempts.renew(time.monotonic())
         except StatehouseError as failure:
-            if not tries.is_in_doubt:
+            if not attempts.is_in_doubt:
                 raise
             # There is time to resolve the earlier try.
-            tries.renew(time.monotonic())
-            raise tries.given_up("the missing parts could not be sent") from failure
+            attempts.renew(time.monotonic())
+            raise attempts.give_up("the missing parts could not be sent") from failure
 
-    async def answered(self, address: str) -> None:
+    async def on_response(self, address: str) -> None:
         """A node has answered; it may know of others."""
         await self._members.learn(address)
 
     async def query(self, method: str, params: Fields) -> bytes:
         """Asks a method of the agent layer that changes nothing; answers JSON."""
-        return bytes((await self.ask(_wire.QUERY, self._named(method, params))).result)
+        return bytes((await self.send(_wire.QUERY, self._named(method, params))).result)
 
     async def execute(
-        self, method: str, params: Fields, id: str | None = None, patience: float = 0.0, exact: bool = False
+        self, method: str, params: Fields, id: str | None = None, server_wait: float = 0.0, exact: bool = False
     ) -> Any:
         """Calls a method of the agent layer, once however often it has to be sent; `exact` answers decimals."""
         end = time.monotonic() + self.options.timeout
         request = self._named(method, params) | {"txn_id": id or new_id()}
         try:
-            told = await self.ask(_wire.EXECUTE, request, request["txn_id"], patience * _WAIT_MARGIN)
+            response = await self.send(_wire.EXECUTE, request, request["txn_id"], server_wait * _WAIT_MARGIN)
         except OutcomeUnknown as unknown:
             refusal = unknown.__cause__
             # The caller may want to use an id of its own again, and a call that waits commits under further ones.
-            if id or patience or not isinstance(refusal, Refused) or refusal.code not in _BY_STATE:
+            if id or server_wait or not isinstance(refusal, Refused) or refusal.code not in _BY_STATE:
                 raise
             try:
-                told = await self._repeated(request, refusal, end)
+                response = await self._repeated(request, refusal, end)
             except Interrupted as interruption:
                 # By itself it names the id that was asked about last, which may be one that a node made of this call's.
                 raise interruption from unknown
-            if told is None:
+            if response is None:
                 raise
-        return _json.decode_exact(told.result) if exact else _json.decode(told.result)
+        return _json.decode_exact(response.result) if exact else _json.decode(response.result)
 
     async def _repeated(self, request: Fields, refusal: Refused, end: float) -> Any | None:
         """The answer of a call of the agent layer that was refused on its last try, when an earlier one had been applied.
@@ -214,15 +216,15 @@ class AsyncCalls:
         Its id is ended first: then no earlier try can be applied any more, and a repetition hears what one has done, or that
         the id was aborted. None when the outcome is unknown; raises the refusal when none was applied.
         """
-        id = tried = request["txn_id"]
+        id = attempt_id = request["txn_id"]
         conflicts = 0
         try:
-            while isinstance(kept := await self._ended(tried, end), Conflict):
+            while isinstance(kept := await self._ended(attempt_id, end), Conflict):
                 # A node has decided anew then, under the next id of this row.
                 conflicts += 1
-                tried = f"{id}#{conflicts}"
+                attempt_id = f"{id}#{conflicts}"
             if kept is None:
-                return await self._until(end).ask(_wire.EXECUTE, request, id)
+                return await self._until(end).send(_wire.EXECUTE, request, id)
         except StatehouseError as failure:
             if not isinstance(failure, Refused) or failure.code != "TXN_ABORTED":
                 return None
@@ -230,8 +232,8 @@ class AsyncCalls:
 
     async def _ended(self, id: str, end: float) -> Refused | None:
         """Why a transaction was refused for good, as for a quota; None when it was committed, or is aborted by this."""
-        fate = await self._until(end).ask(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id)
-        return _answers.fate(id, fate).refusal
+        fate = await self._until(end).send(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id)
+        return _responses.fate(id, fate).refusal
 
     def _until(self, end: float) -> "AsyncCalls":
         """The same for what is left of the time of a call."""
@@ -242,16 +244,16 @@ class AsyncCalls:
         given = {name: value for name, value in params.items() if value is not None or name in _MAY_BE_NONE}
         return {"namespace": self.options.namespace, "method": method, "params": _json.encode(given, method)}
 
-    async def next_node(self, tries: Tries) -> tuple[str, float]:
+    async def next_node(self, attempts: Attempts) -> tuple[str, float]:
         """The node to ask next, and how long to wait for the answer; raises when the call is over."""
         while True:
             if self.connections.is_closed:
-                raise tries.given_up("the client is closed")
-            match tries.next(time.monotonic()):
+                raise attempts.give_up("the client is closed")
+            match attempts.next(time.monotonic()):
                 case Send(address, timeout):
                     return address, timeout
                 case Wait(seconds):
-                    await self._members.search(tries.left(time.monotonic()) - seconds)
+                    await self._members.search(attempts.left(time.monotonic()) - seconds)
                     await pause(seconds)
                 case Raise(error):
                     raise error

@@ -59,7 +59,7 @@ class Connections:
         call = calls.get((address, method.path))
         if call is None:
             call = self._channel(address).unary_unary(
-                method.path, method.request.SerializeToString, method.answer.FromString
+                method.path, method.request.SerializeToString, method.response.FromString
             )
             calls[address, method.path] = call
         try:
@@ -75,7 +75,7 @@ class Connections:
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
         """Opens a stream of answers at one node."""
         opened = self._channel(address).unary_stream(
-            method.path, method.request.SerializeToString, method.answer.FromString
+            method.path, method.request.SerializeToString, method.response.FromString
         )
         metadata = self._bearer.metadata()
         return Stream(opened(request, metadata=metadata), partial(self._stream_failed, address, metadata))
@@ -148,7 +148,7 @@ class Stream:
     async def read(self, timeout: float) -> Any | None:
         """The next answer; None at the end."""
         try:
-            answer = await asyncio.wait_for(self._call.read(), timeout)
+            response = await asyncio.wait_for(self._call.read(), timeout)
         except grpc.RpcError as error:
             if self._on_error is not None:
                 await self._on_error(error)
@@ -159,7 +159,7 @@ class Stream:
             if _is_task_cancelled():
                 raise
             raise _cancelled_call() from None
-        return None if answer is aio.EOF else answer
+        return None if response is aio.EOF else response
 
     def cancel(self) -> None:
         """Lets the node stop."""
@@ -190,13 +190,13 @@ async def unless_left(deed: Awaitable[T], undo: Callable[[T], Awaitable[object]]
     except asyncio.CancelledError:
         if undo is not None:
             _unwanted.add(doing)
-        rest = asyncio.ensure_future(_go_on(doing, undo))
+        rest = asyncio.ensure_future(_proceed(doing, undo))
         _going_on.add(rest)
         rest.add_done_callback(_going_on.discard)
         raise
 
 
-async def _go_on(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[object]] | None) -> None:
+async def _proceed(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[object]] | None) -> None:
     try:
         done = await doing
         if undo is not None:
@@ -206,7 +206,7 @@ async def _go_on(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[objec
         pass
 
 
-async def answer_of(effect: Callable[[], Any]) -> Any:
+async def result_of(effect: Callable[[], Any]) -> Any:
     """What an effect answers; a function that is not asynchronous has done it when it returns."""
     done = effect()
     return await done if isawaitable(done) else done

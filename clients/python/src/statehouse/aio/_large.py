@@ -5,11 +5,11 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
-from .. import _answers, _json, _parts, _wire
+from .. import _json, _parts, _responses, _wire
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
-from ._calls import AsyncCalls, Mend
+from ._calls import AsyncCalls, Recover
 from ._io import each
 
 _UPLOADS_MAX = 3
@@ -27,21 +27,21 @@ async def commit(calls: AsyncCalls, id: str, transaction: Fields) -> Commit:
     plan = _parts.plan(transaction)
     method = _wire.COMMIT
     request: Fields = {"txn_id": id, "transaction": plan.transaction}
-    patience = _CHECK_SECONDS if plan.parts else 0.0
+    server_wait = _CHECK_SECONDS if plan.parts else 0.0
     if plan.is_bulk:
         serialized = (await calls.request(method, request)).transaction.SerializeToString()
         home = next((one["namespace"] for one in transaction["operations"]), calls.options.namespace)
         request = {"txn_id": id, "namespace": home, "sha256": plan.add_transaction(home, serialized)}
-        method, patience = _wire.COMMIT_BULK, _BULK_SECONDS
+        method, server_wait = _wire.COMMIT_BULK, _BULK_SECONDS
 
-    mend = _uploader(calls, id, plan.parts) if plan.parts else None
-    return _answers.commit(id, await calls.ask(method, request, id, patience, mend))
+    recover = _uploader(calls, id, plan.parts) if plan.parts else None
+    return _responses.commit(id, await calls.send(method, request, id, server_wait, recover))
 
 
-def _uploader(calls: AsyncCalls, id: str, parts: _parts.Parts) -> Mend:
+def _uploader(calls: AsyncCalls, id: str, parts: _parts.Parts) -> Recover:
     uploads = 0
 
-    async def mend(refusal: Refused) -> bool:
+    async def recover(refusal: Refused) -> bool:
         nonlocal uploads
         # A release that knows no parts finds an operation without an action; the next call says that it is too old.
         is_lacking = refusal.code == "PARTS_MISSING" or refusal.details.get("field") == "operations"
@@ -51,7 +51,7 @@ def _uploader(calls: AsyncCalls, id: str, parts: _parts.Parts) -> Mend:
         await _upload(calls, id, parts)
         return True
 
-    return mend
+    return recover
 
 
 async def _upload(calls: AsyncCalls, id: str, parts: _parts.Parts) -> None:
@@ -60,7 +60,7 @@ async def _upload(calls: AsyncCalls, id: str, parts: _parts.Parts) -> None:
     async def send(part: tuple[str, bytes]) -> None:
         # The first part reserves room for all parts of its namespace.
         upload = {"upload": id, "upload_parts": counts[part[0]]}
-        await calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
+        await calls.send(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
 
     await each(send, parts)
 
@@ -108,7 +108,7 @@ async def patch(calls: AsyncCalls, namespace: str, diff: Any) -> list[dict[str, 
 
 async def _text(calls: AsyncCalls, namespace: str, hashes: Iterable[bytes]) -> bytes:
     async def fetch(name: bytes) -> bytes:
-        answer = await calls.ask(_wire.GET_PART, {"namespace": namespace, "sha256": name})
-        return bytes(answer.content)
+        response = await calls.send(_wire.GET_PART, {"namespace": namespace, "sha256": name})
+        return bytes(response.content)
 
     return b"".join(await each(fetch, hashes))

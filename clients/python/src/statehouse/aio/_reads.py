@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .. import _answers, _requests, _wire
+from .. import _requests, _responses, _wire
 from .._requests import Fields, Fresh, Moment
 from .._wire import Method
 from ..exceptions import Compacted, LimitExceeded, Unsupported
@@ -23,14 +23,14 @@ async def get(
     request = {"namespace": namespace, "agent_id": agent, "key": key, "options": _requests.read(at, fresh)}
     gone = 0
     while True:
-        answer = await calls.ask(_wire.GET_STATE, request)
+        response = await calls.send(_wire.GET_STATE, request)
         try:
-            return _answers.entry(key, answer, await _large.value(calls, namespace, answer))
+            return _responses.entry(key, response, await _large.value(calls, namespace, response))
         except Compacted:
             # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
-            if at is not None or answer.version == gone:
+            if at is not None or response.version == gone:
                 raise
-            gone = answer.version
+            gone = response.version
 
 
 async def get_many(
@@ -47,7 +47,7 @@ async def get_many(
         some = left.pop(0)
         gets = [{"namespace": namespace, "agent_id": agent, "key": key} for agent, key in some]
         try:
-            answer = await calls.ask(_wire.GET_STATES, {"gets": gets, "options": _requests.read(at, fresh)})
+            response = await calls.send(_wire.GET_STATES, {"gets": gets, "options": _requests.read(at, fresh)})
         except LimitExceeded:
             if len(some) == 1:
                 raise
@@ -55,10 +55,10 @@ async def get_many(
             left[:0] = [some[: len(some) // 2], some[len(some) // 2 :]]
             continue
         found += [
-            replace(_answers.entry(key, one, await _large.value(calls, namespace, one)), read_ts=answer.read_ts)
-            for (_, key), one in zip(some, answer.gets, strict=True)
+            replace(_responses.entry(key, one, await _large.value(calls, namespace, one)), read_ts=response.read_ts)
+            for (_, key), one in zip(some, response.gets, strict=True)
         ]
-        at, fresh = answer.read_ts or at, answer.read_ts
+        at, fresh = response.read_ts or at, response.read_ts
     return found
 
 
@@ -75,7 +75,7 @@ async def scan(
     request = {"namespace": namespace, "agent_id": agent, "prefix": prefix, "list": listing}
     async for page in pages(calls, _wire.SCAN_PREFIX, request, at, fresh):
         for one in page.entries:
-            yield _answers.scanned(one, page.read_ts, await _large.value(calls, namespace, one))
+            yield _responses.scanned(one, page.read_ts, await _large.value(calls, namespace, one))
 
 
 async def pages(
@@ -85,10 +85,10 @@ async def pages(
     token = ""
     while True:
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
-        page = await calls.ask(method, request | paging)
+        page = await calls.send(method, request | paging)
         if request.get("list") and not page.list_applied:
-            told = "the node does not support the order and limit of a listing; upgrade the cluster"
-            raise Unsupported(told, "UNSUPPORTED")
+            result = "the node does not support the order and limit of a listing; upgrade the cluster"
+            raise Unsupported(result, "UNSUPPORTED")
         yield page
         token = page.next_page_token
         if not token:

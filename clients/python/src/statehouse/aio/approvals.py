@@ -11,7 +11,7 @@ from ..spending import Approval
 from ..values import Commit
 from ._calls import AsyncCalls
 
-_LOOK = 1.0
+_POLL_SECONDS = 1.0
 
 
 class AsyncApprovals:
@@ -43,20 +43,20 @@ class AsyncApprovals:
         decided or used. The request records the client's timeline and `session`, the id of the session or thread that
         needs it.
         """
-        asked: Fields = {"requester": self._requester, "reason": reason, "ttl_ms": int(ttl * 1000)}
+        params: Fields = {"requester": self._requester, "reason": reason, "ttl_ms": int(ttl * 1000)}
         if session:
-            asked["session"] = session
-        return await self._execute("approval.request", _action(approval, action, arguments) | asked, id)
+            params["session"] = session
+        return await self._execute("approval.request", _action(approval, action, arguments) | params, id)
 
     async def get(self, approval: str, *, wait: float = 0.0) -> Approval:
         """Returns the approval, waiting up to `wait` seconds for a decision if it is pending."""
         end = time.monotonic() + wait
         while True:
             left = max(0.0, end - time.monotonic())
-            asked: Fields = {"id": approval, "wait_ms": int(min(left, _LOOK) * 1000)}
-            told = await self._query("approval.get", asked)
-            if told.status != "pending" or left == 0.0:
-                return told
+            params: Fields = {"id": approval, "wait_ms": int(min(left, _POLL_SECONDS) * 1000)}
+            result = await self._query("approval.get", params)
+            if result.status != "pending" or left == 0.0:
+                return result
 
     async def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
         """Approves a pending request, provided that it still matches `shown`. Requires the operator role."""
@@ -89,11 +89,11 @@ class AsyncApprovals:
             after = page["next"]
         return found
 
-    async def _query(self, method: str, asked: Fields) -> Approval:
-        return spending.approval(_json.decode(await self._calls.query(method, asked)))
+    async def _query(self, method: str, params: Fields) -> Approval:
+        return spending.approval(_json.decode(await self._calls.query(method, params)))
 
-    async def _execute(self, method: str, asked: Fields, id: str | None) -> Approval:
-        return spending.approval(await self._calls.execute(method, asked, id))
+    async def _execute(self, method: str, params: Fields, id: str | None) -> Approval:
+        return spending.approval(await self._calls.execute(method, params, id))
 
 
 def _action(approval: str, action: str, arguments: Any) -> Fields:

@@ -42,8 +42,8 @@ class AsyncBudgets:
 
         `since` and `until` are dates such as "2026-10-07".
         """
-        asked: Fields = {"by": list(by), "from": since, "to": until}
-        return list(_json.decode_exact(await self._calls.query("budget.usage", asked)))
+        params: Fields = {"by": list(by), "from": since, "to": until}
+        return list(_json.decode_exact(await self._calls.query("budget.usage", params)))
 
     async def reserve(
         self,
@@ -79,8 +79,8 @@ class AsyncBudgets:
     ) -> Settlement:
         """Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved."""
         spent: Fields = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
-        told = await self._calls.execute("budget.settle", spent, id, exact=True)
-        return Settlement(spending.amounts(told["spent"]), spending.amounts(told["over"]), told["late"])
+        result = await self._calls.execute("budget.settle", spent, id, exact=True)
+        return Settlement(spending.amounts(result["spent"]), spending.amounts(result["over"]), result["late"])
 
     async def release(self, reservation: Reservation, *, id: str | None = None) -> None:
         """Releases a reservation without charging anything."""

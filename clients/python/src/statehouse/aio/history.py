@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Mapping
 from datetime import datetime
 from typing import Any
 
-from .. import _answers, _requests, _wire
+from .. import _requests, _responses, _wire
 from .._ids import new_id
 from .._positions import ReplayPosition, WatchPosition
 from .._requests import Fields, Fresh, Moment, OperationKind
@@ -63,7 +63,7 @@ class AsyncHistory:
         }
         request |= {name: value for name, value in (("start_ts", start), ("end_ts", end)) if value is not None}
         async for message in AsyncFeed(self._calls, ReplayPosition(request)).events():
-            yield _answers.event(message, await _large.values(self._calls, message))
+            yield _responses.event(message, await _large.values(self._calls, message))
 
     async def states(
         self, agent: str, *, start: int | None = None, end: int | None = None
@@ -123,7 +123,7 @@ class AsyncHistory:
         request = {"namespace": home, "agent_id": agent, "key": key, "values": values}
         async for page in pages(self._calls, _wire.LIST_VERSIONS, request):
             for one in page.versions:
-                yield _answers.key_version(one, await _large.value(self._calls, home, one))
+                yield _responses.key_version(one, await _large.value(self._calls, home, one))
 
     async def diff(
         self,
@@ -154,8 +154,8 @@ class AsyncHistory:
         }
         found: list[KeyDiff] = []
         while True:
-            page = await self._calls.ask(_wire.DIFF, request | {"page_size": 500, "options": _requests.read()})
-            found += [_answers.key_diff(one, await _large.patch(self._calls, home, one)) for one in page.keys]
+            page = await self._calls.send(_wire.DIFF, request | {"page_size": 500, "options": _requests.read()})
+            found += [_responses.key_diff(one, await _large.patch(self._calls, home, one)) for one in page.keys]
             if not page.next_page_token:
                 return found
             request["page_token"] = page.next_page_token
@@ -180,12 +180,12 @@ class AsyncHistory:
             "origin": _requests.origin(options.actor, "", {}),
         }
 
-        async def ask(id: str) -> Revert:
-            return _answers.revert(id, await self._calls.ask(_wire.REVERT, request | {"txn_id": id}, id))
+        async def send(id: str) -> Revert:
+            return _responses.revert(id, await self._calls.send(_wire.REVERT, request | {"txn_id": id}, id))
 
         if id:
-            return await ask(id)
-        return await until_no_conflict(options, lambda: ask(new_id()))
+            return await send(id)
+        return await until_no_conflict(options, lambda: send(new_id()))
 
     async def explain(
         self, id: str | None = None, *, agent: str = "", key: str = "", version: int = 0, later: bool = False
@@ -200,18 +200,18 @@ class AsyncHistory:
         made = {"namespace": self._calls.options.namespace, "agent_id": agent, "key": key, "version": version}
         request: Fields = {"txn_id": id} if id is not None else {"version": made}
         request |= {"downstream": later, "options": _requests.read()}
-        first = page = await self._calls.ask(_wire.EXPLAIN, request)
+        first = page = await self._calls.send(_wire.EXPLAIN, request)
         readers: list[LaterRead] = []
         while True:
-            readers.extend(_answers.later(one) for one in page.downstream)
+            readers.extend(_responses.later(one) for one in page.downstream)
             if not page.next_downstream_page_token:
                 break
             token = {"downstream_page_token": page.next_downstream_page_token}
-            page = await self._calls.ask(_wire.EXPLAIN, request | token)
+            page = await self._calls.send(_wire.EXPLAIN, request | token)
         reads = [
-            _answers.explained(one, await _large.value(self._calls, one.ref.namespace, one)) for one in first.reads
+            _responses.explained(one, await _large.value(self._calls, one.ref.namespace, one)) for one in first.reads
         ]
-        event = _answers.event(first.event, await _large.values(self._calls, first.event))
+        event = _responses.event(first.event, await _large.values(self._calls, first.event))
         return Explanation(event, tuple(reads), tuple(readers))
 
     async def activity(
@@ -234,7 +234,7 @@ class AsyncHistory:
             "options": _requests.read(fresh=fresh),
         }
         request |= {name: _requests.point(at) for name, at in (("start", start), ("end", end)) if at is not None}
-        return _answers.activity(await self._calls.ask(_wire.GET_ACTIVITY, request))
+        return _responses.activity(await self._calls.send(_wire.GET_ACTIVITY, request))
 
 
 class AsyncWatch:
@@ -286,7 +286,7 @@ class AsyncWatch:
         async with self._taking:
             if not self._ready:
                 return None
-            event = _answers.event(self._ready[0], await _large.values(self._calls, self._ready[0]))
+            event = _responses.event(self._ready[0], await _large.values(self._calls, self._ready[0]))
             self.resume_token = event.commit_ts
             del self._ready[0]
             return event

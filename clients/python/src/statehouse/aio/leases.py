@@ -34,7 +34,7 @@ class AsyncLeases:
         The lease expires after `ttl` seconds unless it is renewed. A lease granted after the caller was canceled is
         released automatically.
         """
-        return await unless_left(self._ask(resources, ttl, wait, False, id), self._give_back)
+        return await unless_left(self._acquire(resources, ttl, wait, False, id), self._give_back)
 
     async def _give_back(self, lease: Lease | None) -> None:
         if lease is not None:
@@ -63,31 +63,31 @@ class AsyncLeases:
 
     async def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
         """Acquires the resources immediately and fences their current holders."""
-        lease = await self._ask(resources, ttl, 0.0, True, id)
+        lease = await self._acquire(resources, ttl, 0.0, True, id)
         if lease is None:
             raise StatehouseError(f"the node did not hand over {', '.join(resources)}")
         return lease
 
-    async def _ask(
+    async def _acquire(
         self, resources: tuple[str, ...], ttl: float, wait: float, is_taken: bool, id: str | None
     ) -> Lease | None:
         wait = min(wait, WAIT_MAX)
-        asked: Fields = {
+        params: Fields = {
             "resources": list(resources),
             "holder": self._holder,
             "ttl_ms": int(ttl * 1000),
             "wait_ms": int(wait * 1000),
             "take_over": is_taken,
         }
-        answer = await self._calls.execute("lease.acquire", asked, id, patience=wait)
-        if not answer["granted"]:
+        response = await self._calls.execute("lease.acquire", params, id, server_wait=wait)
+        if not response["granted"]:
             return None
-        return Lease(self._holder, {one["resource"]: one["token"] for one in answer["leases"]})
+        return Lease(self._holder, {one["resource"]: one["token"] for one in response["leases"]})
 
     async def renew(self, lease: Lease, ttl: float = 30.0, *, id: str | None = None) -> None:
         """Extends a lease to `ttl` seconds from now. Raises `Fenced` if it is no longer held."""
-        asked = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
-        await self._calls.execute("lease.renew", asked, id)
+        params = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
+        await self._calls.execute("lease.renew", params, id)
 
     async def release(self, lease: Lease, *, id: str | None = None) -> None:
         """Releases a lease. Raises `Fenced` if it is no longer held."""

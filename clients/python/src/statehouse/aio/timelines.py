@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 
-from .. import _answers, _json, _requests, _wire
+from .. import _json, _requests, _responses, _wire
 from .._ids import new_id
 from .._placing import MAIN
 from .._requests import Fields, Moment
@@ -46,7 +46,7 @@ class AsyncTimelines:
             "ttl_ms": 0 if ttl is None else _requests.ttl(ttl),
             "without_effects": not effects,
         }
-        await self._calls.ask(_wire.CREATE_TIMELINE, request, chosen)
+        await self._calls.send(_wire.CREATE_TIMELINE, request, chosen)
         # The error of a read would say that nothing was applied.
         unread = OutcomeUnknown(
             f"timeline {name} was created, but reading it back failed; the same call with id='{chosen}' reads it",
@@ -64,21 +64,21 @@ class AsyncTimelines:
 
     async def get(self, name: str) -> Timeline:
         """Returns the named timeline. Raises `NotFound` if it does not exist."""
-        return _answers.timeline(await self._find(name))
+        return _responses.timeline(await self._find(name))
 
     async def _find(self, name: str) -> Any:
-        return await self._calls.ask(_wire.GET_TIMELINE, self._home | {"name": name})
+        return await self._calls.send(_wire.GET_TIMELINE, self._home | {"name": name})
 
     async def list(self) -> tuple[Timeline, ...]:
         """Lists all timelines except main, sorted by name."""
-        answer = await self._calls.ask(_wire.LIST_TIMELINES, self._home)
-        return tuple(_answers.timeline(one) for one in answer.timelines)
+        response = await self._calls.send(_wire.LIST_TIMELINES, self._home)
+        return tuple(_responses.timeline(one) for one in response.timelines)
 
     async def compare(self, name: str) -> tuple[TimelineChange, ...]:
         """Returns the keys that a timeline changed since its fork or last merge and that differ from its parent."""
         request = self._home | {"number": (await self._find(name)).number}
-        answer = await self._calls.ask(_wire.COMPARE_TIMELINE, request)
-        return tuple(_answers.timeline_change(one) for one in answer.keys)
+        response = await self._calls.send(_wire.COMPARE_TIMELINE, request)
+        return tuple(_responses.timeline_change(one) for one in response.keys)
 
     async def merge(
         self,
@@ -112,27 +112,27 @@ class AsyncTimelines:
             ],
         }
 
-        async def ask(id: str) -> int:
-            asked = request | self._changing(id)
-            return int((await self._calls.ask(_wire.MERGE_TIMELINE, asked, id, _CHECK_SECONDS)).keys)
+        async def send(id: str) -> int:
+            params = request | self._changing(id)
+            return int((await self._calls.send(_wire.MERGE_TIMELINE, params, id, _CHECK_SECONDS)).keys)
 
         if id:
-            return await ask(id)
-        return await until_no_conflict(self._calls.options, lambda: ask(new_id()))
+            return await send(id)
+        return await until_no_conflict(self._calls.options, lambda: send(new_id()))
 
     async def delete(self, name: str, *, id: str | None = None) -> None:
         """Deletes a timeline and its data. Refused while it has child timelines."""
         chosen = id or new_id()
         try:
             request = self._changing(chosen) | {"number": (await self._find(name)).number}
-            await self._calls.ask(_wire.DELETE_TIMELINE, request, chosen)
+            await self._calls.send(_wire.DELETE_TIMELINE, request, chosen)
         except NotFound:
             # An earlier call with this id may have deleted it.
             try:
-                answer = await self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": chosen})
+                response = await self._calls.send(_wire.GET_TRANSACTION, {"txn_id": chosen})
             except StatehouseError as failure:
                 raise OutcomeUnknown(f"timeline {name} is gone, possibly deleted by this call", chosen) from failure
-            if _answers.fate(chosen, answer).status != "committed":
+            if _responses.fate(chosen, response).status != "committed":
                 raise
 
     @property

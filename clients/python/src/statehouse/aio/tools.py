@@ -22,7 +22,7 @@ from ..exceptions import (
 from ..options import WAIT_MAX
 from ..values import Commit
 from ._calls import AsyncCalls
-from ._io import answer_of, repeating, unless_left
+from ._io import repeating, result_of, unless_left
 from ._reads import scan
 from .leases import SIGNS, sign
 
@@ -88,37 +88,37 @@ class AsyncTools:
         `id` must come from the `OutcomeUnknown` that the same call has just raised. A claim repeated under its id is granted
         again, so an id kept across a crash would run the effect twice.
         """
-        patience = self._calls.options.timeout if wait is None else min(wait, WAIT_MAX)
-        asked: Fields = {
+        server_wait = self._calls.options.timeout if wait is None else min(wait, WAIT_MAX)
+        params: Fields = {
             "key": key or None,
             "tool": name,
             "input": input,
             "holder": self._holder,
             "ttl_ms": int(claim * 1000),
-            "wait_ms": int(patience * 1000),
+            "wait_ms": int(server_wait * 1000),
             "attempts_max": attempts,
             "is_repeatable": repeatable,
             "approval": approval,
         }
-        told = await unless_left(self._calls.execute("tools.claim", asked, id, patience), self._leave)
-        if told.get("token") is None:
-            return await self._result(name, told)
-        granted: Fields = {"key": told["key"], "token": told["token"]}
-        delay = min(retry_after * 2 ** (told["attempt"] - 1), _RETRY_AFTER_MAX)
+        result = await unless_left(self._calls.execute("tools.claim", params, id, server_wait), self._leave)
+        if result.get("token") is None:
+            return await self._result(name, result)
+        granted: Fields = {"key": result["key"], "token": result["token"]}
+        delay = min(retry_after * 2 ** (result["attempt"] - 1), _RETRY_AFTER_MAX)
         renewal = granted | {"ttl_ms": int(claim * 1000)}
         async with repeating(claim / SIGNS, sign(partial(self._calls.execute, "tools.renew", renewal))):
             output = await self._do(granted, effect, delay, claim)
-            return await unless_left(self._tell(granted, output, claim))
+            return await unless_left(self._record(granted, output, claim))
 
-    async def _leave(self, told: Fields) -> None:
+    async def _leave(self, result: Fields) -> None:
         """Records an effect as failed when its claim was granted after the caller had cancelled."""
-        if told.get("token") is not None:
+        if result.get("token") is not None:
             why = {"outcome": "failed", "error": "the caller left before the effect began"}
-            await self._calls.execute("tools.finish", {"key": told["key"], "token": told["token"]} | why)
+            await self._calls.execute("tools.finish", {"key": result["key"], "token": result["token"]} | why)
 
     async def _do(self, claim: Fields, effect: Callable[[], Any], delay: float, lasts: float) -> Any:
         try:
-            return await answer_of(effect)
+            return await result_of(effect)
         except EffectUnknown as error:
             await self._report(claim | {"outcome": "unknown"}, error, lasts)
             key = claim["key"]
@@ -141,7 +141,7 @@ class AsyncTools:
         """Retries for as long as the claim lasts, since no other worker can take over until then."""
         return self._calls.view(timeout=max(self._calls.options.timeout, lasts))
 
-    async def _tell(self, claim: Fields, output: Any, lasts: float) -> Any:
+    async def _record(self, claim: Fields, output: Any, lasts: float) -> Any:
         """Records that the effect succeeded, even if its result cannot be stored: it must not run again."""
         finished = claim | {"outcome": "succeeded"}
         try:
@@ -151,8 +151,10 @@ class AsyncTools:
         try:
             await self._recorder(lasts).execute("tools.finish", finished | {"output": await self._kept(text)})
         except StatehouseError as error:
-            told = f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
-            raise AmbiguousEffect(told, claim["key"], output) from error
+            result = (
+                f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
+            )
+            raise AmbiguousEffect(result, claim["key"], output) from error
         if "error" in finished:
             raise _not_stored(claim["key"], finished["error"], output)
         return _json.decode(text)
@@ -175,27 +177,27 @@ class AsyncTools:
         pieces = scan(self._calls.view(timeline=MAIN), self._calls.options.namespace, _APART, f"{output[_REFERENCE]}/")
         return _json.decode("".join([piece.value async for piece in pieces]))
 
-    async def _result(self, name: str, told: Fields) -> Any:
-        key = told["key"]
-        match told["status"]:
-            case "succeeded" if told["output"] is None and str(told["error"]).startswith(_NOT_STORED):
-                raise _not_stored(key, told["error"])
+    async def _result(self, name: str, result: Fields) -> Any:
+        key = result["key"]
+        match result["status"]:
+            case "succeeded" if result["output"] is None and str(result["error"]).startswith(_NOT_STORED):
+                raise _not_stored(key, result["error"])
             case "succeeded":
-                return await self._whole(told["output"])
+                return await self._whole(result["output"])
             case "failed":
-                raise EffectFailed(str(told["error"]), key)
+                raise EffectFailed(str(result["error"]), key)
             case "ambiguous":
                 raise AmbiguousEffect(
                     f"the outcome of {name} is unknown; check whether the tool ran, then call reconcile('{key}', …)",
                     key,
                 )
             case _:
-                raise EffectUnderWay(f"{told['holder']} is still running {name}", key)
+                raise EffectUnderWay(f"{result['holder']} is still running {name}", key)
 
     async def get(self, key: str) -> dict[str, Any]:
         """Returns the record of a call, with its complete output."""
-        told = _json.decode(await self._calls.query("tools.get", {"key": key}))
-        return dict(told) | {"output": await self._whole(told["output"])}
+        result = _json.decode(await self._calls.query("tools.get", {"key": key}))
+        return dict(result) | {"output": await self._whole(result["output"])}
 
     async def list(self, status: str = "all") -> Sequence[dict[str, Any]]:
         """Returns the calls of the namespace that have a status, in no particular order and without their outputs.
@@ -214,8 +216,8 @@ class AsyncTools:
         """Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`."""
         kept = await self._kept(_json.encode(output, "the result").decode())
         outcome = "succeeded" if error is None else "failed"
-        told: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
-        await self._calls.execute("tools.reconcile", told, id)
+        result: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
+        await self._calls.execute("tools.reconcile", result, id)
 
 
 def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:

@@ -20,7 +20,7 @@ _KEYS_SHOWN = 10
 _EVENTS_SHOWN = 5
 
 
-def _say(*lines: str) -> None:
+def _print(*lines: str) -> None:
     """Lines that this program has laid out; stored text in them neither steers the terminal nor makes lines of its own."""
     for line in lines:
         print(printable(line), flush=True)
@@ -46,14 +46,14 @@ def _write(path: str, text: str) -> None:
 def health(client: Client, given: Namespace) -> bool:
     """Whether a node serves."""
     status = client.health()
-    _say("✓ Daemon is healthy" if status == "ok" else f"✗ Daemon returned: {status}")
+    _print("✓ Daemon is healthy" if status == "ok" else f"✗ Daemon returned: {status}")
     return status == "ok"
 
 
 def version(client: Client, given: Namespace) -> bool:
     """The release of a node."""
     release, git_sha = client.version()
-    _say(f"Version: {release}", f"Git SHA: {git_sha}")
+    _print(f"Version: {release}", f"Git SHA: {git_sha}")
     return True
 
 
@@ -61,16 +61,16 @@ def get(client: Client, given: Namespace) -> bool:
     """The value of a key."""
     entry = client.get(given.agent, given.key, at=given.at, version=given.version)
     if not entry.exists:
-        _say(f"✗ Key not found: {given.key} of agent {given.agent} in namespace {given.namespace}")
+        _print(f"✗ Key not found: {given.key} of agent {given.agent} in namespace {given.namespace}")
         return False
     if given.json:
-        told = {"key": given.key, "version": entry.version, "commit_ts": entry.commit_ts, "value": entry.value}
-        _say(*_indented(told).split("\n"))
+        result = {"key": given.key, "version": entry.version, "commit_ts": entry.commit_ts, "value": entry.value}
+        _print(*_indented(result).split("\n"))
         return True
-    _say(f"Key:       {name(given.key)}", f"Version:   {entry.version}", f"Commit TS: {entry.commit_ts}", "")
-    _say(f"Value: {formatting.format_value_summary(entry.value, 200)}" if given.pretty else "Value:")
+    _print(f"Key:       {name(given.key)}", f"Version:   {entry.version}", f"Commit TS: {entry.commit_ts}", "")
+    _print(f"Value: {formatting.format_value_summary(entry.value, 200)}" if given.pretty else "Value:")
     if not given.pretty:
-        _say(*_indented(entry.value).split("\n"))
+        _print(*_indented(entry.value).split("\n"))
     return True
 
 
@@ -78,13 +78,13 @@ def keys(client: Client, given: Namespace) -> bool:
     """The keys of an agent."""
     found = list(client.keys(given.agent, given.prefix))
     if given.json:
-        _say(json.dumps(found, ensure_ascii=False))
+        _print(json.dumps(found, ensure_ascii=False))
     elif found:
-        _say(f"Keys for agent '{given.agent}' (namespace: {given.namespace}):")
-        _say(*(f"  - {name(key)}" for key in found))
-        _say("", f"Total: {len(found)}")
+        _print(f"Keys for agent '{given.agent}' (namespace: {given.namespace}):")
+        _print(*(f"  - {name(key)}" for key in found))
+        _print("", f"Total: {len(found)}")
     else:
-        _say(f"No keys found for agent '{given.agent}'")
+        _print(f"No keys found for agent '{given.agent}'")
     return True
 
 
@@ -93,7 +93,7 @@ def replay(client: Client, given: Namespace) -> bool:
     events = client.replay(given.agent, start=given.start_ts, end=given.end_ts, limit=given.limit)
     if given.json:
         for event in events:
-            _say(formatting.format_event_json(_shown(event, given).to_dict()))
+            _print(formatting.format_event_json(_shown(event, given).to_dict()))
     else:
         _print_events(events, given, given.verbose)
     return True
@@ -120,23 +120,23 @@ def dump(client: Client, given: Namespace) -> bool:
     text = _indented(state) if given.format == "json" else _as_text(state, given)
     if given.output:
         _write(given.output, text)
-        _say(f"✓ State dumped to {given.output}")
+        _print(f"✓ State dumped to {given.output}")
     else:
-        _say(*text.split("\n"))
+        _print(*text.split("\n"))
     return True
 
 
 def inspect(client: Client, given: Namespace) -> bool:
     """An agent at a glance."""
     found = list(client.keys(given.agent))
-    _say(f"=== Agent Inspect: {given.agent} ===", f"Namespace: {given.namespace}", f"Total keys: {len(found)}")
-    _say(*(f"  - {name(key)}" for key in found[:_KEYS_SHOWN]))
+    _print(f"=== Agent Inspect: {given.agent} ===", f"Namespace: {given.namespace}", f"Total keys: {len(found)}")
+    _print(*(f"  - {name(key)}" for key in found[:_KEYS_SHOWN]))
     if len(found) > _KEYS_SHOWN:
-        _say(f"  … and {len(found) - _KEYS_SHOWN} more")
+        _print(f"  … and {len(found) - _KEYS_SHOWN} more")
     newest = list(client.replay(given.agent, newest_first=True, limit=_EVENTS_SHOWN))
-    _say(f"Total events: {sum(1 for _ in client.replay(given.agent))}")
+    _print(f"Total events: {sum(1 for _ in client.replay(given.agent))}")
     if newest:
-        _say("Last events:")
+        _print("Last events:")
         _print_events(reversed(newest), given, indent="  ")
     return True
 
@@ -158,9 +158,9 @@ def _print_events(events: Iterable[Event], given: Namespace, verbose: bool = Fal
     for event in events:
         count += 1
         for text in _legible(_shown(event, given)).lines(verbose):
-            _say(*(f"{indent if index == 0 else ''}{line}" for index, line in enumerate(text.split("\n"))))
+            _print(*(f"{indent if index == 0 else ''}{line}" for index, line in enumerate(text.split("\n"))))
     if not count:
-        _say(f"No events found for agent '{given.agent}'")
+        _print(f"No events found for agent '{given.agent}'")
 
 
 def _as_text(state: dict[str, dict[str, Any]], given: Namespace) -> str:

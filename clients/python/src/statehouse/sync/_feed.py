@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from .. import _verdict
+from .._attempts import Attempts
 from .._positions import Position
-from .._tries import Tries
 from .._verdict import Kind, Verdict
 from ._calls import Calls
 from ._io import RpcError, Silence, Stream
@@ -25,7 +25,7 @@ class Feed:
         self._position = position
         self._stream: Stream | None = None
         self._address = ""
-        self._tries: Tries | None = None
+        self._attempts: Attempts | None = None
         self._is_failing = False
         self._is_closed = False
 
@@ -56,32 +56,32 @@ class Feed:
             else:
                 if message is not None or self._position.may_end:
                     self._went_well()
-                    self._calls.answered(self._address)
+                    self._calls.on_response(self._address)
                     return message
                 self._failed(_ENDED)
         return None
 
     def _open(self) -> Stream:
         method = self._position.method
-        self._tries = self._tries or self._calls.tries(method.name)
-        self._address, _ = self._calls.next_node(self._tries)
+        self._attempts = self._attempts or self._calls.attempts(method.name)
+        self._address, _ = self._calls.next_node(self._attempts)
         request = self._calls.request(method, self._position.request())
         self._stream = self._calls.connections.stream(self._address, method, request)
         return self._stream
 
     def _went_well(self) -> None:
-        if self._tries is not None:
-            self._tries.answered(self._address)
-            self._tries = None
+        if self._attempts is not None:
+            self._attempts.on_response(self._address)
+            self._attempts = None
             self._is_failing = False
 
     def _failed(self, verdict: Verdict) -> None:
         self._leave()
-        if self._tries is None or not self._is_failing:
+        if self._attempts is None or not self._is_failing:
             # The time to find another node begins when this one has failed, not when it was asked.
-            self._tries = self._calls.tries(self._position.method.name)
+            self._attempts = self._calls.attempts(self._position.method.name)
             self._is_failing = True
-        self._tries.failed(self._address, verdict)
+        self._attempts.failed(self._address, verdict)
 
     def _leave(self) -> None:
         """Lets the node stop; the next read goes on from here."""

@@ -51,7 +51,7 @@ class Connections:
         call = calls.get(key)
         if call is None:
             call = self._channel(address).unary_unary(
-                method.path, method.request.SerializeToString, method.answer.FromString
+                method.path, method.request.SerializeToString, method.response.FromString
             )
             calls[key] = call
         try:
@@ -63,7 +63,7 @@ class Connections:
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
         """Opens a stream of answers at one node."""
         opened = self._channel(address).unary_stream(
-            method.path, method.request.SerializeToString, method.answer.FromString
+            method.path, method.request.SerializeToString, method.response.FromString
         )
         metadata = self._bearer.metadata()
         return Stream(
@@ -195,7 +195,7 @@ def unless_left(done: T, undo: Callable[[T], object] | None = None) -> T:
     return done
 
 
-def answer_of(effect: Callable[[], Any]) -> Any:
+def result_of(effect: Callable[[], Any]) -> Any:
     """What an effect answers. That of an asynchronous function would never be done."""
     done = effect()
     if iscoroutine(done):

@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
-from .. import _answers, _json, _parts, _wire
+from .. import _json, _parts, _responses, _wire
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
-from ._calls import Calls, Mend
+from ._calls import Calls, Recover
 from ._io import each
 
 _UPLOADS_MAX = 3
@@ -28,21 +28,21 @@ def commit(calls: Calls, id: str, transaction: Fields) -> Commit:
     plan = _parts.plan(transaction)
     method = _wire.COMMIT
     request: Fields = {"txn_id": id, "transaction": plan.transaction}
-    patience = _CHECK_SECONDS if plan.parts else 0.0
+    server_wait = _CHECK_SECONDS if plan.parts else 0.0
     if plan.is_bulk:
         serialized = (calls.request(method, request)).transaction.SerializeToString()
         home = next((one["namespace"] for one in transaction["operations"]), calls.options.namespace)
         request = {"txn_id": id, "namespace": home, "sha256": plan.add_transaction(home, serialized)}
-        method, patience = _wire.COMMIT_BULK, _BULK_SECONDS
+        method, server_wait = _wire.COMMIT_BULK, _BULK_SECONDS
 
-    mend = _uploader(calls, id, plan.parts) if plan.parts else None
-    return _answers.commit(id, calls.ask(method, request, id, patience, mend))
+    recover = _uploader(calls, id, plan.parts) if plan.parts else None
+    return _responses.commit(id, calls.send(method, request, id, server_wait, recover))
 
 
-def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Mend:
+def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Recover:
     uploads = 0
 
-    def mend(refusal: Refused) -> bool:
+    def recover(refusal: Refused) -> bool:
         nonlocal uploads
         # A release that knows no parts finds an operation without an action; the next call says that it is too old.
         is_lacking = refusal.code == "PARTS_MISSING" or refusal.details.get("field") == "operations"
@@ -52,7 +52,7 @@ def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Mend:
         _upload(calls, id, parts)
         return True
 
-    return mend
+    return recover
 
 
 def _upload(calls: Calls, id: str, parts: _parts.Parts) -> None:
@@ -61,7 +61,7 @@ def _upload(calls: Calls, id: str, parts: _parts.Parts) -> None:
     def send(part: tuple[str, bytes]) -> None:
         # The first part reserves room for all parts of its namespace.
         upload = {"upload": id, "upload_parts": counts[part[0]]}
-        calls.ask(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
+        calls.send(_wire.PUT_PART, {"namespace": part[0], "content": bytes(parts[part]), **upload})
 
     each(send, parts)
 
@@ -109,7 +109,7 @@ def patch(calls: Calls, namespace: str, diff: Any) -> list[dict[str, Any]] | Non
 
 def _text(calls: Calls, namespace: str, hashes: Iterable[bytes]) -> bytes:
     def fetch(name: bytes) -> bytes:
-        answer = calls.ask(_wire.GET_PART, {"namespace": namespace, "sha256": name})
-        return bytes(answer.content)
+        response = calls.send(_wire.GET_PART, {"namespace": namespace, "sha256": name})
+        return bytes(response.content)
 
     return b"".join(each(fetch, hashes))

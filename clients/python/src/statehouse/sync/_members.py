@@ -5,13 +5,13 @@ import time
 from typing import Any
 
 from .. import _addresses, _wire
-from .._tries import Nodes
+from .._attempts import Nodes
 from ..options import Options
 from ._io import Connections, RpcError
 
 _LEARN_SECONDS = 60.0
 _RETRY_FIRST_SECONDS = 1.0
-_ANSWER_SECONDS = 0.5
+_RESPONSE_SECONDS = 0.5
 # Failures that are retried early. A denial is not, because each one is written to the audit.
 _TRANSIENT = frozenset({"DEADLINE_EXCEEDED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"})
 
@@ -48,9 +48,9 @@ class Members:
         self._cluster = status.cluster_id
         self._spare = [(one.node_id, found) for one in status.members if (found := self._address(one.api_address))]
 
-    def _address(self, told: str) -> str:
+    def _address(self, result: str) -> str:
         try:
-            address = _addresses.parse(told)[0]
+            address = _addresses.parse(result)[0]
         except ValueError:
             return ""
         is_of_use = address not in self._nodes.addresses and (self._may_leave or _addresses.is_loopback(address))
@@ -70,6 +70,6 @@ class Members:
             else:
                 self._spare.append((name, address))
 
-    def _status(self, address: str, seconds: float = _ANSWER_SECONDS) -> Any:
+    def _status(self, address: str, seconds: float = _RESPONSE_SECONDS) -> Any:
         request = _wire.CLUSTER_STATUS.request()
-        return self._connections.call(address, _wire.CLUSTER_STATUS, request, min(seconds, _ANSWER_SECONDS))
+        return self._connections.call(address, _wire.CLUSTER_STATUS, request, min(seconds, _RESPONSE_SECONDS))

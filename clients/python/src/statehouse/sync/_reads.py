@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .. import _answers, _requests, _wire
+from .. import _requests, _responses, _wire
 from .._requests import Fields, Fresh, Moment
 from .._wire import Method
 from ..exceptions import Compacted, LimitExceeded, Unsupported
@@ -22,14 +22,14 @@ def get(calls: Calls, namespace: str, agent: str, key: str, at: Moment = None, f
     request = {"namespace": namespace, "agent_id": agent, "key": key, "options": _requests.read(at, fresh)}
     gone = 0
     while True:
-        answer = calls.ask(_wire.GET_STATE, request)
+        response = calls.send(_wire.GET_STATE, request)
         try:
-            return _answers.entry(key, answer, _large.value(calls, namespace, answer))
+            return _responses.entry(key, response, _large.value(calls, namespace, response))
         except Compacted:
             # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
-            if at is not None or answer.version == gone:
+            if at is not None or response.version == gone:
                 raise
-            gone = answer.version
+            gone = response.version
 
 
 def get_many(
@@ -46,7 +46,7 @@ def get_many(
         some = left.pop(0)
         gets = [{"namespace": namespace, "agent_id": agent, "key": key} for agent, key in some]
         try:
-            answer = calls.ask(_wire.GET_STATES, {"gets": gets, "options": _requests.read(at, fresh)})
+            response = calls.send(_wire.GET_STATES, {"gets": gets, "options": _requests.read(at, fresh)})
         except LimitExceeded:
             if len(some) == 1:
                 raise
@@ -54,10 +54,10 @@ def get_many(
             left[:0] = [some[: len(some) // 2], some[len(some) // 2 :]]
             continue
         found += [
-            replace(_answers.entry(key, one, _large.value(calls, namespace, one)), read_ts=answer.read_ts)
-            for (_, key), one in zip(some, answer.gets, strict=True)
+            replace(_responses.entry(key, one, _large.value(calls, namespace, one)), read_ts=response.read_ts)
+            for (_, key), one in zip(some, response.gets, strict=True)
         ]
-        at, fresh = answer.read_ts or at, answer.read_ts
+        at, fresh = response.read_ts or at, response.read_ts
     return found
 
 
@@ -74,7 +74,7 @@ def scan(
     request = {"namespace": namespace, "agent_id": agent, "prefix": prefix, "list": listing}
     for page in pages(calls, _wire.SCAN_PREFIX, request, at, fresh):
         for one in page.entries:
-            yield _answers.scanned(one, page.read_ts, _large.value(calls, namespace, one))
+            yield _responses.scanned(one, page.read_ts, _large.value(calls, namespace, one))
 
 
 def pages(
@@ -84,10 +84,10 @@ def pages(
     token = ""
     while True:
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
-        page = calls.ask(method, request | paging)
+        page = calls.send(method, request | paging)
         if request.get("list") and not page.list_applied:
-            told = "the node does not support the order and limit of a listing; upgrade the cluster"
-            raise Unsupported(told, "UNSUPPORTED")
+            result = "the node does not support the order and limit of a listing; upgrade the cluster"
+            raise Unsupported(result, "UNSUPPORTED")
         yield page
         token = page.next_page_token
         if not token:

@@ -10,7 +10,7 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
-from .. import _addresses, _answers, _requests, _verdict, _wire
+from .. import _addresses, _requests, _responses, _verdict, _wire
 from .._backup import Arriving
 from .._ids import new_id
 from .._requests import Fields
@@ -63,7 +63,7 @@ class Admin:
 
     def _change(self, method: Method, request: Fields) -> Any:
         # Asked again, each of them changes nothing more, so no id is needed.
-        return self._calls.ask(method, request, patience=self._calls.options.timeout)
+        return self._calls.send(method, request, server_wait=self._calls.options.timeout)
 
     def create_token(self, name: str, *grants: str, life: float | None = None) -> str:
         """Creates and returns an access token with grants such as "writer:shop" or "admin:*".
@@ -74,7 +74,7 @@ class Admin:
         secret = secrets.token_urlsafe(32)
         id = new_id()
         # By the time of the cluster it ends, whatever the clock here says.
-        now = 0 if life is None else (self._calls.ask(_wire.LIST_TOKENS, {})).log_time_ms or time.time() * 1000
+        now = 0 if life is None else (self._calls.send(_wire.LIST_TOKENS, {})).log_time_ms or time.time() * 1000
         request: Fields = {
             "name": name,
             "secret_sha256": hashlib.sha256(secret.encode()).hexdigest(),
@@ -82,21 +82,21 @@ class Admin:
             "txn_id": id,
             "expires_time_ms": 0 if life is None else int(now + life * 1000),
         }
-        self._calls.ask(_wire.CREATE_TOKEN, request, id)
+        self._calls.send(_wire.CREATE_TOKEN, request, id)
         return f"sh1.{name}.{secret}"
 
     def revoke_token(self, name: str) -> None:
         """Revokes a token."""
         id = new_id()
-        self._calls.ask(_wire.REVOKE_TOKEN, {"name": name, "txn_id": id}, id)
+        self._calls.send(_wire.REVOKE_TOKEN, {"name": name, "txn_id": id}, id)
 
     def tokens(self) -> list[Token]:
         """Lists the tokens that the caller may revoke, sorted by name."""
-        return [_answers.token(one) for one in (self._calls.ask(_wire.LIST_TOKENS, {})).tokens]
+        return [_responses.token(one) for one in (self._calls.send(_wire.LIST_TOKENS, {})).tokens]
 
     def quota(self, namespace: str) -> Quota:
         """Returns the quota and usage of a namespace."""
-        return _answers.quota(self._calls.ask(_wire.GET_QUOTA, {"namespace": namespace}))
+        return _responses.quota(self._calls.send(_wire.GET_QUOTA, {"namespace": namespace}))
 
     def set_quota(
         self, namespace: str, *, bytes_max: int = 0, agents_max: int = 0, operations_per_second_max: int = 0
@@ -108,12 +108,12 @@ class Admin:
             "agents_max": agents_max,
             "operations_per_second_max": operations_per_second_max,
         }
-        self._calls.ask(_wire.SET_QUOTA, {"namespace": namespace, "quota": quota, "txn_id": id}, id)
+        self._calls.send(_wire.SET_QUOTA, {"namespace": namespace, "quota": quota, "txn_id": id}, id)
 
     def retention(self, namespace: str) -> Retention:
         """Returns the retention policy of a namespace."""
         request = {"namespace": namespace, "options": _requests.read()}
-        return _answers.retention(self._calls.ask(_wire.GET_RETENTION, request))
+        return _responses.retention(self._calls.send(_wire.GET_RETENTION, request))
 
     def set_retention(
         self, namespace: str, *, max_age: timedelta = timedelta(0), max_commits: int = 0, keep_versions: int = 0
@@ -125,24 +125,24 @@ class Admin:
             "max_commits": max_commits,
             "keep_versions": keep_versions,
         }
-        self._calls.ask(_wire.SET_RETENTION, {"namespace": namespace, "policy": policy, "txn_id": id}, id)
+        self._calls.send(_wire.SET_RETENTION, {"namespace": namespace, "policy": policy, "txn_id": id}, id)
 
     def status(self, node: str) -> ClusterStatus:
         """Returns one node's view of the cluster and its replication progress."""
         calls = self._calls.only(_addresses.parse(node)[0])
-        return _answers.cluster(calls.ask(_wire.CLUSTER_STATUS, {}))
+        return _responses.cluster(calls.send(_wire.CLUSTER_STATUS, {}))
 
     def take_snapshot(self, node: str) -> Snapshot:
         """Flushes a node's state to disk."""
         calls = self._calls.only(_addresses.parse(node)[0])
-        taken = calls.ask(_wire.TAKE_SNAPSHOT, {}, patience=calls.options.timeout)
+        taken = calls.send(_wire.TAKE_SNAPSHOT, {}, server_wait=calls.options.timeout)
         return Snapshot(taken.node_id, taken.commit_ts)
 
     def verify(self, node: str, start: int = 0) -> Verification:
         """Verifies a node's store against its journal, starting at commit `start`. The node keeps serving."""
         for message in self._stream(node, _wire.VERIFY, {"start_ts": start}):
             if message.HasField("verdict"):
-                return _answers.verification(message)
+                return _responses.verification(message)
         raise Unavailable(f"Verify: {node} stopped before verification finished")
 
     def backup(self, node: str, directory: str | os.PathLike[str]) -> Backup:
@@ -161,7 +161,7 @@ class Admin:
     def _stream(self, node: str, method: Method, request: Fields) -> Iterator[Any]:
         """The stream of one node, without failover: no other node could continue it."""
         address = _addresses.parse(node)[0]
-        stream = self._calls.connections.stream(address, method, method.asked(request))
+        stream = self._calls.connections.stream(address, method, method.make_request(request))
         try:
             while (message := stream.read(_SILENCE_SECONDS_MAX)) is not None:
                 yield message

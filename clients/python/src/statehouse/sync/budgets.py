@@ -43,8 +43,8 @@ class Budgets:
 
         `since` and `until` are dates such as "2026-10-07".
         """
-        asked: Fields = {"by": list(by), "from": since, "to": until}
-        return list(_json.decode_exact(self._calls.query("budget.usage", asked)))
+        params: Fields = {"by": list(by), "from": since, "to": until}
+        return list(_json.decode_exact(self._calls.query("budget.usage", params)))
 
     def reserve(
         self,
@@ -80,8 +80,8 @@ class Budgets:
     ) -> Settlement:
         """Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved."""
         spent: Fields = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
-        told = self._calls.execute("budget.settle", spent, id, exact=True)
-        return Settlement(spending.amounts(told["spent"]), spending.amounts(told["over"]), told["late"])
+        result = self._calls.execute("budget.settle", spent, id, exact=True)
+        return Settlement(spending.amounts(result["spent"]), spending.amounts(result["over"]), result["late"])
 
     def release(self, reservation: Reservation, *, id: str | None = None) -> None:
         """Releases a reservation without charging anything."""

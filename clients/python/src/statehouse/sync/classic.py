@@ -92,9 +92,9 @@ class Statehouse:
         with _raising(TransactionError):
             transaction = _requests.transaction("", self._find(txn_id).operations, (), None, (), {})
             request = {"txn_id": txn_id, "transaction": transaction}
-            answer = self._in(namespace)._calls.ask(_wire.COMMIT, request, txn_id)
+            response = self._in(namespace)._calls.send(_wire.COMMIT, request, txn_id)
         self._abort(txn_id)
-        return int(answer.commit_ts)
+        return int(response.commit_ts)
 
     def _abort(self, txn_id: str) -> None:
         self._staged.pop(txn_id, None)

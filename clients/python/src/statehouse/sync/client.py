@@ -4,7 +4,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, TypeVar
 
-from .. import _answers, _json, _requests, _wire
+from .. import _json, _requests, _responses, _wire
 from .._ids import new_id
 from .._placing import MAIN
 from .._requests import Fields, Fresh, Moment, Order, Where
@@ -98,8 +98,8 @@ class Client(History):
             raise ValueError("a read is of a version or as of a moment, not both")
         request = {"namespace": home, "agent_id": agent, "key": key, "version": version}
         how = {"options": _requests.read(fresh=fresh)}
-        answer = self._calls.ask(_wire.GET_STATE_AT_VERSION, request | how)
-        return self._observed(agent, _answers.entry(key, answer, _large.value(self._calls, home, answer)))
+        response = self._calls.send(_wire.GET_STATE_AT_VERSION, request | how)
+        return self._observed(agent, _responses.entry(key, response, _large.value(self._calls, home, response)))
 
     def _observed(self, agent: str, entry: Entry) -> Entry:
         self._calls.observe([(agent, entry)])
@@ -186,11 +186,11 @@ class Client(History):
 
     def fate(self, id: str) -> Fate:
         """Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed"."""
-        return _answers.fate(id, self._calls.ask(_wire.GET_TRANSACTION, {"txn_id": id}))
+        return _responses.fate(id, self._calls.send(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     def resolve(self, id: str) -> Fate:
         """Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently."""
-        return _answers.fate(id, self._calls.ask(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
+        return _responses.fate(id, self._calls.send(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
 
     def scan(
         self,
@@ -250,7 +250,7 @@ class Client(History):
 
     def namespaces(self) -> list[str]:
         """Lists the namespaces that have ever been written to."""
-        return list((self._calls.ask(_wire.LIST_NAMESPACES, {"options": _requests.read()})).namespaces)
+        return list((self._calls.send(_wire.LIST_NAMESPACES, {"options": _requests.read()})).namespaces)
 
     def tools(self, holder: str) -> Tools:
         """Returns the API for running side effects at most once. Claims are made in the name of `holder`."""
@@ -299,21 +299,21 @@ class Client(History):
 
     def health(self) -> str:
         """Returns "ok" if a node is serving."""
-        return str((self._calls.ask(_wire.HEALTH, {})).status)
+        return str((self._calls.send(_wire.HEALTH, {})).status)
 
     def version(self) -> tuple[str, str]:
         """Returns the responding node's version and the Git commit from which it was built."""
-        answer = self._calls.ask(_wire.VERSION, {})
-        return answer.version, answer.git_sha
+        response = self._calls.send(_wire.VERSION, {})
+        return response.version, response.git_sha
 
     def cluster(self) -> ClusterStatus:
         """Returns the cluster's members, leader and replication progress."""
-        return _answers.cluster(self._calls.ask(_wire.CLUSTER_STATUS, {}))
+        return _responses.cluster(self._calls.send(_wire.CLUSTER_STATUS, {}))
 
     def own_token(self) -> Token | None:
         """Returns the grants and expiry of the client's token, or None if authentication is off."""
-        answer = self._calls.ask(_wire.GET_CALLER, {})
-        return _answers.token(answer.token) if answer.HasField("token") else None
+        response = self._calls.send(_wire.GET_CALLER, {})
+        return _responses.token(response.token) if response.HasField("token") else None
 
     def close(self) -> None:
         """Cancels calls in flight and closes all connections."""

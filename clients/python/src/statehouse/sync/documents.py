@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
-from .. import _answers, _json, _requests
+from .. import _json, _requests, _responses
 from .._requests import Fields
 from ..values import Document, Lease
 from ._calls import Calls
@@ -56,13 +56,13 @@ class DocumentAccess:
 
     def get(self, path: str = "", *, version: int | None = None, at: datetime | None = None) -> Document:
         """Returns the document, or its part at `path`. `version` or `at` selects a historical state."""
-        asked = {
+        params = {
             "state_path": path or None,
             "version": version,
             "timestamp": None if at is None else _requests.millis(at),
         }
-        told = _json.decode(self._calls.query("state.fetch", self._owner | asked))
-        return Document(told["state"], told["version"], _answers.time(told["timestamp"]), told["is_latest"])
+        result = _json.decode(self._calls.query("state.fetch", self._owner | params))
+        return Document(result["state"], result["version"], _responses.time(result["timestamp"]), result["is_latest"])
 
     def merge(
         self,
@@ -74,8 +74,8 @@ class DocumentAccess:
         id: str | None = None,
     ) -> Document:
         """Applies a JSON Merge Patch (RFC 7396): given fields are replaced, and None removes a field."""
-        asked = {"update_format": "json-merge-patch", "state_update": dict(patch)}
-        return self._update(asked, path, if_version, fence, id)
+        params = {"update_format": "json-merge-patch", "state_update": dict(patch)}
+        return self._update(params, path, if_version, fence, id)
 
     def patch(
         self,
@@ -87,22 +87,22 @@ class DocumentAccess:
         id: str | None = None,
     ) -> Document:
         """Applies a JSON Patch (RFC 6902) atomically. If any step fails, the document is unchanged."""
-        asked = {"update_format": "json-patch", "state_update": {"operations": list(steps)}}
-        return self._update(asked, path, if_version, fence, id)
+        params = {"update_format": "json-patch", "state_update": {"operations": list(steps)}}
+        return self._update(params, path, if_version, fence, id)
 
-    def _update(self, asked: Fields, path: str, version: int | None, fence: Lease | None, id: str | None) -> Document:
-        asked |= {"update_path": path or None, "update_version": version, "fences": fences(fence)}
-        return _document(self._calls.execute("state.update", self._owner | asked, id))
+    def _update(self, params: Fields, path: str, version: int | None, fence: Lease | None, id: str | None) -> Document:
+        params |= {"update_path": path or None, "update_version": version, "fences": fences(fence)}
+        return _document(self._calls.execute("state.update", self._owner | params, id))
 
     def load(self, value: Mapping[str, Any], version: int = 0, *, id: str | None = None) -> Document:
         """Replaces the whole document and sets its version."""
-        asked = {"state": dict(value), "version": version}
-        return _document(self._calls.execute("state.load", self._owner | asked, id))
+        params = {"state": dict(value), "version": version}
+        return _document(self._calls.execute("state.load", self._owner | params, id))
 
     def remove(self, *, id: str | None = None) -> None:
         """Deletes the document. Its versions remain in the history."""
         self._calls.execute("state.remove", self._owner, id)
 
 
-def _document(told: Fields) -> Document:
-    return Document(told["state"], told["version"], _answers.time(told["timestamp"]))
+def _document(result: Fields) -> Document:
+    return Document(result["state"], result["version"], _responses.time(result["timestamp"]))

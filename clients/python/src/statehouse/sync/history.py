@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any
 
-from .. import _answers, _requests, _wire
+from .. import _requests, _responses, _wire
 from .._ids import new_id
 from .._positions import ReplayPosition, WatchPosition
 from .._requests import Fields, Fresh, Moment, OperationKind
@@ -64,7 +64,7 @@ class History:
         }
         request |= {name: value for name, value in (("start_ts", start), ("end_ts", end)) if value is not None}
         for message in Feed(self._calls, ReplayPosition(request)).events():
-            yield _answers.event(message, _large.values(self._calls, message))
+            yield _responses.event(message, _large.values(self._calls, message))
 
     def states(self, agent: str, *, start: int | None = None, end: int | None = None) -> Iterator[ReplayStep]:
         """Yields each event of an agent together with the resulting state. Both bounds are inclusive."""
@@ -122,7 +122,7 @@ class History:
         request = {"namespace": home, "agent_id": agent, "key": key, "values": values}
         for page in pages(self._calls, _wire.LIST_VERSIONS, request):
             for one in page.versions:
-                yield _answers.key_version(one, _large.value(self._calls, home, one))
+                yield _responses.key_version(one, _large.value(self._calls, home, one))
 
     def diff(
         self,
@@ -153,8 +153,8 @@ class History:
         }
         found: list[KeyDiff] = []
         while True:
-            page = self._calls.ask(_wire.DIFF, request | {"page_size": 500, "options": _requests.read()})
-            found += [_answers.key_diff(one, _large.patch(self._calls, home, one)) for one in page.keys]
+            page = self._calls.send(_wire.DIFF, request | {"page_size": 500, "options": _requests.read()})
+            found += [_responses.key_diff(one, _large.patch(self._calls, home, one)) for one in page.keys]
             if not page.next_page_token:
                 return found
             request["page_token"] = page.next_page_token
@@ -179,12 +179,12 @@ class History:
             "origin": _requests.origin(options.actor, "", {}),
         }
 
-        def ask(id: str) -> Revert:
-            return _answers.revert(id, self._calls.ask(_wire.REVERT, request | {"txn_id": id}, id))
+        def send(id: str) -> Revert:
+            return _responses.revert(id, self._calls.send(_wire.REVERT, request | {"txn_id": id}, id))
 
         if id:
-            return ask(id)
-        return until_no_conflict(options, lambda: ask(new_id()))
+            return send(id)
+        return until_no_conflict(options, lambda: send(new_id()))
 
     def explain(
         self, id: str | None = None, *, agent: str = "", key: str = "", version: int = 0, later: bool = False
@@ -199,16 +199,16 @@ class History:
         made = {"namespace": self._calls.options.namespace, "agent_id": agent, "key": key, "version": version}
         request: Fields = {"txn_id": id} if id is not None else {"version": made}
         request |= {"downstream": later, "options": _requests.read()}
-        first = page = self._calls.ask(_wire.EXPLAIN, request)
+        first = page = self._calls.send(_wire.EXPLAIN, request)
         readers: list[LaterRead] = []
         while True:
-            readers.extend(_answers.later(one) for one in page.downstream)
+            readers.extend(_responses.later(one) for one in page.downstream)
             if not page.next_downstream_page_token:
                 break
             token = {"downstream_page_token": page.next_downstream_page_token}
-            page = self._calls.ask(_wire.EXPLAIN, request | token)
-        reads = [_answers.explained(one, _large.value(self._calls, one.ref.namespace, one)) for one in first.reads]
-        event = _answers.event(first.event, _large.values(self._calls, first.event))
+            page = self._calls.send(_wire.EXPLAIN, request | token)
+        reads = [_responses.explained(one, _large.value(self._calls, one.ref.namespace, one)) for one in first.reads]
+        event = _responses.event(first.event, _large.values(self._calls, first.event))
         return Explanation(event, tuple(reads), tuple(readers))
 
     def activity(
@@ -231,7 +231,7 @@ class History:
             "options": _requests.read(fresh=fresh),
         }
         request |= {name: _requests.point(at) for name, at in (("start", start), ("end", end)) if at is not None}
-        return _answers.activity(self._calls.ask(_wire.GET_ACTIVITY, request))
+        return _responses.activity(self._calls.send(_wire.GET_ACTIVITY, request))
 
 
 class Watch:
@@ -283,7 +283,7 @@ class Watch:
         with self._taking:
             if not self._ready:
                 return None
-            event = _answers.event(self._ready[0], _large.values(self._calls, self._ready[0]))
+            event = _responses.event(self._ready[0], _large.values(self._calls, self._ready[0]))
             self.resume_token = event.commit_ts
             del self._ready[0]
             return event

@@ -33,7 +33,7 @@ class Leases:
         The lease expires after `ttl` seconds unless it is renewed. A lease granted after the caller was canceled is
         released automatically.
         """
-        return unless_left(self._ask(resources, ttl, wait, False, id), self._give_back)
+        return unless_left(self._acquire(resources, ttl, wait, False, id), self._give_back)
 
     def _give_back(self, lease: Lease | None) -> None:
         if lease is not None:
@@ -62,29 +62,31 @@ class Leases:
 
     def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
         """Acquires the resources immediately and fences their current holders."""
-        lease = self._ask(resources, ttl, 0.0, True, id)
+        lease = self._acquire(resources, ttl, 0.0, True, id)
         if lease is None:
             raise StatehouseError(f"the node did not hand over {', '.join(resources)}")
         return lease
 
-    def _ask(self, resources: tuple[str, ...], ttl: float, wait: float, is_taken: bool, id: str | None) -> Lease | None:
+    def _acquire(
+        self, resources: tuple[str, ...], ttl: float, wait: float, is_taken: bool, id: str | None
+    ) -> Lease | None:
         wait = min(wait, WAIT_MAX)
-        asked: Fields = {
+        params: Fields = {
             "resources": list(resources),
             "holder": self._holder,
             "ttl_ms": int(ttl * 1000),
             "wait_ms": int(wait * 1000),
             "take_over": is_taken,
         }
-        answer = self._calls.execute("lease.acquire", asked, id, patience=wait)
-        if not answer["granted"]:
+        response = self._calls.execute("lease.acquire", params, id, server_wait=wait)
+        if not response["granted"]:
             return None
-        return Lease(self._holder, {one["resource"]: one["token"] for one in answer["leases"]})
+        return Lease(self._holder, {one["resource"]: one["token"] for one in response["leases"]})
 
     def renew(self, lease: Lease, ttl: float = 30.0, *, id: str | None = None) -> None:
         """Extends a lease to `ttl` seconds from now. Raises `Fenced` if it is no longer held."""
-        asked = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
-        self._calls.execute("lease.renew", asked, id)
+        params = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
+        self._calls.execute("lease.renew", params, id)
 
     def release(self, lease: Lease, *, id: str | None = None) -> None:
         """Releases a lease. Raises `Fenced` if it is no longer held."""

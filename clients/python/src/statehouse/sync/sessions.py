@@ -44,8 +44,8 @@ class Sessions:
         take over and fence the first. With the last two, a writer calls `open_writer` and passes its lease with each
         event.
         """
-        asked = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
-        return _session(self._calls.execute("events.create_session", asked, id))
+        params = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
+        return _session(self._calls.execute("events.create_session", params, id))
 
     def get(self, session_id: str) -> SessionInfo:
         """Returns the metadata of a session, without its events."""
@@ -56,9 +56,9 @@ class Sessions:
     ) -> Lease:
         """Acquires the session's writer lease. Pass it to `append` as `fence`."""
         wait = min(wait, WAIT_MAX)
-        asked = {"id": session_id, "writer": writer, "ttl_ms": int(ttl * 1000), "wait_ms": int(wait * 1000)}
-        answer = self._calls.execute("events.open_writer", asked, id, patience=wait)
-        return Lease(writer, {one["resource"]: one["token"] for one in answer["leases"]})
+        params = {"id": session_id, "writer": writer, "ttl_ms": int(ttl * 1000), "wait_ms": int(wait * 1000)}
+        response = self._calls.execute("events.open_writer", params, id, server_wait=wait)
+        return Lease(writer, {one["resource"]: one["token"] for one in response["leases"]})
 
     def append(
         self,
@@ -94,7 +94,7 @@ class Sessions:
             "duration_ms": math.ceil(duration_ms),
             "extra": dict(extra),
         }
-        asked: Fields = {
+        params: Fields = {
             "session_id": session_id,
             "type": type,
             "payload": payload,
@@ -102,12 +102,12 @@ class Sessions:
             "expected_sequence": expected,
             "fences": fences(fence),
         }
-        if len(_json.encode(asked, "events.append")) <= _INLINE_BYTES_MAX:
-            return _event(self._calls.execute("events.append", asked, id))
+        if len(_json.encode(params, "events.append")) <= _INLINE_BYTES_MAX:
+            return _event(self._calls.execute("events.append", params, id))
         chosen, text = id or new_id(), _json.encode(payload, "payload")
-        asked |= {"payload": None, "payload_parts": _large.upload_payload(self._calls, chosen, text)}
-        told = self._calls.execute("events.append", asked, chosen)
-        return _event(told | {"payload": _json.decode(text)})
+        params |= {"payload": None, "payload_parts": _large.upload_payload(self._calls, chosen, text)}
+        result = self._calls.execute("events.append", params, chosen)
+        return _event(result | {"payload": _json.decode(text)})
 
     def events(
         self,
@@ -119,7 +119,7 @@ class Sessions:
         until: datetime | None = None,
     ) -> Iterator[SessionEvent]:
         """Yields events from sequence number `start`, optionally filtered by type and by an inclusive time range."""
-        asked: Fields = {
+        params: Fields = {
             "id": session_id,
             "limit": _PAGE,
             "types": list(types),
@@ -128,7 +128,7 @@ class Sessions:
         }
         following: int | None = start
         while following is not None:
-            page = _json.decode(self._calls.query("events.read", asked | {"from_seq": following}))
+            page = _json.decode(self._calls.query("events.read", params | {"from_seq": following}))
             for one in page["events"]:
                 if "payload_parts" in one:
                     one["payload"] = _large.payload(self._calls, one["payload_parts"])
@@ -138,27 +138,27 @@ class Sessions:
     def state(self, session_id: str) -> SessionState:
         """Returns the session's totals and the latest payload of each event type."""
         text = self._calls.query("events.state", {"id": session_id})
-        told = _json.decode(text)
-        for type, reference in told.get("data_parts", {}).items():
-            told["data"][type] = _large.payload(self._calls, reference)
+        result = _json.decode(text)
+        for type, reference in result.get("data_parts", {}).items():
+            result["data"][type] = _large.payload(self._calls, reference)
         return SessionState(
-            told["session_id"],
-            told["version"],
-            told["data"],
-            _time(told["last_event_at"]) if told["last_event_at"] else None,
-            told["tokens"]["in"],
-            told["tokens"]["out"],
+            result["session_id"],
+            result["version"],
+            result["data"],
+            _time(result["last_event_at"]) if result["last_event_at"] else None,
+            result["tokens"]["in"],
+            result["tokens"]["out"],
             Decimal(_json.decode_exact(text)["tokens"]["cost_usd"]),
-            told["tool_calls"],
-            told["errors"],
+            result["tool_calls"],
+            result["errors"],
         )
 
     def totals(
         self, session_id: str, by: Literal["all", "model", "tool", "worker"] = "all", *, at: datetime | None = None
     ) -> dict[str, Any]:
         """Returns a session's usage, overall or by model, tool or worker, up to the time `at`. Fractions are Decimal."""
-        asked = {"id": session_id, "by": by, "at": _requests.text(at)}
-        return dict(_json.decode_exact(self._calls.query("events.totals", asked)))
+        params = {"id": session_id, "by": by, "at": _requests.text(at)}
+        return dict(_json.decode_exact(self._calls.query("events.totals", params)))
 
     def list(
         self,
@@ -170,14 +170,14 @@ class Sessions:
         until: datetime | None = None,
     ) -> tuple[SessionInfo, ...]:
         """Returns the sessions that have these labels and were created in a span of time, newest first."""
-        asked = {
+        params = {
             "labels": dict(labels),
             "limit": limit,
             "offset": offset,
             "from_time": _requests.text(since),
             "to_time": _requests.text(until),
         }
-        found = _json.decode(self._calls.query("events.list_sessions", asked))
+        found = _json.decode(self._calls.query("events.list_sessions", params))
         return tuple(_session(one) for one in found)
 
     def delete(self, session_id: str, *, purge: bool = False, id: str | None = None) -> None:
@@ -186,10 +186,10 @@ class Sessions:
         `purge` also deletes its events, so that retention can free them. A large session takes several commits; if the call
         fails, repeat it.
         """
-        asked = {"id": session_id, "purge": purge or None}
-        told = self._calls.execute("events.delete_session", asked, id)
-        while purge and not told["purged"]:
-            told = self._calls.execute("events.delete_session", asked)
+        params = {"id": session_id, "purge": purge or None}
+        result = self._calls.execute("events.delete_session", params, id)
+        while purge and not result["purged"]:
+            result = self._calls.execute("events.delete_session", params)
 
     def prune(self, older_than: timedelta | float, *, dry_run: bool = False) -> tuple[str, ...]:
         """Purges the sessions that have had no event for some time (a number is seconds), and returns their ids.
@@ -197,11 +197,11 @@ class Sessions:
         `dry_run` only returns the ids. If the call fails, repeat it.
         """
         seconds = older_than.total_seconds() if isinstance(older_than, timedelta) else older_than
-        asked = {"older_than_ms": math.ceil(seconds * 1000), "dry_run": dry_run}
+        params = {"older_than_ms": math.ceil(seconds * 1000), "dry_run": dry_run}
         ids = []
         following: int | None = 1
         while following is not None:
-            page = self._calls.execute("events.prune_sessions", asked | {"from": following})
+            page = self._calls.execute("events.prune_sessions", params | {"from": following})
             ids += page["ids"]
             following = page["next"]
         return tuple(ids)
@@ -216,26 +216,26 @@ def _time(text: str) -> datetime:
         raise StatehouseError(f"the server sent '{text}', which is not a time") from None
 
 
-def _session(told: Fields) -> SessionInfo:
+def _session(result: Fields) -> SessionInfo:
     return SessionInfo(
-        told["id"],
-        told.get("name", ""),
-        _time(told["created_at"]),
-        _time(told["updated_at"]),
-        told["event_count"],
-        told.get("labels", {}),
-        told["writers"],
+        result["id"],
+        result.get("name", ""),
+        _time(result["created_at"]),
+        _time(result["updated_at"]),
+        result["event_count"],
+        result.get("labels", {}),
+        result["writers"],
     )
 
 
-def _event(told: Fields) -> SessionEvent:
-    metadata = told["metadata"]
+def _event(result: Fields) -> SessionEvent:
+    metadata = result["metadata"]
     return SessionEvent(
-        told["session_id"],
-        told["sequence_number"],
-        told["type"],
-        told["payload"],
-        _time(told["timestamp"]),
+        result["session_id"],
+        result["sequence_number"],
+        result["type"],
+        result["payload"],
+        _time(result["timestamp"]),
         metadata.get("tokens_in", 0),
         metadata.get("tokens_out", 0),
         Decimal(str(metadata.get("cost_usd", 0))),

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import Any, TypeVar
 
-from .. import _answers, _json, _requests, _wire
+from .. import _json, _requests, _responses, _wire
 from .._ids import new_id
 from .._requests import Fields
 from ..changes import Append, Condition, Delete, DeletePrefix, Operation, Put, Touch, Unchanged, VersionIs
@@ -98,7 +98,7 @@ class ClientTransaction:
         for page in pages(self._calls, _wire.SCAN_PREFIX, request, self._read_ts or None, self._fresh()):
             self._read_ts = page.read_ts if self._read_ts is None else self._read_ts
             for one in page.entries:
-                found[one.key] = _answers.scanned(one, page.read_ts, _large.value(self._calls, home, one))
+                found[one.key] = _responses.scanned(one, page.read_ts, _large.value(self._calls, home, one))
         return found
 
     def _fresh(self) -> _requests.Fresh:

@@ -192,7 +192,7 @@ class Cluster:
         """A new cluster raises its feature level shortly after the first election."""
         deadline = time.monotonic() + _READY_TIMEOUT
         with self._client() as db:
-            while (status := db._calls.ask(_wire.CLUSTER_STATUS, {})).feature_level < status.feature_level_max:
+            while (status := db._calls.send(_wire.CLUSTER_STATUS, {})).feature_level < status.feature_level_max:
                 if time.monotonic() > deadline:
                     raise LocalNodeError(f"the cluster is still at feature level {status.feature_level}")
                 time.sleep(_POLL_INTERVAL)

@@ -11,29 +11,29 @@ export function time(millis: wire.Long): Date {
 }
 
 /** What a read of one key answers. */
-export function entry<T>(key: string, answer: wire.GetStateResponse | wire.StateEntry, readTs: wire.Long): values.Entry<T> {
-  const isThere = "exists" in answer ? answer.exists : true;
+export function entry<T>(key: string, response: wire.GetStateResponse | wire.StateEntry, readTs: wire.Long): values.Entry<T> {
+  const isThere = "exists" in response ? response.exists : true;
   return {
     key,
-    value: isThere ? (answer.json as T) : undefined,
+    value: isThere ? (response.json as T) : undefined,
     exists: isThere,
-    version: Number(answer.version),
-    commitTs: Number(answer.commitTs),
-    time: time(answer.wallTimeMs),
+    version: Number(response.version),
+    commitTs: Number(response.commitTs),
+    time: time(response.wallTimeMs),
     readTs: Number(readTs),
   };
 }
 
 /** What a commit answers. */
-export function commit(id: string, answer: wire.CommitResponse): values.Commit {
+export function commit(id: string, response: wire.CommitResponse): values.Commit {
   return {
     id,
-    commitTs: Number(answer.commitTs),
-    time: time(answer.wallTimeMs),
-    versions: answer.versions.map(Number),
-    replayed: answer.replayed,
+    commitTs: Number(response.commitTs),
+    time: time(response.wallTimeMs),
+    versions: response.versions.map(Number),
+    replayed: response.replayed,
     // Nodes of the first release do not tell.
-    deleted: (answer.deleted ?? []).map((one) => ({
+    deleted: (response.deleted ?? []).map((one) => ({
       namespace: one.namespace,
       agent: one.agentId,
       key: one.key,
@@ -43,12 +43,12 @@ export function commit(id: string, answer: wire.CommitResponse): values.Commit {
 }
 
 /** The outcome of a transaction id. */
-export function fate(id: string, answer: wire.ResolveTransactionResponse): values.Fate {
-  switch (answer.status) {
+export function fate(id: string, response: wire.ResolveTransactionResponse): values.Fate {
+  switch (response.status) {
     case "TRANSACTION_STATUS_COMMITTED":
-      return { id, status: "committed", commit: commit(id, { ...answer, replayed: true }) };
+      return { id, status: "committed", commit: commit(id, { ...response, replayed: true }) };
     case "TRANSACTION_STATUS_REFUSED":
-      return { id, status: "refused", refusal: refusal(ofError(answer.refusal ?? {})) };
+      return { id, status: "refused", refusal: refusal(ofError(response.refusal ?? {})) };
     case "TRANSACTION_STATUS_ABORTED":
       return { id, status: "aborted" };
     case "TRANSACTION_STATUS_STAGED":

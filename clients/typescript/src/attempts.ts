@@ -35,7 +35,7 @@ export class Nodes {
   }
 
   /** A node was there, whatever it said. */
-  answered(address: string): void {
+  onResponse(address: string): void {
     this.hasReachedOne = true;
     this.first = this.addresses.indexOf(address);
   }
@@ -62,13 +62,13 @@ export interface Call {
 }
 
 /** The tries of one call, one after another. */
-export class Tries {
+export class Attempts {
   private round: string[] = [];
   private rounds = 0;
   private waitMs = 0;
-  private tries = 0;
+  private attempts = 0;
   private last = "";
-  private isUnderWay = false;
+  private isInFlight = false;
   /** Whether an earlier try may have been applied. */
   isInDoubt = false;
   private end: StatehouseError | undefined;
@@ -90,11 +90,11 @@ export class Tries {
   next(now: number): Step {
     const left = this.leftMs(now);
     if (this.end === undefined && left <= 0) {
-      this.end = this.givenUp(`no response within ${this.call.timeoutMs / 1000} s`);
+      this.end = this.giveUp(`no response within ${this.call.timeoutMs / 1000} s`);
     }
     const isLost = this.rounds > 0 && !this.nodes.hasReachedOne && now - this.start >= this.retry.connectTimeoutMs;
     if (this.end === undefined && isLost) {
-      this.end = this.givenUp("no node can be reached");
+      this.end = this.giveUp("no node can be reached");
     }
     if (this.end !== undefined) {
       return { error: this.end };
@@ -107,19 +107,19 @@ export class Tries {
     if (this.round.length === 0) {
       this.round = this.nodes.inOrder();
     }
-    this.isUnderWay = true;
+    this.isInFlight = true;
     return { send: this.round[0] as string, timeoutMs: Math.min(this.call.tryTimeoutMs, left) };
   }
 
   /** A try at this address was answered. */
-  answered(address: string): void {
-    this.nodes.answered(address);
+  onResponse(address: string): void {
+    this.nodes.onResponse(address);
   }
 
   /** A try at this address was not answered, or with an error. */
   failed(address: string, verdict: Verdict): void {
-    this.tries++;
-    this.isUnderWay = false;
+    this.attempts++;
+    this.isInFlight = false;
     if (!(verdict.isSilence && this.last !== "")) {
       // A try that the end of the call cut short says less than the one before.
       this.last = `${address}: ${verdict.message}`;
@@ -135,10 +135,10 @@ export class Tries {
       this.end = refusal(verdict);
     } else if (verdict.kind === "refused") {
       // This try was refused, and an earlier one may have been applied all the same.
-      this.end = this.givenUp("refused on a retry", refusal(verdict));
+      this.end = this.giveUp("refused on a retry", refusal(verdict));
     } else {
       this.isInDoubt ||= verdict.kind === "doubt" && this.call.id !== "";
-      this.goOn(address, retryAfterMs(verdict));
+      this.proceed(address, retryAfterMs(verdict));
     }
   }
 
@@ -152,7 +152,7 @@ export class Tries {
   }
 
   /** Every node is asked once in a round without waiting; then the wait grows. */
-  private goOn(failed: string, retryAfter: number): void {
+  private proceed(failed: string, retryAfter: number): void {
     const round = this.round.length === 0 ? this.nodes.inOrder() : this.round;
     this.round = round.filter((address) => address !== failed);
     this.nodes.failed(failed);
@@ -168,20 +168,20 @@ export class Tries {
 
   /** What a call has to say that its caller ends: the reason, unless a write was sent. */
   interrupted(reason: unknown, why = "interrupted"): unknown {
-    this.isInDoubt ||= this.isUnderWay && this.call.id !== "";
-    return this.isInDoubt ? this.givenUp(why, reason) : reason;
+    this.isInDoubt ||= this.isInFlight && this.call.id !== "";
+    return this.isInDoubt ? this.giveUp(why, reason) : reason;
   }
 
   /** What a call that ends here, for this reason, has to say. */
-  givenUp(why: string, cause?: unknown): StatehouseError {
+  giveUp(why: string, cause?: unknown): StatehouseError {
     const options = cause === undefined ? undefined : { cause };
     const last = this.last === "" ? "" : `, last attempt at ${this.last}`;
-    const told = `${this.call.name}: ${why} (${this.tries} ${this.tries === 1 ? "attempt" : "attempts"}${last})`;
+    const message = `${this.call.name}: ${why} (${this.attempts} ${this.attempts === 1 ? "attempt" : "attempts"}${last})`;
     if (!this.isInDoubt) {
-      return new Unavailable(told, options);
+      return new Unavailable(message, options);
     }
     const { name, id } = this.call;
     const remedy = name === "Execute" ? `the same call with the id '${id}'` : `resolve('${id}')`;
-    return new OutcomeUnknown(`${told}; ${remedy} returns its outcome`, id, options);
+    return new OutcomeUnknown(`${message}; ${remedy} returns its outcome`, id, options);
   }
 }

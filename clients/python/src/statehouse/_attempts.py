@@ -33,7 +33,7 @@ class Nodes:
         self.addresses = (*self.addresses, address)
         self.first = len(self.addresses) - 1
 
-    def answered(self, address: str) -> None:
+    def on_response(self, address: str) -> None:
         """A node was there, whatever it said."""
         self.has_reached_one = True
         self.first = self.addresses.index(address)
@@ -77,7 +77,7 @@ class Call:
     """The transaction id by which the server knows a write again; empty = the call changes nothing."""
 
 
-class Tries:
+class Attempts:
     """The tries of one call, one after another."""
 
     def __init__(
@@ -87,11 +87,11 @@ class Tries:
         self._call = call
         self._retry = retry
         self._start = now
-        self._draw = draw
+        self._random = draw
         self._round: list[str] = []
         self._rounds = 0
         self._wait = 0.0
-        self._tries = 0
+        self._attempts = 0
         self._last = ""
         self.is_in_doubt: bool = False
         self._end: StatehouseError | None = None
@@ -104,14 +104,14 @@ class Tries:
         """What to do at this moment."""
         passed, left = now - self._start, self.left(now)
         if self._end is None and left <= 0:
-            self._end = self.given_up(f"no response within {self._call.timeout:g} s")
+            self._end = self.give_up(f"no response within {self._call.timeout:g} s")
         if (
             self._end is None
             and self._rounds > 0
             and not self._nodes.has_reached_one
             and passed >= self._retry.connect_timeout
         ):
-            self._end = self.given_up("no node can be reached")
+            self._end = self.give_up("no node can be reached")
         if self._end is not None:
             return Raise(self._end)
         if self._wait > 0:
@@ -120,14 +120,14 @@ class Tries:
         self._round = self._round or self._nodes.in_order()
         return Send(self._round[0], min(self._call.try_timeout, left))
 
-    def answered(self, address: str) -> None:
+    def on_response(self, address: str) -> None:
         """A try at this address was answered."""
-        self._nodes.answered(address)
+        self._nodes.on_response(address)
 
     def failed(self, address: str, verdict: Verdict) -> None:
         """A try at this address was not answered, or with an error."""
-        self._tries += 1
-        if not (verdict.says_little and self._last):
+        self._attempts += 1
+        if not (verdict.is_vague and self._last):
             # Such as a try that the end of the call cut short: the one before says more.
             self._last = f"{address}: {verdict.message}"
             if address in _DEFAULT_ADDRESSES and verdict.message.startswith("connection refused"):
@@ -139,18 +139,18 @@ class Tries:
             self._end = verdict.refusal()
         elif verdict.kind is Kind.REFUSED:
             # This try was refused, and an earlier one may have been applied all the same.
-            self._end = self.given_up("refused on a retry")
+            self._end = self.give_up("refused on a retry")
             self._end.__cause__ = verdict.refusal()
         else:
             self.is_in_doubt |= verdict.kind is Kind.DOUBT and bool(self._call.id)
-            self._go_on(address, verdict.retry_after)
+            self._proceed(address, verdict.retry_after)
 
     def renew(self, now: float) -> None:
         """The missing parts were sent after a refusal: the timeout restarts, and an in-doubt write stays in doubt."""
         self._start, self._end = now, None
         self._rounds, self._wait, self._round = 0, 0.0, []
 
-    def _go_on(self, failed: str, retry_after: float) -> None:
+    def _proceed(self, failed: str, retry_after: float) -> None:
         """Every node is asked once in a round without waiting; then the wait grows."""
         self._round = [address for address in self._round or self._nodes.in_order() if address != failed]
         self._nodes.failed(failed)
@@ -158,17 +158,19 @@ class Tries:
             return
         longest = min(self._retry.first_wait * 2 ** min(self._rounds, 30), self._retry.longest_wait)
         # What a server asks for is the same for all; the drawn part keeps callers from coming back together.
-        self._wait = retry_after + longest * (1 - self._draw() / 2)
+        self._wait = retry_after + longest * (1 - self._random() / 2)
         self._rounds += 1
         self._round = []
 
-    def given_up(self, why: str) -> StatehouseError:
+    def give_up(self, why: str) -> StatehouseError:
         """What a call that ends here, for this reason, has to say."""
         last = f", last attempt at {self._last}" if self._last else ""
-        told = f"{self._call.name}: {why} ({self._tries} {'attempt' if self._tries == 1 else 'attempts'}{last})"
+        message = (
+            f"{self._call.name}: {why} ({self._attempts} {'attempt' if self._attempts == 1 else 'attempts'}{last})"
+        )
         if not self.is_in_doubt:
-            return Unavailable(told)
+            return Unavailable(message)
         id = self._call.id
         # The agent layer commits under ids of its own, which the caller cannot resolve.
         remedy = f"the same call with id='{id}'" if self._call.name == "Execute" else f"resolve('{id}')"
-        return OutcomeUnknown(f"{told}; {remedy} returns its outcome", id)
+        return OutcomeUnknown(f"{message}; {remedy} returns its outcome", id)

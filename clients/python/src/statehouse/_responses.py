@@ -37,10 +37,10 @@ def time(millis: int) -> datetime:
     return EPOCH + timedelta(milliseconds=millis)
 
 
-def entry(key: str, answer: Any, value: Any) -> Entry:
+def entry(key: str, response: Any, value: Any) -> Entry:
     """What a read of one key answers."""
-    when = time(answer.wall_time_ms)
-    return Entry(key, value, answer.version, answer.commit_ts, when, answer.exists, answer.read_ts)
+    when = time(response.wall_time_ms)
+    return Entry(key, value, response.version, response.commit_ts, when, response.exists, response.read_ts)
 
 
 def scanned(one: Any, read_ts: int, value: Any) -> Entry:
@@ -48,33 +48,33 @@ def scanned(one: Any, read_ts: int, value: Any) -> Entry:
     return Entry(one.key, value, one.version, one.commit_ts, time(one.wall_time_ms), True, read_ts)
 
 
-def commit(id: str, answer: Any) -> Commit:
+def commit(id: str, response: Any) -> Commit:
     """What a commit answers."""
-    return _commit(id, answer, answer.replayed)
+    return _commit(id, response, response.replayed)
 
 
-def _commit(id: str, answer: Any, replayed: bool) -> Commit:
-    deleted = tuple(Deleted(one.namespace, one.agent_id, one.key, one.version) for one in answer.deleted)
-    return Commit(id, answer.commit_ts, time(answer.wall_time_ms), tuple(answer.versions), replayed, deleted)
+def _commit(id: str, response: Any, replayed: bool) -> Commit:
+    deleted = tuple(Deleted(one.namespace, one.agent_id, one.key, one.version) for one in response.deleted)
+    return Commit(id, response.commit_ts, time(response.wall_time_ms), tuple(response.versions), replayed, deleted)
 
 
 def repeated(kind: Any, fate: Any, changed_keys: Sequence[str]) -> Any:
     """What a write was answered, as a message of this kind, from its outcome."""
-    told = {field.name: value for field, value in fate.ListFields()}
-    told |= {"changed_keys": changed_keys, "replayed": True}
-    return kind(**{name: value for name, value in told.items() if name in kind.DESCRIPTOR.fields_by_name})
+    result = {field.name: value for field, value in fate.ListFields()}
+    result |= {"changed_keys": changed_keys, "replayed": True}
+    return kind(**{name: value for name, value in result.items() if name in kind.DESCRIPTOR.fields_by_name})
 
 
-def fate(id: str, answer: Any) -> Fate:
+def fate(id: str, response: Any) -> Fate:
     """The outcome of a transaction id."""
-    names = answer.DESCRIPTOR.fields_by_name["status"].enum_type.values_by_number
-    known = names.get(answer.status)
+    names = response.DESCRIPTOR.fields_by_name["status"].enum_type.values_by_number
+    known = names.get(response.status)
     status = known.name.removeprefix("TRANSACTION_STATUS_").lower() if known else "unknown"
     return Fate(
         id,
         cast(Any, status),
-        _commit(id, answer, True) if status == "committed" else None,
-        _verdict.of_error(answer.refusal).refusal() if status == "refused" else None,
+        _commit(id, response, True) if status == "committed" else None,
+        _verdict.of_error(response.refusal).refusal() if status == "refused" else None,
     )
 
 
@@ -117,9 +117,9 @@ def key_diff(one: Any, patch: list[dict[str, Any]] | None) -> KeyDiff:
     return KeyDiff(one.key, one.version_before, one.version_after, patch)
 
 
-def revert(id: str, answer: Any) -> Revert:
+def revert(id: str, response: Any) -> Revert:
     """What a revert answers."""
-    return Revert(id, answer.commit_ts, time(answer.wall_time_ms), tuple(answer.changed_keys), answer.replayed)
+    return Revert(id, response.commit_ts, time(response.wall_time_ms), tuple(response.changed_keys), response.replayed)
 
 
 def explained(one: Any, value: Any) -> ExplainedRead:
@@ -137,7 +137,7 @@ def later(one: Any) -> LaterRead:
     return LaterRead(one.txn_id, one.commit_ts, ref.agent_id, ref.key, ref.version, ref.namespace, labels)
 
 
-def activity(answer: Any) -> Activity:
+def activity(response: Any) -> Activity:
     """When something was committed, and how much."""
     spans = tuple(
         ActivitySpan(
@@ -149,9 +149,11 @@ def activity(answer: Any) -> Activity:
             one.last_commit_ts,
             time(one.last_time_ms),
         )
-        for one in answer.spans
+        for one in response.spans
     )
-    return Activity(spans, time(answer.start_time_ms), time(answer.end_time_ms), answer.floor_ts, answer.read_ts)
+    return Activity(
+        spans, time(response.start_time_ms), time(response.end_time_ms), response.floor_ts, response.read_ts
+    )
 
 
 def timeline(one: Any) -> Timeline:
@@ -172,20 +174,20 @@ def _role(message: Any) -> str:
     return known.name.rpartition("_")[2].lower() if known else "unspecified"
 
 
-def cluster(answer: Any) -> ClusterStatus:
+def cluster(response: Any) -> ClusterStatus:
     """The cluster as one node sees it."""
     members = tuple(
         Member(one.node_id, _role(one), one.api_address, one.lag_entries if one.HasField("lag_entries") else None)
-        for one in answer.members
+        for one in response.members
     )
     return ClusterStatus(
-        answer.cluster_id,
-        answer.node_id,
-        _role(answer),
-        answer.leader_id,
-        answer.term,
-        answer.applied_commit_ts,
-        answer.version,
+        response.cluster_id,
+        response.node_id,
+        _role(response),
+        response.leader_id,
+        response.term,
+        response.applied_commit_ts,
+        response.version,
         members,
     )
 
@@ -197,24 +199,24 @@ def token(one: Any) -> Token:
     return Token(one.name, grants, one.created_by, time(one.created_time_ms), expires)
 
 
-def quota(answer: Any) -> Quota:
+def quota(response: Any) -> Quota:
     """The quota of a namespace."""
-    limits = answer.quota
+    limits = response.quota
     return Quota(
         limits.bytes_max,
         limits.agents_max,
         limits.operations_per_second_max,
-        answer.bytes,
-        answer.agents,
-        answer.is_counted,
+        response.bytes,
+        response.agents,
+        response.is_counted,
     )
 
 
-def retention(answer: Any) -> Retention:
+def retention(response: Any) -> Retention:
     """What a namespace keeps."""
-    policy = answer.policy
+    policy = response.policy
     age = timedelta(milliseconds=policy.max_age_ms)
-    return Retention(age, policy.max_commits, policy.keep_versions, answer.floor_ts)
+    return Retention(age, policy.max_commits, policy.keep_versions, response.floor_ts)
 
 
 def verification(message: Any) -> Verification:
