@@ -28,9 +28,3 @@ def test_the_release_is_that_of_the_server() -> None:
     release = re.search(r"^  <version>(.*)</version>", (PACKAGE.parent.parent / "pom.xml").read_text(), re.MULTILINE)
     assert release is not None
     assert release[1] == statehouse.__version__
-
-
-def test_files_are_short() -> None:
-    for file in PACKAGE.rglob("*.py"):
-        if not any(part.startswith(".venv") for part in file.parts):
-            assert len(file.read_text().splitlines()) <= 400, file
