@@ -8,11 +8,12 @@ import threading
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
+from pathlib import Path
 from typing import Any
 
 import pytest
 from nodes import Cluster, leader
-from statehouse import AsyncClient, Client, OutcomeUnknown, Refused, Retry, StatehouseError, Unavailable
+from statehouse import AsyncClient, Client, OutcomeUnknown, Refused, Retry, StatehouseError, Unavailable, local
 
 pytest_plugins = ["common"]
 pytest.register_assert_rewrite("differential")
@@ -129,9 +130,25 @@ class ConstructorCases(ABC):
             await self.add(main, "merged")
             assert await self.texts(main) == ["main", "try", "merged"]
 
-    def test_a_synchronous_client_is_rejected_by_name(self, address: str) -> None:
-        with Client(address) as client, pytest.raises(TypeError, match=r"pass a statehouse\.AsyncClient"):
-            self.open(client)
+    async def test_a_blocking_client_lends_its_options(self, address: str, namespace: str) -> None:
+        with Client(address, namespace=namespace) as client:
+            client.timelines.create("try")
+            async with self.open(client.with_options(timeline="try"), namespace=namespace) as branch:
+                await self.add(branch, "try")
+            client.timelines.merge("try")
+            async with self.open(client, namespace=namespace) as main:
+                assert await self.texts(main) == ["try"]
+
+    @pytest.mark.long
+    async def test_a_local_client_is_accepted(self, tmp_path: Path, namespace: str) -> None:
+        with local(tmp_path, timeout=PATIENCE) as db:
+            async with self.open(db, namespace=namespace) as adapter:
+                await self.add(adapter, "local")
+                assert await self.texts(adapter) == ["local"]
+
+    def test_another_object_is_rejected_by_name(self) -> None:
+        with pytest.raises(TypeError, match=r"pass a statehouse\.AsyncClient"):
+            self.open(50051)
 
 
 class ErrorCases(ABC):

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 from weakref import WeakValueDictionary
 
 from ._ambient import Role, current_reads
+from .aio._calls import AsyncCalls
 from .aio.client import AsyncClient
 from .aio.transactions import AsyncClientTransaction
 from .changes import Condition, Delete, Operation
@@ -39,14 +40,22 @@ _DEPTH_MAX = 180
 
 
 class AsyncAdapter:
-    """Base class that opens or borrows a client, and closes it only if it opened it."""
+    """Base class that opens or borrows a client, and closes it only if it opened it.
 
-    def __init__(self, client: AsyncClient | str | None, namespace: str, timeline: str | None) -> None:
-        if not isinstance(client, AsyncClient | str | None):
+    Given a blocking `Client`, such as the result of `local`, it opens an asyncio client with the same options.
+    """
+
+    def __init__(self, client: AsyncClient | Client | str | None, namespace: str, timeline: str | None) -> None:
+        if isinstance(client, AsyncClient):
+            self._client = client
+        elif isinstance(client, Client):
+            self._client = AsyncClient.of(AsyncCalls(client.options))
+        elif isinstance(client, str | None):
+            self._client = AsyncClient(client)
+        else:
             raise TypeError(
-                f"client is a {type(client).__name__}; pass a statehouse.AsyncClient or comma-separated addresses"
+                f"client is a {type(client).__name__}; pass a statehouse.AsyncClient, a Client or comma-separated addresses"
             )
-        self._client = client if isinstance(client, AsyncClient) else AsyncClient(client)
         self._owns_client = self._client is not client
         self._db = self._client.with_options(namespace=namespace, timeline=timeline)
         assign_role(self._db, Role.HISTORY)

@@ -19,7 +19,7 @@ from claude_agent_sdk import (
     SessionSummaryEntry,
     fold_session_summary,
 )
-from statehouse import Append, AsyncClient, AsyncClientTransaction, Delete, Entry, Exists, LimitExceeded
+from statehouse import Append, AsyncClient, AsyncClientTransaction, Client, Delete, Entry, Exists, LimitExceeded
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
 
 
@@ -33,7 +33,11 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
     """
 
     def __init__(
-        self, client: AsyncClient | str | None = None, *, namespace: str = "claude-agent", timeline: str | None = None
+        self,
+        client: AsyncClient | Client | str | None = None,
+        *,
+        namespace: str = "claude-agent",
+        timeline: str | None = None,
     ) -> None:
         super().__init__(client, namespace, timeline)
         self._append_locks = KeyedLocks()

@@ -23,6 +23,7 @@ from statehouse import (
     Append,
     AsyncClient,
     AsyncClientTransaction,
+    Client,
     Conflict,
     Entry,
     JsonPatch,
@@ -55,7 +56,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
 
     def __init__(
         self,
-        client: AsyncClient | str | None = None,
+        client: AsyncClient | Client | str | None = None,
         *,
         namespace: str = "google-adk",
         timeline: str | None = None,

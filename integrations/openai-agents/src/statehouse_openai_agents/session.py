@@ -18,6 +18,7 @@ from statehouse import (
     Append,
     AsyncClient,
     AsyncClientTransaction,
+    Client,
     Commit,
     Conflict,
     Delete,
@@ -77,7 +78,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
     def __init__(
         self,
         session_id: str,
-        client: AsyncClient | str | None = None,
+        client: AsyncClient | Client | str | None = None,
         *,
         namespace: str = "openai-agents",
         timeline: str | None = None,

@@ -19,7 +19,7 @@ from pydantic_ai.conversation_store import (
     ConversationRecord,
     ConversationStore,
 )
-from statehouse import AsyncClient, AsyncClientTransaction, Entry, Refused, UnserializableValue, new_id
+from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refused, UnserializableValue, new_id
 from statehouse.adapter import AsyncAdapter, pack, unpack
 
 from . import _index
@@ -48,7 +48,11 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
     """
 
     def __init__(
-        self, client: AsyncClient | str | None = None, *, namespace: str = "pydantic-ai", timeline: str | None = None
+        self,
+        client: AsyncClient | Client | str | None = None,
+        *,
+        namespace: str = "pydantic-ai",
+        timeline: str | None = None,
     ) -> None:
         super().__init__(client, namespace, timeline)
 
