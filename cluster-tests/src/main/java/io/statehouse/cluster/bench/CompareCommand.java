@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
         name = "compare",
         mixinStandardHelpOptions = true,
         description = {
-            "Puts the same load on Statehouse, etcd, Redis and PostgreSQL, one after another in every round.",
-            "Callers wait for each answer (a closed loop); PostgreSQL is driven by its own pgbench."
+            "Puts the same load on Statehouse and etcd, one after another in every round.",
+            "Callers wait for each response (a closed loop)."
         },
         footer = {"", "Example: ./scripts/bench compare --rounds 3 --concurrency 1,64 --workloads commit --svg plots"})
 final class CompareCommand extends PeerBenchmark {
@@ -53,14 +53,11 @@ final class CompareCommand extends PeerBenchmark {
     @Option(
             names = "--workloads",
             paramLabel = "W,…",
-            description = "Of history, get, commit, transaction, session, watch. Default: all.")
-    String workloads = "history,get,commit,transaction,session,watch";
+            description = "Of history, get, commit, transaction. Default: all.")
+    String workloads = "history,get,commit,transaction";
 
-    @Option(
-            names = "--systems",
-            paramLabel = "S,…",
-            description = "Of statehouse, etcd, redis, postgres. Default: all.")
-    String systems = "statehouse,etcd,redis,postgres";
+    @Option(names = "--systems", paramLabel = "S,…", description = "Of statehouse, etcd. Default: all.")
+    String systems = "statehouse,etcd";
 
     @Option(names = "--svg", paramLabel = "DIR", description = "Writes each plot as an SVG file there, too.")
     @Nullable
@@ -96,10 +93,10 @@ final class CompareCommand extends PeerBenchmark {
                 Peer peer = kind.start(new Peer.Setup(directory, nodeFlags, CALL_MAX, 0));
                 peers.put(kind, peer);
                 peer.fill();
-                conditions.put(kind.word(), peer.version() + ", " + kind.shape());
+                conditions.put(kind.word(), peer.version() + ", three nodes");
             }
             conditions.put("nodes of Statehouse", "JVM flags " + nodeFlags);
-            conditions.put("driver", "one process, one virtual thread per caller; for PostgreSQL pgbench");
+            conditions.put("driver", "one process, one virtual thread per caller");
             conditions.put(
                     "rounds",
                     rounds + " of " + seconds + " s after " + warmup

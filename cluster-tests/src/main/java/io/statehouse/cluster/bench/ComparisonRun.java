@@ -64,7 +64,7 @@ final class ComparisonRun {
                 ? plan.priming()
                 : Collections.min(List.of(plan.priming(), OTHERS_PRIMING_MAX));
         for (int callers : steps.reversed()) {
-            if (!all.isZero() && peer(kind).can(workload, callers)) {
+            if (!all.isZero()) {
                 progress.accept(workload.word() + ", " + callers + " callers, warming up " + kind.word() + " ...");
                 var unused =
                         peer(kind).measure(workload, new Schedule(callers, Duration.ZERO, all.dividedBy(steps.size())));
@@ -73,11 +73,9 @@ final class ComparisonRun {
     }
 
     private List<Figure> compare(PeerWorkload workload, int callers) {
-        List<PeerKind> able = new ArrayList<>(peers.keySet().stream()
-                .filter(kind -> peer(kind).can(workload, callers))
-                .toList());
+        List<PeerKind> kinds = List.copyOf(peers.keySet());
         Map<PeerKind, List<Sample>> samples = new EnumMap<>(PeerKind.class);
-        List<PeerKind> turns = new ArrayList<>(able);
+        List<PeerKind> turns = new ArrayList<>(kinds);
         for (int round = 1; round <= plan.rounds(); round++) {
             for (PeerKind kind : turns) {
                 Sample sample = peer(kind).measure(workload, new Schedule(callers, plan.warmup(), plan.measured()));
@@ -95,7 +93,7 @@ final class ComparisonRun {
             }
             Collections.rotate(turns, -1);
         }
-        return able.stream()
+        return kinds.stream()
                 .map(kind -> new Figure(workload, callers, kind, samples.getOrDefault(kind, List.of())))
                 .toList();
     }

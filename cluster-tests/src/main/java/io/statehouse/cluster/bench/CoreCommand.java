@@ -29,11 +29,11 @@ import picocli.CommandLine.Option;
         name = "core",
         mixinStandardHelpOptions = true,
         description = {
-            "How fast one thread applies, encodes, reads the past and replays, and how fast an embedded node is; with JMH.",
+            "How fast one thread applies commits and uses timelines, and how fast an embedded node is; with JMH.",
             "Each benchmark runs in JVMs of its own, with the flags of this one. The bytes that are told are all that was",
             "allocated meanwhile: with those of making entries to apply, and of the node where it is embedded."
         },
-        footer = {"", "Example: ./scripts/bench core --include 'Apply|Past' --seconds 5 --json core.json"})
+        footer = {"", "Example: ./scripts/bench core --include 'Apply|Timeline' --seconds 5 --json core.json"})
 final class CoreCommand extends Benchmark {
     static final int ITERATION_SECONDS_MAX = 600;
     static final int FORKS_MAX = 20;

@@ -62,11 +62,7 @@ final class FailoverCommand extends PeerBenchmark {
             throw new IllegalArgumentException("--election-millis is " + electionMillis + "; it must be "
                     + ELECTION_MILLIS_MIN + " to " + ELECTION_MILLIS_MAX);
         }
-        kinds().stream()
-                .filter(kind -> kind != PeerKind.STATEHOUSE && kind != PeerKind.ETCD)
-                .forEach(kind -> {
-                    throw new IllegalArgumentException(kind.word() + " runs as one node here; it has no leader");
-                });
+        var unusedKinds = kinds();
     }
 
     @Override

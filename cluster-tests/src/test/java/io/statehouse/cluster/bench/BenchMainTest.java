@@ -49,13 +49,13 @@ class BenchMainTest {
             compare --concurrency 1,5000          | --concurrency is 5000; it must be 1 to 4096
             compare --concurrency 1,many          | --concurrency is many; it must be a number
             compare --concurrency ,               | --concurrency is empty
-            compare --workloads commit,dance      | unknown workload dance; there are history, get, commit, transaction, session, watch
-            compare --systems oracle              | unknown system oracle; there are statehouse, etcd, redis, postgres
+            compare --workloads commit,dance      | unknown workload dance; there are history, get, commit, transaction
+            compare --systems oracle              | unknown system oracle; there are statehouse, etcd
             core --seconds 0                      | --seconds is 0; it must be 1 to 600
             core --forks 21                       | --forks is 21; it must be 1 to 20
             core --include Apply(                 | --include is no regular expression: Unclosed group
             failover --kills 0                    | --kills is 0; it must be 1 to 10000
-            failover --systems redis              | redis runs as one node here; it has no leader
+            failover --systems redis              | unknown system redis; there are statehouse, etcd
             failover --election-millis 5          | --election-millis is 5; it must be 100 to 25000
             greedy --seconds 9                    | --seconds is 9; it must be 1 to 8
             growth --events 100000                | --events is 100000; it must be two different numbers

@@ -2,11 +2,8 @@ package io.statehouse.cluster.bench.peer;
 
 import io.statehouse.cluster.bench.load.Caller;
 import io.statehouse.cluster.bench.load.ClosedLoop;
-import io.statehouse.cluster.bench.load.FanOut;
 import io.statehouse.cluster.bench.load.Sample;
 import io.statehouse.cluster.bench.load.Schedule;
-import io.statehouse.cluster.bench.load.Watched;
-import io.statehouse.cluster.bench.load.Watcher;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -17,13 +14,8 @@ abstract class ConnectedPeer implements Peer {
     /** A connection for one caller. */
     abstract PeerConnection connect() throws Exception;
 
-    /** Makes ready for a run whose callers append to a new session of that name. */
-    void prepare(String session) {}
-
-    @Override
-    public boolean can(PeerWorkload workload, int callers) {
-        return true;
-    }
+    /** Runs before each measurement. */
+    void prepare() {}
 
     @Override
     public void fill() {
@@ -50,28 +42,8 @@ abstract class ConnectedPeer implements Peer {
     @Override
     public Sample measure(PeerWorkload workload, Schedule schedule) {
         int run = runs.incrementAndGet();
-        prepare("session-" + run);
-        return workload == PeerWorkload.WATCH
-                ? watch(schedule, "watched-" + run)
-                : ClosedLoop.run(schedule, number -> new PeerCaller(connect(), workload, run, number));
-    }
-
-    private Sample watch(Schedule schedule, String agent) {
-        try (PeerConnection writer = connect()) {
-            return FanOut.run(schedule, new Watched() {
-                @Override
-                public Watcher watcher(int number) throws Exception {
-                    return connect().watch(agent);
-                }
-
-                @Override
-                public void change(long time) throws Exception {
-                    writer.put(agent, Dataset.timedKey(time), Dataset.value(0));
-                }
-            });
-        } catch (Exception e) {
-            throw new IllegalStateException("the watches could not be run: " + e, e);
-        }
+        prepare();
+        return ClosedLoop.run(schedule, number -> new PeerCaller(connect(), workload, run, number));
     }
 
     /** Does one workload over one connection. */
@@ -79,7 +51,6 @@ abstract class ConnectedPeer implements Peer {
         private final PeerConnection connection;
         private final PeerWorkload workload;
         private final String name;
-        private final String session;
         private final SplittableRandom random;
         private int generation;
         private long version;
@@ -88,7 +59,6 @@ abstract class ConnectedPeer implements Peer {
             this.connection = connection;
             this.workload = workload;
             this.name = "pair-" + run + "-" + number + "-";
-            this.session = "session-" + run;
             this.random = new SplittableRandom(((long) run << Integer.SIZE) | number);
         }
 
@@ -104,8 +74,6 @@ abstract class ConnectedPeer implements Peer {
                 case GET -> connection.get(agent, key);
                 case COMMIT -> connection.put(agent, key, value);
                 case TRANSACTION -> putBoth(value);
-                case SESSION -> connection.append(session, value);
-                case WATCH -> throw new IllegalStateException("watchers do not call");
             }
             return 1;
         }

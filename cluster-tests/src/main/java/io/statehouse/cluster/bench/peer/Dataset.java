@@ -1,7 +1,6 @@
 package io.statehouse.cluster.bench.peer;
 
 import io.statehouse.cluster.bench.core.LoggedPuts;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -22,10 +21,6 @@ final class Dataset {
 
     static final int EVENTS = 10_000;
 
-    /** How long a watcher waits before it looks whether the run is over. */
-    static final Duration WATCHER_WAIT = Duration.ofMillis(200);
-
-    private static final String TIMED = "at";
     private static final int WRITERS = 64;
     private static final int HISTORY_KEYS = 100;
 
@@ -49,16 +44,6 @@ final class Dataset {
     /** The key of an event of the history. */
     static String historyKey(int event) {
         return key(event % HISTORY_KEYS);
-    }
-
-    /** The key of a change that carries a time. */
-    static String timedKey(long time) {
-        return TIMED + time;
-    }
-
-    /** The time that a change carries. */
-    static long timeOf(String timedKey) {
-        return Long.parseLong(timedKey.substring(timedKey.lastIndexOf(TIMED) + TIMED.length()));
     }
 
     /** Writes something for a number. */

@@ -35,13 +35,6 @@ final class EtcdMessage {
         return numbers.isEmpty() ? 0 : numbers.getFirst();
     }
 
-    /** The texts of a repeated field. */
-    static List<String> texts(UnknownFieldSet message, int field) {
-        return message.getField(field).getLengthDelimitedList().stream()
-                .map(ByteString::toStringUtf8)
-                .toList();
-    }
-
     /** How many values a repeated field has. */
     static int count(UnknownFieldSet message, int field) {
         return message.getField(field).getLengthDelimitedList().size();

@@ -19,7 +19,6 @@ import io.statehouse.cluster.Await;
 import io.statehouse.cluster.Ports;
 import io.statehouse.cluster.Shell;
 import io.statehouse.cluster.bench.load.Caller;
-import io.statehouse.cluster.bench.load.Watcher;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +169,7 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
     }
 
     @Override
-    void prepare(String session) {
+    void prepare() {
         leader = awaitLeader();
     }
 
@@ -190,9 +188,6 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
     }
 
     private final class Connection implements PeerConnection {
-        /** How many events the session had when this caller last heard. */
-        private long last;
-
         @Override
         public void put(String agent, String key, String value) {
             UnknownFieldSet unused = call(leader, PUT, EtcdMessage.of(1, key(agent, key), 2, value));
@@ -219,33 +214,6 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
             return events;
         }
 
-        /** Counts a key up if it is as this caller left it, and tries again where another caller was faster. */
-        @Override
-        public void append(String session, String value) {
-            String counter = key(session, "last");
-            boolean isAppended = false;
-            while (!isAppended) {
-                // The comparison of a version: target VERSION, the key, the version.
-                var compare = EtcdMessage.of(2, 0, 3, counter, 4, last);
-                var answer = call(
-                        leader,
-                        TXN,
-                        EtcdMessage.of(
-                                1,
-                                compare,
-                                2,
-                                putOperation(counter, ""),
-                                2,
-                                putOperation(key(session, "events/" + (last + 1)), value),
-                                3,
-                                EtcdMessage.of(1, EtcdMessage.of(1, counter))));
-                isAppended = number(answer, 2) != 0;
-                // Otherwise the answer holds what the key is: responses, response_range, kvs.
-                var found = messages(answer, 3, 1, 2);
-                last = isAppended ? last + 1 : found.isEmpty() ? 0 : number(found.getFirst(), 4);
-            }
-        }
-
         @Override
         public long putBoth(String agent, long version, String value) {
             String first = key(agent, "a");
@@ -263,22 +231,17 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
             }
             return number(messages(answer, 1).getFirst(), 3);
         }
-
-        @Override
-        public Watcher watch(String agent) throws InterruptedException {
-            return new Watch(agent, 0);
-        }
     }
 
     /** A watch of all keys of an agent. */
-    private final class Watch implements ClientResponseObserver<UnknownFieldSet, UnknownFieldSet>, Watcher {
+    private final class Watch implements ClientResponseObserver<UnknownFieldSet, UnknownFieldSet>, AutoCloseable {
         static final int EVENTS = 11;
 
         private final BlockingQueue<UnknownFieldSet> answers = new LinkedBlockingQueue<>();
         private @Nullable ClientCallStreamObserver<UnknownFieldSet> stream;
         private volatile @Nullable Throwable failure;
 
-        /** @param revision of the first event; 0 = from now on */
+        /** @param revision of the first event */
         Watch(String agent, long revision) throws InterruptedException {
             String prefix = key(agent, "");
             byte[] end = prefix.getBytes(StandardCharsets.UTF_8);
@@ -320,18 +283,6 @@ final class EtcdPeer extends ConnectedPeer implements Peer.Replicated {
                 throw new IllegalStateException("etcd told nothing for " + atMost, failure);
             }
             return answer;
-        }
-
-        @Override
-        public void poll(LongConsumer times) throws InterruptedException {
-            UnknownFieldSet answer = answers.poll(Dataset.WATCHER_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-            if (answer != null) {
-                messages(answer, EVENTS, 2)
-                        .forEach(kv -> times.accept(
-                                Dataset.timeOf(EtcdMessage.texts(kv, 1).getFirst())));
-            } else if (failure != null) {
-                throw new IllegalStateException("the watch has failed", failure);
-            }
         }
 
         @Override

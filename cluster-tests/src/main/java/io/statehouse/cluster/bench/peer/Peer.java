@@ -25,9 +25,6 @@ public interface Peer extends AutoCloseable {
     /** Writes what the workloads read. Called once. */
     void fill();
 
-    /** Whether it can do that with so many callers. */
-    boolean can(PeerWorkload workload, int callers);
-
     Sample measure(PeerWorkload workload, Schedule schedule);
 
     @Override

@@ -1,7 +1,5 @@
 package io.statehouse.cluster.bench.peer;
 
-import io.statehouse.cluster.bench.load.Watcher;
-
 /** What one caller asks a system under comparison. Each method returns when the answer is there, and fails if it is a wrong one. */
 interface PeerConnection extends AutoCloseable {
     /** Writes a value, kept with its event. */
@@ -13,9 +11,6 @@ interface PeerConnection extends AutoCloseable {
     /** Reads all events of an agent, from the first on; returns how many there are. */
     long replay(String agent) throws Exception;
 
-    /** Appends an event to a session that many callers append to. */
-    void append(String session, String value) throws Exception;
-
     /**
      * Writes two keys of an agent if the first one has a version.
      *
@@ -23,9 +18,6 @@ interface PeerConnection extends AutoCloseable {
      * @return the new version
      */
     long putBoth(String agent, long version, String value) throws Exception;
-
-    /** Watches an agent from now on. */
-    Watcher watch(String agent) throws Exception;
 
     @Override
     default void close() {}

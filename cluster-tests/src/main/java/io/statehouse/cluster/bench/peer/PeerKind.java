@@ -5,35 +5,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The systems that can be compared. */
+/** The systems that can be compared. Each runs as three nodes. */
 public enum PeerKind {
-    STATEHOUSE("three nodes"),
-    ETCD("three nodes"),
-    REDIS("one node, appendfsync always"),
-    POSTGRES("one node, synchronous_commit on");
-
-    private final String shape;
-
-    PeerKind(String shape) {
-        this.shape = shape;
-    }
-
-    /** How many nodes it has, and how it keeps what it acknowledges. */
-    public String shape() {
-        return shape;
-    }
+    STATEHOUSE,
+    ETCD;
 
     public List<Program> programs() {
         return switch (this) {
             case STATEHOUSE -> List.of();
             case ETCD -> List.of(new Program("etcd", "etcd-server"));
-            case REDIS -> List.of(new Program("redis-server", "redis-server"));
-            case POSTGRES ->
-                List.of(
-                        new Program("initdb", "postgresql"),
-                        new Program("postgres", "postgresql"),
-                        new Program("psql", "postgresql-client"),
-                        new Program("pgbench", "postgresql-contrib"));
         };
     }
 
@@ -64,8 +44,6 @@ public enum PeerKind {
         return switch (this) {
             case STATEHOUSE -> new StatehousePeer(setup);
             case ETCD -> new EtcdPeer(setup);
-            case REDIS -> new RedisPeer(setup);
-            case POSTGRES -> new PostgresPeer(setup);
         };
     }
 }

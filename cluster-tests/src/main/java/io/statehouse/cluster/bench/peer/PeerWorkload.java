@@ -1,6 +1,5 @@
 package io.statehouse.cluster.bench.peer;
 
-import io.statehouse.cluster.bench.load.FanOut;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -15,13 +14,7 @@ public enum PeerWorkload {
     COMMIT(
             "commits/s",
             "one value of 256 bytes written to one of 4,096 keys, kept with its event, on disk before it is acknowledged"),
-    TRANSACTION("transactions/s", "two values of 256 bytes written if the first key is as the caller left it"),
-    SESSION("events/s", "an event of 256 bytes appended to the one session that all callers append to"),
-    WATCH(
-            "deliveries/s",
-            "each of " + FanOut.RATE
-                    + " events a second delivered to all callers, who watch one agent; the latency of a"
-                    + " delivery begins with the write");
+    TRANSACTION("transactions/s", "two values of 256 bytes written if the first key is as the caller left it");
 
     private final String unit;
     private final String meaning;

@@ -4,24 +4,19 @@ import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Commit;
 import io.statehouse.client.CommitResult;
 import io.statehouse.client.Condition;
-import io.statehouse.client.Event;
 import io.statehouse.client.Json;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
-import io.statehouse.client.Watch;
-import io.statehouse.client.WatchQuery;
 import io.statehouse.cluster.Ground;
 import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.ProcessCluster;
 import io.statehouse.cluster.bench.load.Caller;
-import io.statehouse.cluster.bench.load.Watcher;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +56,6 @@ final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
     }
 
     @Override
-    void prepare(String session) {
-        Json unused = client.agentLayer().execute("events.create_session", Map.of("id", session));
-    }
-
-    @Override
     PeerConnection connect() {
         return new Connection(client);
     }
@@ -93,18 +83,6 @@ final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
         }
 
         @Override
-        public void append(String session, String value) {
-            var event = Map.of(
-                    "session_id",
-                    session,
-                    "type",
-                    "llm_response",
-                    "payload",
-                    json(value).toMap());
-            Json unused = client.agentLayer().execute("events.append", event);
-        }
-
-        @Override
         public long putBoth(String agent, long version, String value) {
             Commit commit = Commit.builder()
                     .require(Condition.versionEquals(StateKey.of(agent, "a"), version))
@@ -112,26 +90,6 @@ final class StatehousePeer extends ConnectedPeer implements Peer.Replicated {
                     .put(agent, "b", json(value))
                     .build();
             return client.commitAsync(commit).join().versions().getFirst();
-        }
-
-        @Override
-        public Watcher watch(String agent) {
-            return new AgentWatcher(client.watch(WatchQuery.of(agent)));
-        }
-    }
-
-    private record AgentWatcher(Watch watch) implements Watcher {
-        @Override
-        public void poll(LongConsumer times) {
-            Event event = watch.poll(Dataset.WATCHER_WAIT);
-            if (event != null) {
-                times.accept(Dataset.timeOf(event.operations().getFirst().key().key()));
-            }
-        }
-
-        @Override
-        public void close() {
-            watch.close();
         }
     }
 

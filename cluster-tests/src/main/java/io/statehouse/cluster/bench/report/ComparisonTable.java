@@ -10,8 +10,6 @@ import java.util.stream.IntStream;
 
 /** A comparison as lines with straight columns. */
 public final class ComparisonTable {
-    private static final List<PeerKind> YARDSTICKS = List.of(PeerKind.ETCD, PeerKind.REDIS);
-
     private final Comparison comparison;
     private final List<String> lines = new ArrayList<>();
 
@@ -44,7 +42,7 @@ public final class ComparisonTable {
                 "driver cpu",
                 "all cpu",
                 "failed"));
-        YARDSTICKS.forEach(yardstick -> headings.add("÷ " + yardstick.word()));
+        headings.add("÷ " + PeerKind.ETCD.word());
         rows.add(headings);
         comparison.of(workload).stream()
                 .sorted((a, b) -> Integer.compare(a.callers(), b.callers()))
@@ -63,10 +61,8 @@ public final class ComparisonTable {
                 Numbers.percent(figure.spread(sample -> sample.cpu().driver()).median()),
                 Numbers.percent(figure.spread(sample -> sample.cpu().machine()).median()),
                 String.format(Locale.ROOT, "%d", figure.failures())));
-        for (PeerKind yardstick : YARDSTICKS) {
-            Figure other = comparison.beside(figure, yardstick);
-            row.add(other == null || figure.kind() == yardstick ? "" : Numbers.ratio(figure.ratioTo(other)));
-        }
+        Figure other = comparison.beside(figure, PeerKind.ETCD);
+        row.add(other == null || figure.kind() == PeerKind.ETCD ? "" : Numbers.ratio(figure.ratioTo(other)));
         return row;
     }
 

@@ -2,7 +2,6 @@ package io.statehouse.cluster.bench.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.command.Reply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,26 +21,6 @@ class CoreBenchmarksTest {
 
             assertThat(benchmark.apply()).isEqualTo(256);
         }
-        benchmark.close();
-    }
-
-    @Test
-    void whatIsEncodedIsDecodedAgain() {
-        var benchmark = new LogBenchmark();
-        benchmark.make();
-
-        assertThat(benchmark.decode().commands()).hasSize(64);
-        assertThat(benchmark.encode().length).isGreaterThan(64 * 256);
-        assertThat(benchmark.journalAppend()).hasSize(Sha256.BYTES).isNotEqualTo(benchmark.chain());
-    }
-
-    @Test
-    void everyCommitOfTheStoreIsRead() {
-        var benchmark = new PastBenchmark();
-        benchmark.fill();
-
-        assertThat(benchmark.replay()).isEqualTo(10_000);
-        assertThat(benchmark.readNow()).isNotNull();
         benchmark.close();
     }
 
