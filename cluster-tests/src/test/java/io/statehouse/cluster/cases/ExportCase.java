@@ -143,6 +143,7 @@ class ExportCase {
                                 + "  commit_ts=" + entry.commitTs()));
             }
         }
+        assertThat(expected).isNotEmpty();
         assertThat(dump.status()).isZero();
         assertThat(dump.output().lines().map(line -> line.replaceAll("(commit_ts=[0-9]+) .*", "$1")))
                 .containsExactlyElementsOf(expected);

@@ -190,8 +190,8 @@ class JsonRpcTableTest {
     @ParameterizedTest
     @MethodSource("rows")
     void soundParametersAreAnsweredByNameAndByPosition(Row row) {
-        rpc.call(row.method, row.with("unknown_field", "1"));
-        rpc.call(
+        JsonNode byName = rpc.call(row.method, row.with("unknown_field", "1"));
+        JsonNode byPosition = rpc.call(
                 row.method,
                 "["
                         + String.join(
@@ -199,6 +199,15 @@ class JsonRpcTableTest {
                                 row.params.stream()
                                         .map(param -> param.json.get())
                                         .toList()) + "]");
+
+        assertThat(withoutIdsAndTimes(byPosition)).isEqualTo(withoutIdsAndTimes(byName));
+    }
+
+    /** Each call gets fresh records, so ids and times differ between two calls. */
+    private static String withoutIdsAndTimes(JsonNode result) {
+        return JsonWriter.text(result)
+                .replaceAll("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", "ID")
+                .replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "TIME");
     }
 
     @ParameterizedTest

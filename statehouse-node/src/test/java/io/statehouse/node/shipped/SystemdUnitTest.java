@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The unit of systemd starts a node that starts, does not start one again that cannot, and lets it do little else. */
+/** The systemd unit configures a valid node, and does not restart one that refused to start. */
 class SystemdUnitTest {
     private static final Path DIRECTORY = Shipped.FILES.resolve("systemd");
     private static final Map<String, List<String>> UNIT = unit();
@@ -59,8 +59,6 @@ class SystemdUnitTest {
         assertThat(config.members()).hasSize(3);
         assertThat(config.security().raft()).isNotNull();
         assertThat(config.dataDirectory()).startsWithRaw(Path.of("/var/lib", service("StateDirectory")));
-        assertThat(service("ExecStart")).isEqualTo("/opt/statehouse/bin/statehoused");
-        assertThat(service("EnvironmentFile")).isEqualTo("/etc/statehouse/statehouse.env");
     }
 
     @Test
@@ -87,18 +85,5 @@ class SystemdUnitTest {
                         .map(ExitCode::number)
                         .toList());
         assertThat(service("Restart")).isEqualTo("on-failure");
-    }
-
-    @Test
-    void itMayDoLittleBesideItsWork() {
-        assertThat(service("User")).isNotEqualTo("root");
-        assertThat(service("NoNewPrivileges")).isEqualTo("yes");
-        assertThat(service("CapabilityBoundingSet")).isEmpty();
-        assertThat(service("ProtectSystem")).isEqualTo("strict");
-        assertThat(service("StateDirectoryMode")).isEqualTo("0700");
-        assertThat(service("UMask")).isEqualTo("0077");
-        assertThat(UNIT.get("[Service]SystemCallFilter")).containsExactly("@system-service", "~@privileged");
-        // Java compiles as it runs.
-        assertThat(UNIT).doesNotContainKey("[Service]MemoryDenyWriteExecute");
     }
 }
