@@ -202,7 +202,7 @@ def test_a_transaction_sees_one_moment_and_its_own_writes(db: Client) -> None:
         tx.delete("ada", "a")
         assert not tx.get("ada", "a").exists
         tx.add(Add("ada", "sum", 1))
-        with pytest.raises(StatehouseError, match="known when that is answered"):
+        with pytest.raises(StatehouseError, match="unknown until the commit completes"):
             tx.get("ada", "sum")
         tx.discard()
     assert not db.get("ada", "c").exists

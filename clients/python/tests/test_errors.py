@@ -77,7 +77,7 @@ def test_a_silent_node_costs_no_more_than_the_time_of_the_call() -> None:
 
 
 def test_a_value_or_a_key_that_is_too_large(db: Client) -> None:
-    with pytest.raises(LimitExceeded, match=r"largeValueBytesMax is 67108864, .*; divide it [^,]*$") as raised:
+    with pytest.raises(LimitExceeded, match=r"largeValueBytesMax is 67108864, .*; split it [^,]*$") as raised:
         db.put("ada", "plan", "x" * (64 << 20))
     assert (raised.value.code, raised.value.details["limit"]) == ("LIMIT_EXCEEDED", "largeValueBytesMax")
     with pytest.raises(LimitExceeded, match="valueBytesMax is 1048576"):

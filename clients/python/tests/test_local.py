@@ -199,7 +199,7 @@ def test_directory_with_other_files_is_refused_and_unchanged(tmp_path):
     (tmp_path / "notes.txt").write_text("mine")
     assert "is not a Statehouse data directory" in refusal(tmp_path)
     assert os.listdir(tmp_path) == ["notes.txt"]
-    assert "is no directory" in refusal(tmp_path / "notes.txt")
+    assert "is not a directory" in refusal(tmp_path / "notes.txt")
 
 
 @pytest.mark.long

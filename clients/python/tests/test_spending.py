@@ -16,7 +16,7 @@ def test_an_approval_is_requested_decided_and_used_once(db: Client) -> None:
     asked = approvals.request("order-7", "buy", ORDER, reason="stock is low")
     assert asked.status == "pending"
     assert [one.id for one in approvals.pending()] == ["order-7"]
-    with pytest.raises(Fenced, match="not decided yet"):
+    with pytest.raises(Fenced, match="still pending"):
         approvals.use("order-7", "buy", ORDER)
 
     approvals.approve(asked, "ada", "in the plan")
@@ -29,7 +29,7 @@ def test_an_approval_is_requested_decided_and_used_once(db: Client) -> None:
     assert changed.value.details["reason"] == "changed"
     approvals.commit("order-7", "buy", ORDER, Put("orders", "7", ORDER))
     assert approvals.get("order-7").status == "used"
-    with pytest.raises(Fenced, match="was used already"):
+    with pytest.raises(Fenced, match="was already used"):
         approvals.commit("order-7", "buy", ORDER, Put("orders", "8", ORDER))
 
 
@@ -76,7 +76,7 @@ def test_the_client_for_asyncio_does_the_same(address: str, namespace: str) -> N
 def test_a_tool_that_needs_an_approval_is_not_done_without_it(db: Client) -> None:
     tools, approvals = db.tools("worker"), db.approvals("buyer")
     asked = approvals.request("order-7", "buy", ORDER)
-    with pytest.raises(Fenced, match="not decided yet"):
+    with pytest.raises(Fenced, match="still pending"):
         tools.once("buy", ORDER, lambda: "bought", approval="order-7")
     approvals.approve(asked, "ada")
     assert tools.once("buy", ORDER, lambda: "bought", approval="order-7") == "bought"

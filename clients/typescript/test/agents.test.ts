@@ -375,14 +375,14 @@ test("an approval is requested, decided and used once", async () => {
     (await approvals.pending()).map((one) => one.id),
     ["order-7"],
   );
-  await assert.rejects(approvals.use("order-7", "buy", ORDER), /not decided yet/);
+  await assert.rejects(approvals.use("order-7", "buy", ORDER), /still pending/);
   await approvals.approve(asked, "ada", { reason: "in the plan" });
   const { decision } = await approvals.get("order-7", { waitMs: 5000 });
   assert.deepEqual([decision?.by, decision?.reason], ["ada", "in the plan"]);
   const commit = (pieces: number) => approvals.commit("order-7", "buy", { ...ORDER, pieces }, [put("orders", "7", ORDER)]);
   await assert.rejects(commit(2000), (error) => error instanceof Fenced && error.details.reason === "changed");
   await commit(200);
-  await assert.rejects(commit(200), /was used already/);
+  await assert.rejects(commit(200), /was already used/);
 });
 
 test("a budget is spent exactly and never passed", async () => {

@@ -137,7 +137,7 @@ test("a write that is aborted after it was sent is in doubt, a read is not", asy
 test("every kind of refusal has its class", async () => {
   const db = await client();
   await assert.rejects(db.commit([mergePatch("ada", "plan", "x".repeat(2_000_000))]), (error) => {
-    return error instanceof LimitExceeded && /valueBytesMax is 1048576, .*; divide it/.test(error.message);
+    return error instanceof LimitExceeded && /valueBytesMax is 1048576, .*; split it/.test(error.message);
   });
   await assert.rejects(db.put("ada", "k".repeat(2000), 1), LimitExceeded);
   await assert.rejects(db.get("ada", "plan", { at: 10 ** 9 }), FuturePoint);

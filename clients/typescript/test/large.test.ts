@@ -150,7 +150,7 @@ test("a value whose parts are gone ends no listing, and is never taken for anoth
 test("what is larger than any value or transaction may be is refused before it is sent", async () => {
   const db = new Statehouse({ fetch: () => assert.fail("nothing is to be sent") });
   await assert.rejects(db.put("ada", "page", "x".repeat(64 << 20)), (error) => {
-    return error instanceof LimitExceeded && /largeValueBytesMax is 67108864, .*; divide it [^,]*$/.test(error.message);
+    return error instanceof LimitExceeded && /largeValueBytesMax is 67108864, .*; split it [^,]*$/.test(error.message);
   });
   const pages = Array.from({ length: 6000 }, (_, number) => put("ada", `page/${number}`, "x".repeat(10_000)));
   await assert.rejects(db.commit(pages), (error) => {

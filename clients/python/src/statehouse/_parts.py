@@ -158,5 +158,5 @@ def _referring(operation: Fields, planned: Plan) -> Fields:
 
 def _require(limit: str, most: int, actual: int) -> None:
     if actual > most:
-        result = f"{limit} is {most}, the request has {actual}; divide it among several keys or commits"
-        raise LimitExceeded(result, "LIMIT_EXCEEDED", {"limit": limit, "max": str(most), "actual": str(actual)})
+        message = f"{limit} is {most}, the request has {actual}; split it across several keys or commits"
+        raise LimitExceeded(message, "LIMIT_EXCEEDED", {"limit": limit, "max": str(most), "actual": str(actual)})

@@ -94,7 +94,7 @@ class AsyncClient(AsyncHistory):
         if version is None:
             return self._observed(agent, await _reads.get(self._calls, home, agent, key, at, fresh))
         if at is not None:
-            raise ValueError("a read is of a version or as of a moment, not both")
+            raise ValueError("a read can specify a version or a point in time, not both")
         request = {"namespace": home, "agent_id": agent, "key": key, "version": version}
         how = {"options": _requests.read(fresh=fresh)}
         response = await self._calls.send(_wire.GET_STATE_AT_VERSION, request | how)

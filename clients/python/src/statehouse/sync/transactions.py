@@ -192,7 +192,9 @@ def _is_within(full: tuple[str, str, str], place: tuple[str, str, str]) -> bool:
 def _staged(operation: Fields) -> Entry:
     key = operation["key"]
     if "json" not in operation and "delete" not in operation:
-        raise StatehouseError(f"the value of {key!r} is made by the commit, and known when that is answered")
+        raise StatehouseError(
+            f"the value of {key!r} is computed by the commit, and is unknown until the commit completes"
+        )
     value = _json.decode(operation["json"]) if "json" in operation else None
     return Entry(key, value, 0, 0, EPOCH, "json" in operation)
 

@@ -276,7 +276,7 @@ class AgentTimelinesTest {
 
         assertRefused(
                 RefusalCode.FENCED,
-                "used already",
+                "already used",
                 () -> main.commit(Commit.builder().put(PLAN, MAIL).use(approved).build()));
         assertThat(approvals.get("order").status()).isEqualTo(Approval.Status.USED);
     }

@@ -157,7 +157,7 @@ public final class NodeMain {
             return code;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> Halt.ofRefusedStart(code), "statehouse-refused"));
-        complain("waiting to be stopped, since a restart would not help (refusal.wait); its exit code is "
+        complain("waiting to be stopped, because a restart would not help (refusal.wait); the exit code" + " will be "
                 + code.number());
         try {
             new CountDownLatch(1).await();
@@ -172,7 +172,7 @@ public final class NodeMain {
         Logger log = LoggerFactory.getLogger(NodeMain.class);
         trustNetworkBuffers();
         log.info(
-                "statehoused starts version={} git_sha={} node={}",
+                "statehoused starting version={} git_sha={} node={}",
                 build.version(),
                 build.gitSha(),
                 config.self().id());

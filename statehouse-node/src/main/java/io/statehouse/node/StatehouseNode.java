@@ -282,7 +282,7 @@ public final class StatehouseNode implements AutoCloseable {
             grpc.tick();
         } catch (RuntimeException e) {
             // A timer that throws is never called again.
-            LOG.error("the node's timer failed once", e);
+            LOG.error("a periodic task failed; it will be retried", e);
         }
     }
 
@@ -318,7 +318,7 @@ public final class StatehouseNode implements AutoCloseable {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        LOG.info("node stops node={}", config.self().id());
+        LOG.info("node stopping node={}", config.self().id());
         health.stopping();
         grpc.stopping();
         step("leadership", this::handOverLeadership);
@@ -343,7 +343,7 @@ public final class StatehouseNode implements AutoCloseable {
         try {
             ending.run();
         } catch (RuntimeException e) {
-            LOG.error("a part of this node did not end well part={}", part, e);
+            LOG.error("a component did not shut down cleanly part={}", part, e);
         }
     }
 
@@ -366,7 +366,7 @@ public final class StatehouseNode implements AutoCloseable {
             String leader = log.transferLeadership(null).get(HAND_OVER_MAX.toMillis(), TimeUnit.MILLISECONDS);
             LOG.info("leadership handed over leader={} commit_ts={}", leader, cluster.applied());
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("leadership not handed over, the others will elect: {}", e.toString());
+            LOG.warn("leadership not handed over; the other members will hold an election: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -34,7 +34,7 @@ class NodeLogTest {
                     .until(() -> Files.readString(log).contains("\n"));
 
             assertThat(Files.readString(log).lines().findFirst().orElseThrow())
-                    .matches("[-0-9]+T[:.0-9]+Z INFO  NodeMain statehoused starts version=.*");
+                    .matches("[-0-9]+T[:.0-9]+Z INFO  NodeMain statehoused starting version=.*");
         } finally {
             int unused = node.destroyForcibly().waitFor();
         }

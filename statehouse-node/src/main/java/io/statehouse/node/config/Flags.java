@@ -131,7 +131,7 @@ public final class Flags {
         try {
             result = commandLine.parseArgs(arguments);
         } catch (ParameterException e) {
-            throw new ConfigException(e.getMessage() + "; statehoused --help lists what there is");
+            throw new ConfigException(e.getMessage() + "; see statehoused --help");
         }
         if (result.isVersionHelpRequested()) {
             return new Action.Print(

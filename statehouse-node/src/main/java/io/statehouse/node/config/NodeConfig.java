@@ -60,7 +60,7 @@ public record NodeConfig(
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
     private static final String FOUND_BY_OTHERS =
-            "name each member by an address at which the others reach it, the same on all of them";
+            "give each member an address that the others can reach, and use the same list on every member";
 
     /** How log lines look. */
     public enum LogFormat {
@@ -80,7 +80,7 @@ public record NodeConfig(
             throw new ConfigException("election.timeout.min.ms is above election.timeout.max.ms");
         }
         if (isInMemory && members.size() > 1) {
-            throw new ConfigException("use.memory is for a single node; members names " + members.size());
+            throw new ConfigException("use.memory requires a single node, but members lists " + members.size());
         }
     }
 
@@ -175,8 +175,8 @@ public record NodeConfig(
         int equals = text.indexOf('=');
         int slash = text.indexOf('/');
         if (equals <= 0 || slash < equals) {
-            throw new ConfigException(
-                    settings.name(Setting.MEMBERS) + " holds " + text + ", not ID=RAFT_HOST:PORT/API_HOST:PORT");
+            throw new ConfigException(settings.name(Setting.MEMBERS) + " contains " + text
+                    + "; expected ID=RAFT_HOST:PORT/API_HOST:PORT");
         }
         String id = checkedId(
                 settings.name(Setting.MEMBERS), text.substring(0, equals).strip());
@@ -195,7 +195,7 @@ public record NodeConfig(
                 continue;
             }
             if (equals < 0) {
-                throw new ConfigException(name + " holds " + part.strip() + ", not ID=HOST:PORT");
+                throw new ConfigException(name + " contains " + part.strip() + "; expected ID=HOST:PORT");
             }
             String id = checkedId(name, part.substring(0, equals).strip());
             String address = Addresses.parse(
@@ -219,11 +219,11 @@ public record NodeConfig(
                 .filter(member -> member.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new ConfigException(
-                        settings.name(Setting.NODE_ID) + " is " + id + ", which members does not name"));
+                        settings.name(Setting.NODE_ID) + " is " + id + ", which is not in members"));
         if (!settings.isDefault(Setting.RAFT_ADDR) && !raft.toString().equals(self.raftAddress())) {
-            throw new ConfigException(settings.name(Setting.RAFT_ADDR) + " is " + raft + ", but members says "
-                    + self.raftAddress() + ", where the node listens for the others; correct members, or leave "
-                    + Setting.RAFT_ADDR.key() + " out");
+            throw new ConfigException(
+                    settings.name(Setting.RAFT_ADDR) + " is " + raft + ", but members says that this node listens on "
+                            + self.raftAddress() + "; correct members, or omit " + Setting.RAFT_ADDR.key());
         }
         return self;
     }
@@ -260,12 +260,12 @@ public record NodeConfig(
         Set<String> advertised = new TreeSet<>(advertisedAddresses(settings).keySet());
         members.forEach(member -> advertised.remove(member.id()));
         if (!members.isEmpty() && !advertised.isEmpty()) {
-            warnings.add(settings.name(Setting.ADVERTISED_ADDRS) + " names " + String.join(", ", advertised)
-                    + ", which members does not; that is right only for members that were added later");
+            warnings.add(settings.name(Setting.ADVERTISED_ADDRS) + " lists " + String.join(", ", advertised)
+                    + ", which is not in members; this is correct only for members that were added later");
         }
         if (!settings.isOn(Setting.FSYNC_ON_COMMIT)) {
-            warnings.add(
-                    settings.name(Setting.FSYNC_ON_COMMIT) + " is off; a commit is on disk at a majority nevertheless");
+            warnings.add(settings.name(Setting.FSYNC_ON_COMMIT)
+                    + " is off and is ignored; every commit is still fsynced on a majority");
         }
         return warnings;
     }
@@ -287,7 +287,7 @@ public record NodeConfig(
                 .filter(member -> HostPort.parse(member.raftAddress()).isOfOwnMachine()
                         || HostPort.parse(member.apiAddress()).isOfOwnMachine())
                 .map(member -> settings.name(Setting.MEMBERS) + " has " + member.id() + " at " + member.raftAddress()
-                        + "/" + member.apiAddress() + ", where only its own machine finds it; " + FOUND_BY_OTHERS)
+                        + "/" + member.apiAddress() + ", which other machines cannot reach; " + FOUND_BY_OTHERS)
                 .toList();
     }
 
@@ -301,7 +301,8 @@ public record NodeConfig(
         boolean isFound = own.port() == called.port() && (!own.isLoopback() || called.isOfOwnMachine());
         return isFound
                 ? List.of()
-                : List.of(settings.name(Setting.ADDR) + " is " + own + ", and members tells the others to call "
-                        + called + "; that is right only if such calls arrive here, as through a proxy");
+                : List.of(settings.name(Setting.ADDR) + " is " + own
+                        + ", but members tells the other nodes to connect to " + called
+                        + "; this is correct only if that address is forwarded here, for example by a proxy");
     }
 }

@@ -49,9 +49,8 @@ public record NodeSecurity(
         }
         TlsFiles raft = files(settings, Setting.RAFT_TLS_CERT, Setting.RAFT_TLS_KEY, Setting.RAFT_TLS_CA);
         if (raft != null && raft.authorities() == null) {
-            throw new ConfigException(
-                    settings.name(Setting.RAFT_TLS_CERT) + " is set without " + Setting.RAFT_TLS_CA.key()
-                            + "; members accept only certificates that a named authority has signed");
+            throw new ConfigException(settings.name(Setting.RAFT_TLS_CERT) + " is set without "
+                    + Setting.RAFT_TLS_CA.key() + "; members accept only certificates signed by a configured CA");
         }
         return new NodeSecurity(api, wantsClientCertificate, raft, tokens(settings));
     }
@@ -71,13 +70,13 @@ public record NodeSecurity(
         if (!settings.isOn(Setting.AUTH)) {
             if (!bootstrap.isEmpty()) {
                 throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " is set, but " + Setting.AUTH.key()
-                        + " is off; refusing to run less protected than asked");
+                        + " is off; turn it on, or remove the secret");
             }
             return null;
         }
         if (!bootstrap.isEmpty() && bootstrap.length() < BOOTSTRAP_CHARACTERS_MIN) {
             throw new ConfigException(settings.name(Setting.AUTH_BOOTSTRAP) + " has fewer than "
-                    + BOOTSTRAP_CHARACTERS_MIN + " characters; make one with: openssl rand -hex 32");
+                    + BOOTSTRAP_CHARACTERS_MIN + " characters; generate one with: openssl rand -hex 32");
         }
         return new Tokens(bootstrap, "");
     }
@@ -88,8 +87,8 @@ public record NodeSecurity(
         return isSent
                 ? List.of()
                 : List.of(settings.name(Setting.AUTH_BOOTSTRAP)
-                        + " has a blank or another character that no token has, and"
-                        + " clients refuse to send it; a comment must stand on a line of its own");
+                        + " contains a space or another character that is invalid in a token; a comment must be on"
+                        + " its own line");
     }
 
     /** One of the three alone protects nothing, and would look as if it did. */
@@ -98,8 +97,8 @@ public record NodeSecurity(
         if (!hasAll) {
             for (Setting given : List.of(certificate, key, authorities)) {
                 if (isSet(settings, given)) {
-                    throw new ConfigException(settings.name(given) + " is set, but TLS needs " + certificate.key()
-                            + " and " + key.key() + " both" + ifMeantForClients(settings, given));
+                    throw new ConfigException(settings.name(given) + " is set, but TLS needs both " + certificate.key()
+                            + " and " + key.key() + ifMeantForClients(settings, given));
                 }
             }
             return null;
@@ -144,18 +143,18 @@ public record NodeSecurity(
 
     void requireApiTls(Setting setting, HostPort address) {
         if (api == null && !address.isLoopback()) {
-            throw new ConfigException(setting.key() + " " + address + " is reachable from other machines without TLS;"
-                    + " set " + Setting.TLS_CERT.key() + " and " + Setting.TLS_KEY.key()
-                    + ", bind to loopback, or say --insecure");
+            throw new ConfigException(setting.key() + " " + address
+                    + " is reachable from other machines without TLS; set " + Setting.TLS_CERT.key() + " and "
+                    + Setting.TLS_KEY.key() + ", bind to loopback, or pass --insecure");
         }
     }
 
     void requireRaftTls(HostPort address) {
         if (raft == null && !address.isLoopback()) {
-            throw new ConfigException(Setting.RAFT_ADDR.key() + " " + address
-                    + " is reachable from other machines without TLS; set " + Setting.RAFT_TLS_CERT.key() + ", "
-                    + Setting.RAFT_TLS_KEY.key() + " and " + Setting.RAFT_TLS_CA.key()
-                    + ", bind to loopback, or say --insecure");
+            throw new ConfigException(
+                    Setting.RAFT_ADDR.key() + " " + address + " is reachable from other machines without TLS; set "
+                            + Setting.RAFT_TLS_CERT.key() + ", " + Setting.RAFT_TLS_KEY.key() + " and "
+                            + Setting.RAFT_TLS_CA.key() + ", bind to loopback, or pass --insecure");
         }
     }
 }

@@ -163,7 +163,7 @@ final class DashboardFiles {
     private static byte[] read(String name) {
         try (InputStream file = DashboardFiles.class.getResourceAsStream("/ui/" + name)) {
             if (file == null) {
-                throw new IllegalStateException("the jar lacks ui/" + name);
+                throw new IllegalStateException("ui/" + name + " is missing from the jar");
             }
             return file.readAllBytes();
         } catch (IOException e) {

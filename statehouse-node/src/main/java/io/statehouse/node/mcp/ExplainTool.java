@@ -128,7 +128,7 @@ record ExplainTool(ProvenanceService provenance) {
         String agent = key.agent().id();
         return new ServiceException(
                 ErrorKind.NOT_FOUND,
-                "agent " + agent + " has no key " + key.name() + "; recall without a key lists those it has",
+                "agent " + agent + " has no key " + key.name() + "; call recall without a key to list its keys",
                 Map.of("key", key.name()));
     }
 
@@ -153,9 +153,8 @@ record ExplainTool(ProvenanceService provenance) {
         for (KeyEvent event : commit.events()) {
             if (keys.size() == KEYS_OF_LATER_MAX) {
                 String more = commit.events().size() - keys.size() + " keys of commit " + commit.commitTs()
-                        + " are left out; call changes with agent "
-                        + event.key().agent().id() + " and since "
-                        + new ChangesTool.Place(commit.commitTs(), 0);
+                        + " are omitted; call changes with agent "
+                        + event.key().agent().id() + " and since " + new ChangesTool.Place(commit.commitTs(), 0);
                 keys.add(DocumentBuilder.empty().with("more", more).toNode());
                 break;
             }

@@ -203,11 +203,11 @@ public record StoredApproval(
                 id,
                 status.word(),
                 switch (status) {
-                    case PENDING -> "is not decided yet";
+                    case PENDING -> "is still pending";
                     case APPROVED -> "was approved" + by;
                     case REFUSED -> "was refused" + by + (decision == null ? "" : because(text(decision, "reason")));
-                    case USED -> "was used already; ask for another one";
-                    case EXPIRED -> "has expired; ask for another one";
+                    case USED -> "was already used; request a new one";
+                    case EXPIRED -> "has expired; request a new one";
                 });
     }
 

@@ -88,7 +88,7 @@ class NodeConfigTest {
         Map<Setting, String> settings =
                 Map.of(Setting.MEMBERS, MEMBERS, Setting.ADVERTISED_ADDRS, "n1=localhost:50051,m2=localhost:50052");
 
-        assertThat(config(settings).warnings()).singleElement().asString().contains("advertised.addrs", "names m2,");
+        assertThat(config(settings).warnings()).singleElement().asString().contains("advertised.addrs", "lists m2,");
     }
 
     @Test
@@ -209,7 +209,7 @@ class NodeConfigTest {
                         .warnings())
                 .singleElement()
                 .asString()
-                .contains("auth.bootstrap", "a line of its own")
+                .contains("auth.bootstrap", "its own line")
                 .doesNotContain(secret, "ada");
     }
 
@@ -275,7 +275,7 @@ class NodeConfigTest {
 
         assertThat(config(listening).warnings())
                 .satisfiesExactly(
-                        raft -> assertThat(raft).contains("members", "n1 at 0.0.0.0:50061/", "the others reach it"),
+                        raft -> assertThat(raft).contains("members", "n1 at 0.0.0.0:50061/", "the others can reach"),
                         api -> assertThat(api).contains("members", "n2 at 10.0.0.2:50061/localhost:50051"));
         String named = "n1=db:50061/localhost:50051,n2=db:50062/localhost:50052";
         for (String oneMachine : new String[] {MEMBERS, named}) {
@@ -287,8 +287,8 @@ class NodeConfigTest {
         refused(
                 Map.of(Setting.MEMBERS, "n1=a:50061/0.0.0.0:50051,n2=b:50061/0.0.0.0:50051"),
                 "0.0.0.0:50051 twice",
-                "the others reach it");
-        refused(Map.of(Setting.MEMBERS, MEMBERS, Setting.RAFT_ADDR, "0.0.0.0:50061"), "leave raft.addr out");
+                "the others can reach");
+        refused(Map.of(Setting.MEMBERS, MEMBERS, Setting.RAFT_ADDR, "0.0.0.0:50061"), "omit raft.addr");
     }
 
     /** Ready it is, and what other members send on to it does not arrive. */

@@ -186,7 +186,7 @@ class McpToolsTest {
                 .contains("\"version\":3");
 
         assertThat(call("explain", "{\"key\":\"never\"}"))
-                .contains("agent shared has no key never; recall without a key lists those it has");
+                .contains("agent shared has no key never; call recall without a key to list its keys");
 
         call("claim", "{\"action\":\"pay\",\"key\":\"invoice-20\"}");
         assertThat(call("finish", "{\"key\":\"invoice-20\",\"outcome\":\"succeeded\"}"))

@@ -147,7 +147,7 @@ class OperatorKeysTest {
 
         assertThatExceptionOfType(StatusRuntimeException.class)
                 .isThrownBy(() -> commit(agent, delete("@decisions", grant), isGranted))
-                .withMessageContaining("approval " + id + " was used already");
+                .withMessageContaining("approval " + id + " was already used");
     }
 
     @Test

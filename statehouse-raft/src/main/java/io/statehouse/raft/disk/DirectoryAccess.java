@@ -68,7 +68,7 @@ final class DirectoryAccess {
             try (var inside = Files.newDirectoryStream(path)) {
                 inside.forEach(each -> close(each, excess));
             } catch (IOException | DirectoryIteratorException e) {
-                LOG.debug("the reader of these files reports what is wrong with them path={}", path, e);
+                LOG.debug("cannot check permissions; the error is reported when the files are read path={}", path, e);
             }
         }
     }
@@ -81,7 +81,7 @@ final class DirectoryAccess {
                 Files.setAttribute(path, MODE, mode & ~excess);
             }
         } catch (IOException e) {
-            LOG.debug("permissions stay as they are path={}", path, e);
+            LOG.debug("permissions left unchanged path={}", path, e);
         }
     }
 
@@ -105,11 +105,12 @@ final class DirectoryAccess {
         }
         String whom = String.join(" and ", open);
         if (isOfGroup && (mode & OF_OTHERS) == 0) {
-            LOG.info("the data directory {} was given to its group and stays open to {}", directory, whom);
+            LOG.info("the data directory {} is shared with its group and remains accessible to {}", directory, whom);
         } else {
             LOG.warn(
-                    "the data directory {} is open to {}, and this node may not change that: it belongs to {} or is shared;"
-                            + " give the node a directory of its own (data.dir), or close this one with: chmod go= {}",
+                    "the data directory {} is accessible to {}, and this node cannot change that because it"
+                            + " belongs to {} or is shared; give the node its own directory (data.dir), or run: chmod"
+                            + " go= {}",
                     directory,
                     whom,
                     Files.getOwner(directory),

@@ -109,7 +109,8 @@ public final class DiskGuard implements AutoCloseable {
                     "only " + (free >> 20) + " MiB are free in " + directory + ", and a node needs "
                             + (freeBytesMin >> 20) + " MiB to start; free space or move the directory"
                             + (Ballast.isThere(directory)
-                                    ? "; for now, delete " + directory.resolve(Ballast.NAME) + ", start, and free more"
+                                    ? "; as a stopgap, delete " + directory.resolve(Ballast.NAME)
+                                            + ", start the node, and free more space"
                                     : ""));
         }
     }
@@ -163,7 +164,7 @@ public final class DiskGuard implements AutoCloseable {
             throw new StartRefusedException(
                     ExitCode.REMOVED,
                     "cluster " + identity.clusterId() + " has removed " + identity.nodeId()
-                            + "; to let it in again, start it with an empty data directory and --join");
+                            + "; to add it again, start it with an empty data directory and --join");
         }
         if (identity.state() == NodeIdentity.State.FORMING) {
             NodeIdentity founder = new ClusterFormation(options, probe).meet(identity);
@@ -330,7 +331,7 @@ public final class DiskGuard implements AutoCloseable {
         try {
             stop = LogTailCheck.stopOf(metadataDirectory(directory, identity));
         } catch (IOException e) {
-            halt.now(ExitCode.LOG_DAMAGED, "the log cannot be read back at the end", e);
+            halt.now(ExitCode.LOG_DAMAGED, "cannot read the log back at shutdown", e);
             return;
         }
         if (stop != null) {
@@ -343,7 +344,7 @@ public final class DiskGuard implements AutoCloseable {
         try {
             new IdentityCheck(directory, identity.nodeId()).write(identity.asRemoved());
         } catch (IOException e) {
-            LOG.warn("cannot note in {} that this member was removed", directory, e);
+            LOG.warn("cannot record in {} that this member was removed", directory, e);
         }
     }
 

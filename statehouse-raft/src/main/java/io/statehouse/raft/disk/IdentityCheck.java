@@ -18,8 +18,9 @@ final class IdentityCheck {
 
     /** What an operator can do about a disk that must not vote. */
     static final String REPAIR =
-            "Nothing was changed. Keep this directory, start the node with an empty one and --join, and"
-                    + " let it in: statehousectl cluster replace NODE. A cluster of one member is restored from a backup.";
+            "Nothing was changed. Keep this directory, start the node with an empty one and --join,"
+                    + " and admit it: statehousectl cluster replace NODE. Restore a single-node cluster from a"
+                    + " backup.";
 
     /** A new, unused file system already has lost+found. */
     private static final Set<String> MEANS_NOTHING = Set.of(
@@ -61,9 +62,9 @@ final class IdentityCheck {
     private void requireUnused() throws IOException {
         List<String> found = namesInUse(directory);
         if (!found.isEmpty()) {
-            throw refused(
-                    "the data directory " + directory + " holds " + found + " but no " + FILE
-                            + " file, so it is unknown which node they belong to; restore the file, or start with an empty directory");
+            throw refused("the data directory " + directory + " contains " + found + " but no " + FILE
+                    + " file, so it is unknown which node they belong to; restore the file, or start with an"
+                    + " empty directory");
         }
     }
 
@@ -75,9 +76,9 @@ final class IdentityCheck {
     /** An empty directory without permission to start a new cluster in it. */
     StartRefusedException refusedEmpty() {
         return refused("the data directory " + directory + " is empty. If " + nodeId
-                + " is to found a new cluster, start it with --init (STATEHOUSE_INIT=1) once. If it was a member"
-                + " before, its disk is lost or not mounted: mount it, or start it with --join (STATEHOUSE_JOIN=1) and"
-                + " let it in again: statehousectl cluster replace " + nodeId);
+                + " should bootstrap a new cluster, start it with --init (STATEHOUSE_INIT=1) once. If it was"
+                + " a member before, its disk is lost or not mounted: mount it, or start it with --join"
+                + " (STATEHOUSE_JOIN=1) and admit it again: statehousectl cluster replace " + nodeId);
     }
 
     private NodeIdentity parse(Path file) throws IOException {
@@ -100,13 +101,13 @@ final class IdentityCheck {
         String own = String.valueOf(identity.clusterId());
         List<String> foreign = Files.isDirectory(raft) ? unexpectedNames(raft, Set.of(own)) : List.of();
         if (!foreign.isEmpty()) {
-            throw refused("this node belongs to cluster " + own + ", but " + raft + " holds " + foreign
-                    + "; these directories are not of one node");
+            throw refused("this node belongs to cluster " + own + ", but " + raft + " contains " + foreign
+                    + "; these directories are from different nodes");
         }
         if (identity.state() == NodeIdentity.State.MEMBER && !Files.isDirectory(raft.resolve(own))) {
             throw refused(raft.resolve(own) + " is missing, and with it the votes and the log of " + nodeId
-                    + ". Mount or bring it back, or start with an empty directory and --join, then: statehousectl cluster replace "
-                    + nodeId);
+                    + ". Mount or restore it, or start with an empty directory and --join, then: statehousectl"
+                    + " cluster replace " + nodeId);
         }
     }
 

@@ -81,7 +81,7 @@ public final class MetadataWitness {
         } catch (IOException e) {
             throw new StartRefusedException(
                     ExitCode.METADATA_DAMAGED,
-                    "cannot read what this member voted in " + directory + ": " + FileProblem.of(e),
+                    "cannot read the term and vote of this member in " + directory + ": " + FileProblem.of(e),
                     e);
         }
     }
@@ -100,9 +100,9 @@ public final class MetadataWitness {
     private static StartRefusedException refused(Path file, @Nullable String why) {
         return new StartRefusedException(
                 ExitCode.METADATA_DAMAGED,
-                file + " is damaged or not of this node: " + why
-                        + ". It records the term and the vote of this member; a wrong one could elect two leaders."
-                        + " " + IdentityCheck.REPAIR);
+                file + " is damaged or from another node: " + why
+                        + ". It records the term and the vote of this member; a wrong one could elect two leaders. "
+                        + IdentityCheck.REPAIR);
     }
 
     /**

@@ -78,7 +78,7 @@ public final class MemberTls {
                     .protocols(PROTOCOL)
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("this Java has no " + PROTOCOL, e);
+            throw new IllegalStateException("this JVM does not support " + PROTOCOL, e);
         }
     }
 

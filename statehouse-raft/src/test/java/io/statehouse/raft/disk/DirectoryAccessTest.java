@@ -96,7 +96,7 @@ class DirectoryAccessTest {
         assertThat((Integer) Files.getAttribute(volume, "unix:mode") & SETGID_GROUP)
                 .as("another start finds the same")
                 .isEqualTo(SETGID_GROUP & ~07);
-        assertThat(said()).singleElement().asString().contains("was given to its group", "(rwx)");
+        assertThat(said()).singleElement().asString().contains("is shared with its group", "(rwx)");
     }
 
     @Test

@@ -90,7 +90,7 @@ class IdentityTest {
         Files.copy(
                 other.resolve("identity"), mine.resolve("identity"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
 
-        requireRefused(mine, ExitCode.IDENTITY_REFUSED, "not of one node");
+        requireRefused(mine, ExitCode.IDENTITY_REFUSED, "from different nodes");
     }
 
     @Test

@@ -73,7 +73,7 @@ public final class JournalCodec {
         JournalRow row = row(bytes);
         CommittedEvent event = event(row);
         if (!isWhole(row, event)) {
-            throw new StoreFailedException("commit " + event.getCommitTs() + " lacks a value in the journal");
+            throw new StoreFailedException("commit " + event.getCommitTs() + " is missing a value in the journal");
         }
         return decode(row, event);
     }

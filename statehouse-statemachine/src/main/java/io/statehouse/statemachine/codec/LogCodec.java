@@ -69,7 +69,7 @@ public final class LogCodec {
             stored.writeTo(output);
             output.checkNoSpaceLeft();
         } catch (IOException e) {
-            throw new IllegalStateException("a message does not have its own size", e);
+            throw new IllegalStateException("a message's serialized size differs from its computed size", e);
         }
         return entry;
     }
@@ -78,7 +78,7 @@ public final class LogCodec {
     public static LoggedBatch decode(ByteBuffer entry) {
         ByteBuffer bytes = entry.slice();
         if (bytes.remaining() < Integer.BYTES || bytes.getInt() != MAGIC) {
-            throw unknown("an entry without the magic of this format");
+            throw unknown("an entry does not start with the magic number of this format");
         }
         LogBatch stored = Stored.parse(LogBatch.parser(), CodedInputStream.newInstance(bytes), "a log entry");
         KnownFields.require(stored);
@@ -93,8 +93,8 @@ public final class LogCodec {
     }
 
     static StoreFailedException unknown(String what) {
-        return new StoreFailedException("the log holds " + what
-                + ", which this release does not know; skipping it would " + "fork this replica from the others");
+        return new StoreFailedException("the log contains " + what
+                + ", which this release does not support; skipping it would make this replica diverge");
     }
 
     private static LogBatch toStored(LoggedBatch batch) {

@@ -65,14 +65,14 @@ final class DerivedRows {
                 Agent agent = erased.key().agent();
                 byte[] row = KeyCodec.ofVersion(KeyCodec.ofKey(erased.key()), commit.commitTs(), erased.version());
                 if (rows.get(Table.VERSIONS, row) != null) {
-                    return "a version that the journal says is erased is there";
+                    return "a version exists although the journal marks it as erased";
                 }
                 CommitTs floor =
                         Floors.find(rows, agent.timeline(), agent.namespace()).floor();
                 // A timeline that was deleted keeps nothing.
                 boolean isThere = Timelines.isThere(rows, agent.timeline(), agent.namespace());
                 if (isThere && !floor.isAfter(commit.commitTs())) {
-                    return "a version is erased although the namespace is kept since commit " + floor;
+                    return "a version is erased although the namespace retains history since commit " + floor;
                 }
             }
         }

@@ -89,7 +89,7 @@ final class JournalWalk {
             return "the row of the journal cannot be read";
         }
         if (!record.commit().commitTs().equals(at)) {
-            return "the event says that it is commit " + record.commit().commitTs();
+            return "the event claims to be commit " + record.commit().commitTs();
         }
         String unlinked = link(record);
         if (unlinked != null) {
@@ -97,11 +97,11 @@ final class JournalWalk {
         }
         Integer forged = record.firstForgedValue();
         if (forged != null) {
-            return "the value of operation " + forged + " is not the one that the event commits to";
+            return "the value of operation " + forged + " does not match its hash in the event";
         }
         if (record.commit().wallMillis() < wallMillis
                 && !LogTimeResets.isReset(record.commit().txnId(), at)) {
-            return "the wall time falls below that of the commit before";
+            return "the wall time is earlier than that of the previous commit";
         }
         wallMillis = record.commit().wallMillis();
         DerivedRows.Findings findings = derived.compare(record);
@@ -109,7 +109,7 @@ final class JournalWalk {
         digest = record.digest();
         // The rows of what is erased cannot be made again, so the digest with them is believed.
         if (findings.wrong() == null && !record.hasErased() && !record.isRewritten() && !expected.equals(digest)) {
-            return "the rows of this commit do not lead from the digest before to the one that apply kept";
+            return "the rows of this commit do not match its stored digest";
         }
         return findings.wrong();
     }
@@ -124,7 +124,7 @@ final class JournalWalk {
         chain = HashChain.next(chain, record.event(), !record.isLegacy());
         return Arrays.equals(chain, record.chainHash()) && record.originalEventHash().length == 0
                 ? null
-                : "the chain's hash does not follow from the event and the hash before";
+                : "the chain hash does not match the event and the previous hash";
     }
 
     /** Returns how many of the verified commits an erasure has rewritten. */
@@ -135,12 +135,11 @@ final class JournalWalk {
     private @Nullable Mismatch atTarget(Cursor cursor) {
         if (cursor.advance()) {
             return new Mismatch(
-                    new CommitTs(KeyCodec.number(cursor.key())),
-                    "the journal goes on beyond what the store has applied");
+                    new CommitTs(KeyCodec.number(cursor.key())), "the journal extends beyond the last applied commit");
         }
         return Arrays.equals(chain, target.chainHash())
                 ? null
-                : new Mismatch(reached, "the chain ends in another hash than the store says");
+                : new Mismatch(reached, "the final chain hash differs from the stored one");
     }
 
     boolean isAtTarget() {

@@ -102,7 +102,7 @@ public final class Verification implements AutoCloseable {
         CommitTs at = count.firstUnaccounted();
         return at == null
                 ? new Mismatch(
-                        target.commitTs(), "every row has its event, and their sum is not the digest that apply kept")
+                        target.commitTs(), "every row matches its event, but their sum differs from the stored digest")
                 : new Mismatch(at, "a row of table versions has no event or differs from its event");
     }
 

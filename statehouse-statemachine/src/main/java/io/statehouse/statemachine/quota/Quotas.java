@@ -236,7 +236,7 @@ public final class Quotas {
         byte[] version = rows.get(Table.VERSIONS, place);
         if (version == null) {
             throw new StoreFailedException(
-                    "version " + head.version() + " of a key is its head and missing; this replica must stop");
+                    "the head version " + head.version() + " of a key is missing; this replica must stop");
         }
         return EntryCodec.decodeValueBytes(new Row(place, version));
     }

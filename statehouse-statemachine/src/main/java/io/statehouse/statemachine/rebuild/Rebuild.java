@@ -112,7 +112,7 @@ public final class Rebuild {
 
     private void project(CommittedTransaction commit, boolean hasNonce, byte[] at, WriteUnit unit) {
         if (KeyCodec.number(at) != commit.commitTs().value()) {
-            throw new StoreFailedException("the journal holds commit " + commit.commitTs() + " at another place");
+            throw new StoreFailedException("the journal has commit " + commit.commitTs() + " at the wrong position");
         }
         digest = Projector.project(commit, unit, digest, homeOf(commit));
         JournalIndex.index(commit, hasNonce, unit);

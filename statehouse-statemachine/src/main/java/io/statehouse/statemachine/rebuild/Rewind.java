@@ -104,8 +104,8 @@ public final class Rewind {
             for (Row row : store.all(Table.RETENTION, KeyRange.all())) {
                 Retained retained = RetentionCodec.decode(row.value());
                 if (retained.floor().isAfter(point.commitTs())) {
-                    throw new IllegalArgumentException("a namespace is kept since commit " + retained.floor()
-                            + ", so commit " + point.commitTs() + " can no longer be restored");
+                    throw new IllegalArgumentException("a namespace retains history only since commit "
+                            + retained.floor() + ", so commit " + point.commitTs() + " can no longer be restored");
                 }
                 unit.put(Table.RETENTION, row.key(), RetentionCodec.encode(takenBack(row.key(), retained)));
             }

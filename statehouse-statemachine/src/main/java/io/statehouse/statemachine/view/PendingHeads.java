@@ -86,7 +86,7 @@ public final class PendingHeads implements KeyHeads {
         StoredEntry entry = version == null ? null : EntryCodec.decode(new Row(place, version), rows);
         if (entry == null) {
             throw new StoreFailedException(
-                    "version " + head.version() + " of a key is its head and missing; this replica must stop");
+                    "the head version " + head.version() + " of a key is missing; this replica must stop");
         }
         return entry.value();
     }

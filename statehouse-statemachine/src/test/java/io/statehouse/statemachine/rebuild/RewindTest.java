@@ -192,7 +192,8 @@ class RewindTest {
             CommitTs to = new CommitTs(at);
             TreeStore rewound = copy(end);
             if (to.value() < floor.value()) {
-                assertThatThrownBy(() -> Rewind.run(rewound, to)).hasMessageContaining("is kept since commit");
+                assertThatThrownBy(() -> Rewind.run(rewound, to))
+                        .hasMessageContaining("retains history only since commit");
                 assertThat(StoreDump.of(rewound)).isEqualTo(StoreDump.of(end));
                 continue;
             }

@@ -60,7 +60,7 @@ public final class ProvenanceMapper {
         } catch (NumberFormatException e) {
             // It is refused like a number that no token has.
         }
-        throw Refusals.invalid("downstream_page_token", "not a token of this service");
+        throw Refusals.invalid("downstream_page_token", "invalid page token");
     }
 
     public static ExplainResponse response(ValueForm form, ProvenanceService.Explanation explanation) {

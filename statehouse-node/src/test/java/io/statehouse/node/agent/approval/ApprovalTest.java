@@ -45,7 +45,7 @@ class ApprovalTest {
     @Test
     void anApprovalIsAskedForDecidedAndUsedOnce() {
         assertThat(Rpc.text(request(""), "status")).isEqualTo("pending");
-        assertThat(useError(BUY)).contains("approval a is not decided yet");
+        assertThat(useError(BUY)).contains("approval a is still pending");
 
         JsonNode decided = decide("approved");
         assertThat(JsonWriter.text(decided))
@@ -55,9 +55,9 @@ class ApprovalTest {
         JsonNode used = rpc.call("approval.use", "{\"id\":\"a\"," + BUY + "}");
         assertThat(Rpc.text(used, "status")).isEqualTo("used");
         assertThat(used).isEqualTo(rpc.call("approval.get", "{\"id\":\"a\"}"));
-        assertThat(useError(BUY)).contains("approval a was used already");
+        assertThat(useError(BUY)).contains("approval a was already used");
         assertThat(rpc.error("approval.decide", "{\"id\":\"a\",\"decision\":\"refused\",\"by\":\"ada\"}"))
-                .contains("approval a was used already");
+                .contains("approval a was already used");
     }
 
     @Test
@@ -178,7 +178,7 @@ class ApprovalTest {
         });
 
         assertThat(used).hasValue(1);
-        assertThat(refused).hasSize(19).allMatch(answer -> answer.contains("was used already"));
+        assertThat(refused).hasSize(19).allMatch(answer -> answer.contains("was already used"));
     }
 
     @Test
@@ -199,7 +199,7 @@ class ApprovalTest {
         String claim =
                 "\"tool\":\"buy\",\"input\":{\"item\":\"S-40\",\"pieces\":200},\"holder\":\"w\",\"approval\":\"a\"";
         request("");
-        assertThat(rpc.error("tools.claim", "{\"key\":\"k\"," + claim + "}")).contains("approval a is not decided yet");
+        assertThat(rpc.error("tools.claim", "{\"key\":\"k\"," + claim + "}")).contains("approval a is still pending");
         decide("approved");
         assertThat(rpc.error("tools.claim", "{\"key\":\"k\"," + claim.replace("200", "201") + "}"))
                 .contains("approval a is for another action or other arguments");
@@ -208,7 +208,7 @@ class ApprovalTest {
         assertThat(Rpc.text(granted, "token")).isEqualTo("1");
         assertThat(status()).isEqualTo("used");
         assertThat(rpc.error("tools.claim", "{\"key\":\"another\"," + claim + "}"))
-                .contains("approval a was used already");
+                .contains("approval a was already used");
 
         rpc.call("tools.finish", "{\"key\":\"k\",\"token\":1,\"outcome\":\"failed\",\"error\":\"no stock\"}");
         assertThat(Rpc.text(rpc.call("tools.claim", "{\"key\":\"k\"," + claim + ",\"attempts_max\":2}"), "token"))
