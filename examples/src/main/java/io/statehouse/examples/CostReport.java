@@ -41,7 +41,7 @@ public final class CostReport {
     private void run() {
         long made = log.count();
         if (made > 0) {
-            say("resumes behind call " + made);
+            say("resumes after call " + made);
         }
         while (made < CALLS) {
             boolean isOurs = log.append(made, "llm_response", Map.of("content", "call " + made), call((int) made));

@@ -78,7 +78,7 @@ public final class EmailAgent {
 
     private void findOut(String key, String person) throws IOException {
         boolean wasSent = Files.exists(outbox) && Files.readAllLines(outbox).contains(person);
-        say("a run died while it sent to " + person + "; the outbox says that it was "
+        say("a run died while sending to " + person + "; the outbox says that it was "
                 + (wasSent ? "sent" : "not sent"));
         try {
             if (wasSent) {

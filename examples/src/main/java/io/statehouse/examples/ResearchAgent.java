@@ -38,7 +38,7 @@ public final class ResearchAgent {
     private void run() {
         long done = log.count();
         if (done > 0) {
-            say("resumes behind step " + done);
+            say("resumes after step " + done);
         }
         while (done < QUESTIONS.size()) {
             String question = QUESTIONS.get((int) done);
@@ -59,6 +59,6 @@ public final class ResearchAgent {
     /** What stands for the model. */
     private static String askModel(String question) {
         ExampleEnvironment.pause();
-        return "All that is known of: " + question;
+        return "Findings on: " + question;
     }
 }

@@ -44,13 +44,13 @@ public final class TwoWriters {
     private void run() {
         long written = log.count();
         if (written > 0) {
-            say("resumes behind event " + written);
+            say("resumes after event " + written);
         }
         while (written < (long) TURNS * EVENTS_PER_TURN) {
             written = turn(written);
         }
         requireTurns(log.read());
-        say("finished: " + TURNS + " turns, and nobody wrote into another's");
+        say("finished: " + TURNS + " turns, and no writer wrote out of turn");
     }
 
     /** One writer's turn, or the rest of it; the other one tries to write at its end. */

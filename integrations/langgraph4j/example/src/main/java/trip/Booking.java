@@ -14,7 +14,7 @@ import org.bsc.langgraph4j.RunnableConfig;
 import org.bsc.langgraph4j.StateGraph;
 import org.bsc.langgraph4j.prebuilt.MessagesState;
 
-/** Finds a seat, and books it when it is run again. A model would say what the two nodes do. */
+/** Finds a seat on the first run and books it on the second. In practice, a model would drive both nodes. */
 public class Booking {
     public static void main(String[] arguments) throws Exception {
         var builder = new StateGraph<MessagesState<String>>(MessagesState.SCHEMA, MessagesState::new)

@@ -97,16 +97,16 @@ class ExamplesCase {
                 start(cluster, "cost-report", QUICK, ""),
                 start(cluster, "purchase-agent", QUICK, ""));
         try {
-            assertThat(second.get(0).finished()).contains("resumes behind step", "finished: 6 answers");
+            assertThat(second.get(0).finished()).contains("resumes after step", "finished: 6 answers");
             assertThat(second.get(1).finished())
                     .contains(
-                            "a run died while it sent to ada; the outbox says that it was sent", "finished: 5 people");
+                            "a run died while sending to ada; the outbox says that it was sent", "finished: 5 people");
             assertThat(second.get(2).finished())
-                    .contains("resumes behind event", "one was refused", "two was refused", "finished: 6 turns")
+                    .contains("resumes after event", "one was refused", "two was refused", "finished: 6 turns")
                     .doesNotContain("NOT REFUSED");
             assertThat(second.get(3).finished())
                     .contains(
-                            "resumes behind call",
+                            "resumes after call",
                             "by all: all: 200 calls, 20000 tokens in, 3400 tokens out, $0.200",
                             "by model: small: 100 calls");
             assertThat(second.get(4).finished())
