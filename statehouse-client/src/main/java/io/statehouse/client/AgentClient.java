@@ -1,6 +1,14 @@
 package io.statehouse.client;
 
 import com.google.protobuf.ByteString;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.AgentMethod;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.DeleteSession;
+import io.statehouse.proto.agent.SessionContract.PruneSessions;
+import io.statehouse.proto.agent.SessionContract.Purge;
+import io.statehouse.proto.agent.SessionContract.SessionIdPage;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.AgentResponse;
 import io.statehouse.proto.v1.AgentServiceGrpc;
@@ -8,7 +16,6 @@ import io.statehouse.proto.v1.PutPartRequest;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * complete exceptionally with it.
  */
 public final class AgentClient {
-    /** Why methods refuse by what they read. For other reasons a node may refuse before it sees how far an earlier try got. */
+    /** Refusals that depend on the state, which an earlier attempt of the same call may have changed. */
     private static final Set<RefusalCode> BY_STATE =
             Set.of(RefusalCode.KEY_NOT_FOUND, RefusalCode.QUOTA_EXCEEDED, RefusalCode.RULE_BROKEN);
 
@@ -91,7 +98,7 @@ public final class AgentClient {
             } catch (StatehouseException failure) {
                 if (failure instanceof StatehouseException.Refused last
                         && (isRefusedForGood || last.code() == RefusalCode.TRANSACTION_ABORTED)) {
-                    // It shows where the caller waited.
+                    // Keeps the caller's stack trace.
                     refusal.addSuppressed(failure);
                     throw refusal;
                 }
@@ -101,21 +108,21 @@ public final class AgentClient {
     }
 
     /**
-     * Ends the id of a call that was refused after a try without an answer; only this call knows it. No earlier try can be
-     * applied after that, and a repetition hears what one has done, or that the id was aborted.
+     * Aborts the ID of a call that was refused after an attempt without a response. No earlier attempt can be applied
+     * after that, so a retry learns either its result or that the ID was aborted.
      *
-     * @return whether a refusal is kept under the id, as for a quota
+     * @return whether a refusal is stored under the ID, as for a quota
      */
     private boolean endId(String id, long startNanos) {
         StatehouseException.Refused kept = inTime(startNanos).resolve(id).refusal();
-        // After a conflict a node decides anew, under the next id of this row.
+        // After a conflict, a node retries under the next ID of this sequence.
         for (int conflicts = 1; kept != null && kept.code() == RefusalCode.CONFLICT; conflicts++) {
             kept = inTime(startNanos).resolve(id + "#" + conflicts).refusal();
         }
         return kept != null;
     }
 
-    /** A client for what is left of the time of a call that began then. */
+    /** Returns a client whose timeout is the remaining time of a call. */
     private StatehouseClient inTime(long startNanos) {
         Duration left = caller.options().callTimeout().minusNanos(System.nanoTime() - startNanos);
         Duration most = left.isNegative() || left.isZero() ? Duration.ofNanos(1) : left;
@@ -140,12 +147,36 @@ public final class AgentClient {
         return caller.await(executeAsync(transactionId, method, params), transactionId);
     }
 
-    /** Executes a method that waits for so long, at most about the client's time per call, while what it asks for is taken. */
-    Json executeWaiting(String method, Map<String, ?> params, Duration wait) {
+    /** Calls a method of the contract. */
+    <P extends Record, R> R call(AgentMethod<P, R> method, P params) {
+        return call("", method, params);
+    }
+
+    /** Calls a method of the contract. A write uses the given transaction ID, or a new one if that is empty. */
+    <P extends Record, R> R call(String transactionId, AgentMethod<P, R> method, P params) {
+        return AgentJson.result(method, json(transactionId, method, params).text());
+    }
+
+    /** Like {@link #call(String, AgentMethod, Record)}, without parsing the result. */
+    <P extends Record> Json json(String transactionId, AgentMethod<P, ?> method, P params) {
+        Map<String, Object> members = AgentJson.params(params);
+        if (!method.isWrite()) {
+            return query(method.name(), members);
+        }
+        return transactionId.isEmpty()
+                ? execute(method.name(), members)
+                : execute(transactionId, method.name(), members);
+    }
+
+    /** Calls a write method that may wait on the server for the given time, capped at about the call timeout. */
+    <P extends Record, R> R callWaiting(AgentMethod<P, R> method, P params, Duration wait) {
         String transactionId = ids.next();
-        var answer = caller.writeWaiting(
-                AgentServiceGrpc.getExecuteMethod(), request(method, params, transactionId), transactionId, wait);
-        return caller.await(CallSender.map(answer, AgentClient::result), transactionId);
+        AgentRequest request = request(method.name(), AgentJson.params(params), transactionId);
+        var response = caller.writeWaiting(AgentServiceGrpc.getExecuteMethod(), request, transactionId, wait);
+        return AgentJson.result(
+                method,
+                caller.await(CallSender.map(response, AgentClient::result), transactionId)
+                        .text());
     }
 
     /**
@@ -185,7 +216,7 @@ public final class AgentClient {
                 .build();
     }
 
-    /** What is null was not given: a node would take it for the wish to empty a field. */
+    /** Omits null values, which the older update methods would take as a request to clear the field. */
     private static Map<String, ?> withoutNulls(Map<String, ?> params) {
         for (Object value : params.values()) {
             if (value == null) {
@@ -234,10 +265,10 @@ public final class AgentClient {
      * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the session never existed
      */
     public void purgeSession(String sessionId) {
-        Json answer;
+        RawJson progress;
         do {
-            answer = execute("events.delete_session", Map.of("id", sessionId, "purge", true));
-        } while (!Boolean.TRUE.equals(answer.toMap().get("purged")));
+            progress = call(SessionContract.DELETE, new DeleteSession(sessionId, true));
+        } while (!AgentJson.parse(Purge.class, progress.text()).purged());
     }
 
     /**
@@ -248,17 +279,22 @@ public final class AgentClient {
      * @param pruned receives the ID of each session
      */
     public void pruneSessions(Duration olderThan, boolean isDryRun, Consumer<String> pruned) {
-        Object next = 1L;
+        Long next = 1L;
         while (next != null) {
-            Map<String, ?> page = execute(
-                            "events.prune_sessions",
-                            Map.of("older_than_ms", olderThan.toMillis(), "from", next, "dry_run", isDryRun))
-                    .toMap();
-            if (page.get("ids") instanceof List<?> ids) {
-                ids.forEach(id -> pruned.accept(String.valueOf(id)));
-            }
-            next = page.get("next");
+            SessionIdPage page = call(SessionContract.PRUNE, new PruneSessions(olderThan.toMillis(), next, isDryRun));
+            page.ids().forEach(pruned);
+            next = page.next();
         }
+    }
+
+    /** {@return a client for event sessions} */
+    public Sessions sessions() {
+        return new Sessions(this);
+    }
+
+    /** {@return a client for shared documents} */
+    public Documents documents() {
+        return new Documents(this);
     }
 
     /**

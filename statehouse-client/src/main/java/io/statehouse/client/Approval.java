@@ -1,8 +1,9 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.ApprovalContract.ApprovalInfo;
+import io.statehouse.proto.agent.ApprovalContract.DecisionInfo;
+import io.statehouse.proto.agent.ReservedKeys;
 import java.time.Instant;
-import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,6 @@ public record Approval(
         @Nullable Decision decision,
         String timeline,
         String session) {
-    /** Where a namespace keeps its decisions. */
-    private static final String DECISIONS = "@decisions";
-
     /**
      * Creates an approval without a timeline or a session.
      *
@@ -77,32 +75,32 @@ public record Approval(
      */
     public record Decision(String by, String token, String reason, Instant at) {}
 
-    static Approval of(Json answer) {
-        Map<String, @Nullable Object> told = answer.toMap();
+    static Approval of(ApprovalInfo info) {
+        DecisionInfo decision = info.decision();
         return new Approval(
-                text(told, "id"),
-                Status.valueOf(text(told, "status").toUpperCase(Locale.ROOT)),
-                text(told, "action"),
-                Json.of(told.get("arguments")),
-                text(told, "digest"),
-                Instant.parse(text(told, "expires_at")),
-                told.get("decision") instanceof Map<?, ?> decision
-                        ? new Decision(
-                                text(decision, "by"),
-                                text(decision, "token"),
-                                text(decision, "reason"),
-                                Instant.parse(text(decision, "at")))
-                        : null,
-                text(told, "timeline"),
-                text(told, "session"));
+                info.id(),
+                Status.valueOf(info.status().name()),
+                info.action(),
+                Json.of(Json.ofTrusted(info.arguments().text()).toJava()),
+                info.digest(),
+                Instant.parse(info.expiresAt()),
+                decision == null
+                        ? null
+                        : new Decision(
+                                decision.by(),
+                                orEmpty(decision.token()),
+                                orEmpty(decision.reason()),
+                                Instant.parse(decision.at())),
+                orEmpty(info.timeline()),
+                orEmpty(info.session()));
     }
 
-    private static String text(Map<?, ?> members, String name) {
-        return members.get(name) instanceof String text ? text : "";
+    private static String orEmpty(@Nullable String text) {
+        return text == null ? "" : text;
     }
 
-    /** The key whose delete uses the approval up. */
+    /** Returns the key whose deletion consumes the approval. */
     StateKey grant() {
-        return StateKey.of(DECISIONS, "grant/" + id + "/" + digest);
+        return StateKey.of(ReservedKeys.DECISIONS, ReservedKeys.GRANT + id + "/" + digest);
     }
 }

@@ -1,12 +1,16 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.ApprovalContract;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalPage;
+import io.statehouse.proto.agent.ApprovalContract.DecideApproval;
+import io.statehouse.proto.agent.ApprovalContract.GetApproval;
+import io.statehouse.proto.agent.ApprovalContract.ListApprovals;
+import io.statehouse.proto.agent.ApprovalContract.RequestApproval;
+import io.statehouse.proto.agent.ApprovalContract.UseApproval;
+import io.statehouse.proto.agent.ApprovalContract.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Single-use approvals for actions with exact arguments. An agent requests an approval, a person or policy decides, and
@@ -16,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * {@code pending}, {@code changed}, {@code refused}, {@code used} or {@code expired}.
  */
 public final class Approvals {
-    /** How long one call waits: a node that is lost meanwhile costs no more. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    /** The longest wait of one request, which bounds the delay if its node fails. */
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     private final AgentClient agents;
     private final String requester;
@@ -56,16 +60,16 @@ public final class Approvals {
      */
     public Approval request(
             String id, String action, Json arguments, String reason, Duration timeToLive, String session) {
-        Map<String, @Nullable Object> asked = action(id, action, arguments);
-        asked.put("requester", requester);
-        asked.put("reason", reason);
-        asked.put("session", session.isEmpty() ? null : session);
-        asked.put("ttl_ms", timeToLive.toMillis());
-        return Approval.of(agents.execute("approval.request", asked));
-    }
-
-    private static Map<String, @Nullable Object> action(String id, String action, Json arguments) {
-        return new HashMap<>(Map.of("id", id, "action", action, "arguments", arguments));
+        var request = new RequestApproval(
+                id,
+                action,
+                arguments.raw(),
+                requester,
+                reason,
+                timeToLive.toMillis(),
+                session.isEmpty() ? null : session,
+                null);
+        return Approval.of(agents.call(ApprovalContract.REQUEST, request).approval());
     }
 
     /**
@@ -74,7 +78,7 @@ public final class Approvals {
      * @param id the approval ID, chosen by the requester, such as {@code order-7}
      */
     public Approval get(String id) {
-        return Approval.of(agents.query("approval.get", Map.of("id", id)));
+        return Approval.of(agents.call(ApprovalContract.GET, new GetApproval(id, null)));
     }
 
     /**
@@ -88,8 +92,8 @@ public final class Approvals {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
             long left = Math.max(0, Duration.ofNanos(end - System.nanoTime()).toMillis());
-            var asked = Map.of("id", id, "wait_ms", Math.min(left, LOOK.toMillis()));
-            Approval approval = Approval.of(agents.query("approval.get", asked));
+            var request = new GetApproval(id, Math.min(left, POLL.toMillis()));
+            Approval approval = Approval.of(agents.call(ApprovalContract.GET, request));
             if (approval.status() != Approval.Status.PENDING || left == 0) {
                 return approval;
             }
@@ -105,7 +109,7 @@ public final class Approvals {
      * @return the updated approval
      */
     public Approval approve(Approval shown, String by, String reason) {
-        return decide(shown, "approved", by, reason);
+        return decide(shown, Verdict.APPROVED, by, reason);
     }
 
     /**
@@ -118,14 +122,12 @@ public final class Approvals {
      * @return the updated approval
      */
     public Approval refuse(Approval shown, String by, String reason) {
-        return decide(shown, "refused", by, reason);
+        return decide(shown, Verdict.REFUSED, by, reason);
     }
 
-    /** The digest says that what is decided is what was shown. */
-    private Approval decide(Approval shown, String decision, String by, String reason) {
-        var decided =
-                Map.of("id", shown.id(), "decision", decision, "by", by, "reason", reason, "digest", shown.digest());
-        return Approval.of(agents.execute("approval.decide", decided));
+    private Approval decide(Approval shown, Verdict verdict, String by, String reason) {
+        return Approval.of(agents.call(
+                ApprovalContract.DECIDE, new DecideApproval(shown.id(), verdict, by, reason, shown.digest(), null)));
     }
 
     /**
@@ -138,7 +140,8 @@ public final class Approvals {
      * @throws StatehouseException.Refused with {@code FENCED} if the approval is not usable
      */
     public Approval require(String id, String action, Json arguments) {
-        return Approval.of(agents.query("approval.check", action(id, action, arguments)));
+        return Approval.of(agents.call(ApprovalContract.CHECK, new UseApproval(id, action, arguments.raw()))
+                .approval());
     }
 
     /**
@@ -152,7 +155,7 @@ public final class Approvals {
      * @throws StatehouseException.Refused with {@code FENCED} if the approval is not usable
      */
     public Approval use(String id, String action, Json arguments) {
-        return Approval.of(agents.execute("approval.use", action(id, action, arguments)));
+        return Approval.of(agents.call(ApprovalContract.USE, new UseApproval(id, action, arguments.raw())));
     }
 
     /** {@return all approvals in the namespace that await a decision} */
@@ -160,11 +163,9 @@ public final class Approvals {
         List<Approval> pending = new ArrayList<>();
         String after = "";
         while (after != null) {
-            Map<String, @Nullable Object> page =
-                    agents.query("approval.list", Map.of("after", after)).toMap();
-            ((List<?>) Objects.requireNonNull(page.get("approvals")))
-                    .forEach(approval -> pending.add(Approval.of(Json.of(approval))));
-            after = (String) page.get("next");
+            ApprovalPage page = agents.call(ApprovalContract.LIST, new ListApprovals(null, null, after));
+            page.approvals().forEach(approval -> pending.add(Approval.of(approval)));
+            after = page.next();
         }
         return pending;
     }

@@ -1,10 +1,14 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.BudgetContract;
+import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
+import io.statehouse.proto.agent.BudgetContract.GetBudget;
+import io.statehouse.proto.agent.BudgetContract.ReleaseReservation;
+import io.statehouse.proto.agent.BudgetContract.ReservationInfo;
+import io.statehouse.proto.agent.BudgetContract.SetBudget;
+import io.statehouse.proto.agent.BudgetContract.SettleReservation;
+import io.statehouse.proto.agent.BudgetContract.SettledReservation;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Spending limits for agents. Reserve an upper bound before a model or tool call, then settle with the actual usage.
@@ -37,20 +41,17 @@ public final class Budgets {
      * @param limits the limits; a null unit is tracked but unlimited
      */
     public void set(String budget, Period period, Spend limits) {
-        Map<String, @Nullable Object> params = limits.params();
-        params.put("budget", budget);
-        params.put("period", period.name().toLowerCase(Locale.ROOT));
-        agents.execute("budget.set", params);
+        agents.call(BudgetContract.SET, new SetBudget(budget, BudgetPeriod.valueOf(period.name()), limits.given()));
     }
 
     /**
      * {@return the spent, reserved and remaining amounts of a budget for each configured period} See
-     * {@code docs/agents.md}.
+     * {@code BudgetDetail} in {@code docs/agent-methods.md}.
      *
      * @param budget the budget's name
      */
     public Json get(String budget) {
-        return agents.query("budget.get", Map.of("budget", budget));
+        return agents.json("", BudgetContract.GET, new GetBudget(budget));
     }
 
     /**
@@ -73,12 +74,9 @@ public final class Budgets {
      *     {@code budget}, {@code period}, {@code limit} (the unit) and {@code left}
      */
     public Reservation reserve(Spender spender, Spend most, Duration timeToLive) {
-        Map<String, @Nullable Object> params = new HashMap<>(spender.params());
-        params.putAll(most.params());
-        params.put("ttl_ms", timeToLive.toMillis());
-        Map<String, @Nullable Object> told =
-                agents.execute("budget.reserve", params).toMap();
-        return new Reservation(String.valueOf(told.get("id")), Spend.of(told.get("reserved")));
+        ReservationInfo reservation = agents.call(BudgetContract.RESERVE, spender.request(most, timeToLive))
+                .reservation();
+        return new Reservation(reservation.id(), Spend.of(reservation.reserved()));
     }
 
     /**
@@ -98,12 +96,9 @@ public final class Budgets {
      * @return the amounts charged
      */
     public Settlement settle(Reservation reservation, Spend spent) {
-        Map<String, @Nullable Object> params = spent.params();
-        params.put("id", reservation.id());
-        Map<String, @Nullable Object> told =
-                agents.execute("budget.settle", params).toMap();
-        return new Settlement(
-                Spend.of(told.get("spent")), Spend.of(told.get("over")), Boolean.TRUE.equals(told.get("late")));
+        SettledReservation settled = agents.call(
+                BudgetContract.SETTLE, new SettleReservation(reservation.id(), spent.given(), null, null, null));
+        return new Settlement(Spend.of(settled.spent()), Spend.of(settled.over()), settled.late());
     }
 
     /**
@@ -112,6 +107,6 @@ public final class Budgets {
      * @param reservation the reservation
      */
     public void release(Reservation reservation) {
-        agents.execute("budget.release", Map.of("id", reservation.id()));
+        agents.call(BudgetContract.RELEASE, new ReleaseReservation(reservation.id(), null));
     }
 }

@@ -1,6 +1,7 @@
 package io.statehouse.client;
 
 import com.google.protobuf.ByteString;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.proto.v1.DeleteKey;
 import io.statehouse.proto.v1.DeletePrefix;
 import io.statehouse.proto.v1.PutIfAbsent;
@@ -39,9 +40,6 @@ public final class Commit {
 
     /** What is done to a key. A null time to live is for ever. */
     record Change(StateKey key, @Nullable Duration timeToLive, Consumer<TransactionOperation.Builder> action) {}
-
-    /** Where a namespace keeps its leases. */
-    private static final String LEASES = "@leases";
 
     /** {@return a new, empty builder} */
     public static Builder builder() {
@@ -324,8 +322,9 @@ public final class Commit {
          */
         public Builder fence(Lease lease) {
             lease.tokens().forEach((resource, token) -> {
-                require(Condition.versionEquals(StateKey.of(LEASES, "token/" + resource), token));
-                require(Condition.exists(StateKey.of(LEASES, "held/" + resource)));
+                require(Condition.versionEquals(
+                        StateKey.of(ReservedKeys.LEASES, ReservedKeys.LEASE_TOKEN + resource), token));
+                require(Condition.exists(StateKey.of(ReservedKeys.LEASES, ReservedKeys.LEASE_HELD + resource)));
             });
             return this;
         }

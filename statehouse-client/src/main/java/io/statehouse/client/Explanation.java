@@ -1,7 +1,10 @@
 package io.statehouse.client;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +63,27 @@ public record Explanation(Event event, List<ExplainedRead> reads, List<Downstrea
      * @param commitTs the {@code commit_ts} of the later transaction
      * @param key the key that it read
      * @param version the version that it read
+     * @param labels the labels of the later transaction; {@code session} names the session in which it recorded events
      */
-    public record DownstreamRead(String transactionId, long commitTs, StateKey key, long version) {}
+    public record DownstreamRead(
+            String transactionId, long commitTs, StateKey key, long version, Map<String, String> labels) {
+        /** Creates an instance with an immutable copy of the labels. */
+        public DownstreamRead {
+            labels = Collections.unmodifiableMap(new LinkedHashMap<>(labels));
+        }
+
+        /**
+         * Creates a read by a transaction without labels.
+         *
+         * @param transactionId the ID of the later transaction
+         * @param commitTs the {@code commit_ts} of the later transaction
+         * @param key the key that it read
+         * @param version the version that it read
+         */
+        public DownstreamRead(String transactionId, long commitTs, StateKey key, long version) {
+            this(transactionId, commitTs, key, version, Map.of());
+        }
+    }
 
     /**
      * The commit that superseded a version of a key.

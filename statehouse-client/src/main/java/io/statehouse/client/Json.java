@@ -2,9 +2,12 @@ package io.statehouse.client;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
+import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.text.Printable;
 import java.io.IOException;
 import java.io.StringReader;
@@ -72,7 +75,11 @@ public final class Json {
     /**
      * Serializes a Java value. Integers and decimals keep their full precision.
      *
-     * @param value a string, boolean, number, null, {@code Json}, or an iterable or string-keyed map of these
+     * <p>A record becomes an object with a member for each component. Enums are written by name, {@code java.time} values
+     * as ISO 8601 strings, {@code byte[]} as base64, and an empty {@code Optional} as null. {@link #as} reverses this.
+     *
+     * @param value a string, boolean, number, null, {@code Json}, record, enum, {@code java.time} value, UUID, or an
+     *     iterable, array, {@code Optional} or string-keyed map of these
      * @return the JSON value
      * @throws IllegalArgumentException if the value contains anything else, such as NaN, or is nested deeper than 255
      *     levels
@@ -139,6 +146,41 @@ public final class Json {
     /** Wraps text that a server sent, which has checked it. */
     static Json ofTrusted(String text) {
         return new Json(text);
+    }
+
+    /** Wraps a value from a result of the agent layer, with strings escaped as {@link #of} escapes them. */
+    static Json ofResult(RawJson value) {
+        return new Json(JsonWriting.text(JsonParser.parseString(value.text())));
+    }
+
+    RawJson raw() {
+        return this::text;
+    }
+
+    /**
+     * Converts this value to a record or another type that {@link #of} accepts. Members that the record does not have are
+     * ignored. Components that have no member are null, zero or false.
+     *
+     * @param <T> the type of the result
+     * @param type the class of the result
+     * @return the converted value
+     * @throws IllegalStateException if this value is null or does not fit the type; the message gives the path
+     */
+    public <T> T as(Class<T> type) {
+        return JsonBinding.read(text(), TypeToken.get(type));
+    }
+
+    /**
+     * Converts each element of this array as {@link #as} does.
+     *
+     * @param <T> the type of the elements
+     * @param type the class of the elements
+     * @return the converted elements
+     * @throws IllegalStateException if this value is not an array of that type
+     */
+    @SuppressWarnings("unchecked") // the token is that of List<T>
+    public <T> List<T> asListOf(Class<T> type) {
+        return (List<T>) JsonBinding.read(text(), TypeToken.getParameterized(List.class, type));
     }
 
     /** {@return the JSON text exactly as it was written} */

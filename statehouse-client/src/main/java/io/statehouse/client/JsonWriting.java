@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.TypeAdapter;
+import io.statehouse.proto.agent.RawJson;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ final class JsonWriting {
             out.append("null");
         } else if (value instanceof Json json) {
             out.append(json.text());
+        } else if (value instanceof RawJson raw) {
+            out.append(raw.text());
         } else if (value instanceof Map<?, ?> map) {
             writeObject(map, out, depth);
         } else if (value instanceof Iterable<?> elements) {
@@ -52,6 +55,8 @@ final class JsonWriting {
             out.append(digits(number));
         } else if (value instanceof CharSequence text) {
             writeText(text.toString(), out);
+        } else if (JsonBinding.supports(value)) {
+            out.append(JsonBinding.write(value));
         } else {
             throw new IllegalArgumentException(
                     "cannot convert " + value.getClass().getName() + " to JSON");
@@ -179,11 +184,15 @@ final class JsonWriting {
         if (primitive.isString()) {
             return primitive.getAsString();
         }
-        String digits = primitive.getAsString();
+        return number(primitive.getAsString());
+    }
+
+    /** Converts the text of a JSON number without losing digits. */
+    static Number number(String digits) {
         if (digits.chars().anyMatch(c -> c == '.' || c == 'e' || c == 'E')) {
             return new BigDecimal(digits);
         }
         var whole = new BigInteger(digits);
-        return whole.bitLength() < Long.SIZE ? (Object) whole.longValue() : whole;
+        return whole.bitLength() < Long.SIZE ? (Number) whole.longValue() : whole;
     }
 }

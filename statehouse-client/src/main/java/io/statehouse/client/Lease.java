@@ -1,7 +1,10 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.LeaseContract.Fence;
+import io.statehouse.proto.agent.LeaseContract.LeaseGrant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -17,6 +20,18 @@ public record Lease(String holder, Map<String, Long> tokens) {
     /** Creates an instance with immutable copies of the given collections. */
     public Lease {
         tokens = Collections.unmodifiableMap(new LinkedHashMap<>(tokens));
+    }
+
+    static Lease of(String holder, LeaseGrant grant) {
+        Map<String, Long> tokens = new LinkedHashMap<>();
+        grant.leases().forEach(lease -> tokens.put(lease.resource(), lease.token()));
+        return new Lease(holder, tokens);
+    }
+
+    List<Fence> fences() {
+        return tokens.entrySet().stream()
+                .map(entry -> new Fence(entry.getKey(), entry.getValue()))
+                .toList();
     }
 
     /**

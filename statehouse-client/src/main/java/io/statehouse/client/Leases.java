@@ -1,12 +1,13 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.LeaseContract;
+import io.statehouse.proto.agent.LeaseContract.AcquireLease;
+import io.statehouse.proto.agent.LeaseContract.LeaseGrant;
+import io.statehouse.proto.agent.LeaseContract.ReleaseLease;
+import io.statehouse.proto.agent.LeaseContract.RenewLease;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires, renews and releases leases. Several resources are acquired atomically, waiters are served in FIFO order,
@@ -41,14 +42,8 @@ public final class Leases {
      * @return the lease, or empty if the wait timed out
      */
     public Optional<Lease> acquire(Duration timeToLive, Duration patience, String... resources) {
-        return granted(agents.executeWaiting(
-                "lease.acquire",
-                Map.of(
-                        "resources", List.of(resources),
-                        "holder", holder,
-                        "ttl_ms", timeToLive.toMillis(),
-                        "wait_ms", patience.toMillis()),
-                patience));
+        var request = new AcquireLease(List.of(resources), holder, timeToLive.toMillis(), patience.toMillis(), null);
+        return granted(agents.callWaiting(LeaseContract.ACQUIRE, request, patience));
     }
 
     /**
@@ -59,24 +54,13 @@ public final class Leases {
      * @return the lease
      */
     public Lease takeOver(Duration timeToLive, String... resources) {
-        var asked = Map.of(
-                "resources", List.of(resources), "holder", holder, "ttl_ms", timeToLive.toMillis(), "take_over", true);
-        return granted(agents.execute("lease.acquire", asked))
+        var request = new AcquireLease(List.of(resources), holder, timeToLive.toMillis(), null, true);
+        return granted(agents.call(LeaseContract.ACQUIRE, request))
                 .orElseThrow(() -> new IllegalStateException("a lease was not taken over"));
     }
 
-    private Optional<Lease> granted(Json answer) {
-        Map<String, @Nullable Object> members = answer.toMap();
-        if (!Boolean.TRUE.equals(members.get("granted"))) {
-            return Optional.empty();
-        }
-        var tokens = new LinkedHashMap<String, Long>();
-        for (Object lease : (List<?>) Objects.requireNonNull(members.get("leases"))) {
-            Map<?, ?> one = (Map<?, ?>) Objects.requireNonNull(lease);
-            Number token = (Number) Objects.requireNonNull(one.get("token"));
-            tokens.put(String.valueOf(one.get("resource")), token.longValue());
-        }
-        return Optional.of(new Lease(holder, tokens));
+    private Optional<Lease> granted(LeaseGrant grant) {
+        return grant.granted() ? Optional.of(Lease.of(holder, grant)) : Optional.empty();
     }
 
     /**
@@ -87,9 +71,7 @@ public final class Leases {
      * @throws StatehouseException.Refused with {@code FENCED} if the lease is no longer held
      */
     public void renew(Lease lease, Duration timeToLive) {
-        agents.execute(
-                "lease.renew",
-                Map.of("fences", fences(lease), "holder", lease.holder(), "ttl_ms", timeToLive.toMillis()));
+        agents.call(LeaseContract.RENEW, new RenewLease(lease.fences(), lease.holder(), timeToLive.toMillis()));
     }
 
     /**
@@ -99,12 +81,6 @@ public final class Leases {
      * @throws StatehouseException.Refused with {@code FENCED} if the lease is no longer held
      */
     public void release(Lease lease) {
-        agents.execute("lease.release", Map.of("fences", fences(lease)));
-    }
-
-    private static List<Map<String, Object>> fences(Lease lease) {
-        return lease.tokens().entrySet().stream()
-                .map(entry -> Map.<String, Object>of("resource", entry.getKey(), "token", entry.getValue()))
-                .toList();
+        agents.call(LeaseContract.RELEASE, new ReleaseLease(lease.fences()));
     }
 }

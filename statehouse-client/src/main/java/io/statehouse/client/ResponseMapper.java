@@ -285,11 +285,14 @@ final class ResponseMapper {
     }
 
     static Explanation.DownstreamRead downstream(io.statehouse.proto.v1.DownstreamRead read) {
+        var labels = new LinkedHashMap<String, String>();
+        read.getLabelsList().forEach(label -> labels.put(label.getName(), label.getValue()));
         return new Explanation.DownstreamRead(
                 read.getTxnId(),
                 read.getCommitTs(),
                 key(read.getRef()),
-                read.getRef().getVersion());
+                read.getRef().getVersion(),
+                labels);
     }
 
     private static StateKey key(VersionRef ref) {

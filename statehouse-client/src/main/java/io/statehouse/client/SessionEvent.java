@@ -1,5 +1,10 @@
 package io.statehouse.client;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.EventContract.MetadataInfo;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Map;
@@ -17,6 +22,23 @@ import java.util.Map;
  */
 public record SessionEvent(
         String sessionId, long sequenceNumber, String type, Json payload, Instant timestamp, Metadata metadata) {
+    static SessionEvent of(EventInfo event) {
+        MetadataInfo metadata =
+                AgentJson.parse(MetadataInfo.class, event.metadata().text());
+        return new SessionEvent(
+                event.sessionId(),
+                event.sequenceNumber(),
+                event.type(),
+                Json.ofResult(event.payload()),
+                Instant.parse(event.timestamp()),
+                new Metadata(
+                        requireNonNullElse(metadata.workerId(), ""), requireNonNullElse(metadata.tokensIn(), 0L),
+                        requireNonNullElse(metadata.tokensOut(), 0L), requireNonNullElse(metadata.model(), ""),
+                        requireNonNullElse(metadata.toolName(), ""), requireNonNullElse(metadata.durationMs(), 0L),
+                        requireNonNullElse(metadata.costUsd(), BigDecimal.ZERO),
+                                requireNonNullElse(metadata.extra(), Map.of())));
+    }
+
     /**
      * The usage and attribution data of an event. Fields that were not supplied are empty or 0.
      *

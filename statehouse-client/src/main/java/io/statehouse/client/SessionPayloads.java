@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import io.statehouse.proto.agent.EventContract;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.ValueParts;
@@ -22,8 +23,8 @@ final class SessionPayloads {
     private static final String PAYLOAD = "payload";
     private static final String PAYLOAD_PARTS = "payload_parts";
     private static final String DATA_PARTS = "data_parts";
-    private static final Set<String> WRITES = Set.of("events.append", "events.import");
-    private static final Set<String> READS = Set.of("events.read", "events.state");
+    private static final Set<String> WRITES = Set.of(EventContract.APPEND.name(), EventContract.IMPORT.name());
+    private static final Set<String> READS = Set.of(EventContract.READ.name(), EventContract.STATE.name());
 
     private SessionPayloads() {}
 

@@ -1,8 +1,10 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.BudgetContract.GivenAmounts;
+import io.statehouse.proto.agent.BudgetContract.Quantities;
+import io.statehouse.proto.agent.RawJson;
 import java.math.BigDecimal;
-import java.util.HashMap;
-import java.util.Map;
+import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,19 +49,19 @@ public record Spend(
         return new Spend(tokens, money, amount);
     }
 
-    Map<String, @Nullable Object> params() {
-        Map<String, @Nullable Object> params = new HashMap<>();
-        params.put("tokens", tokens);
-        params.put("money", money);
-        params.put("calls", calls);
-        return params;
+    GivenAmounts given() {
+        return new GivenAmounts(raw(tokens), raw(money), raw(calls));
     }
 
-    static Spend of(@Nullable Object told) {
-        Map<?, ?> amounts = told instanceof Map<?, ?> map ? map : Map.of();
-        return new Spend(
-                amounts.get("tokens") instanceof Number tokens ? Long.valueOf(tokens.longValue()) : null,
-                amounts.get("money") instanceof Number money ? new BigDecimal(money.toString()) : null,
-                amounts.get("calls") instanceof Number calls ? Long.valueOf(calls.longValue()) : null);
+    private static @Nullable RawJson raw(@Nullable Number amount) {
+        return amount == null ? null : Json.of(amount).raw();
+    }
+
+    static Spend of(@Nullable Quantities amounts) {
+        return amounts == null ? NONE : new Spend(whole(amounts.tokens()), amounts.money(), whole(amounts.calls()));
+    }
+
+    private static @Nullable Long whole(@Nullable BigInteger amount) {
+        return amount == null ? null : Long.valueOf(amount.longValue());
     }
 }

@@ -1,9 +1,9 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.BudgetContract.Reserve;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,14 +69,19 @@ public record Spender(String agent, String session, List<String> labels, String 
         return new Spender(agent, session, labels, model, name);
     }
 
-    Map<String, @Nullable Object> params() {
-        Map<String, @Nullable Object> params = new HashMap<>();
-        Map.of("agent", agent, "session", session, "model", model, "tool", tool).forEach((name, value) -> {
-            if (!value.isEmpty()) {
-                params.put(name, value);
-            }
-        });
-        params.put("labels", labels);
-        return params;
+    Reserve request(Spend most, Duration timeToLive) {
+        return new Reserve(
+                orNull(agent),
+                orNull(session),
+                labels,
+                orNull(model),
+                orNull(tool),
+                most.given(),
+                timeToLive.toMillis(),
+                null);
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
     }
 }

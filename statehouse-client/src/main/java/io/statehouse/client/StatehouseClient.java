@@ -145,6 +145,16 @@ public final class StatehouseClient implements AutoCloseable {
         return new AgentClient(caller, ids);
     }
 
+    /** {@return a client for event sessions} */
+    public Sessions sessions() {
+        return agentLayer().sessions();
+    }
+
+    /** {@return a client for shared documents} */
+    public Documents documents() {
+        return agentLayer().documents();
+    }
+
     /** {@return a client for versions, diffs, reverts, provenance and retention} */
     public HistoryClient history() {
         return new HistoryClient(caller, ids);

@@ -1,5 +1,7 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -7,64 +9,63 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps results that are too large for the record of an effect apart, as the clients for Python and TypeScript do. */
+/** Stores tool results that are too large for the record of a call under separate keys, and reads them back. */
 final class ToolResults {
     private static final int RECORD_BYTES_MAX = 1_000_000;
 
-    /** The agent that has the texts of all larger results. */
-    private static final String APART = "tool-results";
-
-    /** The only field of what the record has instead: it holds what the keys of the text begin with. */
-    private static final String REFERENCE = "@result";
-
     /** A day longer than the server keeps the record. */
-    private static final Duration APART_FOR = Duration.ofDays(31);
+    private static final Duration TIME_TO_LIVE = Duration.ofDays(31);
 
     private final StatehouseClient client;
     private final UuidV7 ids;
 
     ToolResults(CallSender caller, UuidV7 ids) {
-        // Effects are those of all timelines.
+        // All timelines share the records of tool calls.
         this.client = new StatehouseClient(caller.onTimeline(0), ids, true);
         this.ids = ids;
     }
 
     /**
-     * What stands in the record of an effect for its result. It is the same again for the same result under the same transaction
-     * id, so that a repetition is known by its contents.
+     * Returns the output to record: the result, or a reference to it; null for JSON null. The same result and transaction
+     * ID give the same reference, so that the server recognizes a retry.
      *
-     * @param transactionId empty = there is none
+     * @param transactionId the caller's transaction ID, or empty
      */
     @Nullable
-    Object recorded(Json result, String transactionId) {
+    RawJson recorded(Json result, String transactionId) {
         Object plain = result.toJava();
-        boolean isReference = plain instanceof Map<?, ?> map && map.keySet().equals(Set.of(REFERENCE));
+        boolean isReference =
+                plain instanceof Map<?, ?> map && map.keySet().equals(Set.of(ReservedKeys.RESULT_REFERENCE));
         if (!isReference && result.utf8Length() <= RECORD_BYTES_MAX) {
-            return plain;
+            return plain == null ? null : Json.of(plain).raw();
         }
         String name = transactionId.isEmpty() ? ids.next() : nameOf(transactionId + result.text());
-        StateKey key = StateKey.of(APART, name + "/0");
+        StateKey key = StateKey.of(ReservedKeys.TOOL_RESULTS, name + "/0");
         try {
-            client.commit(
-                    Commit.builder().put(key, Json.of(result.text()), APART_FOR).build());
+            client.commit(Commit.builder()
+                    .put(key, Json.of(result.text()), TIME_TO_LIVE)
+                    .build());
         } catch (StatehouseException.OutcomeUnknown e) {
-            // The id of this commit would tell nothing of the effect.
+            // This commit's ID says nothing about whether the outcome was recorded.
             throw new StatehouseException.Unavailable(String.valueOf(e.getMessage()), e);
         }
-        return Map.of(REFERENCE, name);
+        return Json.of(Map.of(ReservedKeys.RESULT_REFERENCE, name)).raw();
     }
 
     private static String nameOf(String contents) {
         return UUID.nameUUIDFromBytes(contents.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    /** The result that stands in a record, or that it names. */
-    Json whole(@Nullable Object recorded) {
-        if (!(recorded instanceof Map<?, ?> map) || map.size() != 1 || !(map.get(REFERENCE) instanceof String name)) {
+    /** Returns the result for a recorded output, fetching it if the server sent a reference. */
+    Json whole(RawJson output) {
+        Object recorded = Json.ofTrusted(output.text()).toJava();
+        if (!(recorded instanceof Map<?, ?> map)
+                || map.size() != 1
+                || !(map.get(ReservedKeys.RESULT_REFERENCE) instanceof String name)) {
             return Json.of(recorded);
         }
         var text = new StringBuilder();
-        client.scan(APART, name + "/")
+        client.scan(ReservedKeys.TOOL_RESULTS, name + "/")
                 .forEach(piece -> text.append(piece.require().stringValue()));
         return Json.parse(text.toString());
     }

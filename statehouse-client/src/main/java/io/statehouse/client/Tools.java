@@ -1,12 +1,26 @@
 package io.statehouse.client;
 
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.RawJson;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.ToolContract;
+import io.statehouse.proto.agent.ToolContract.ClaimTool;
+import io.statehouse.proto.agent.ToolContract.FinishTool;
+import io.statehouse.proto.agent.ToolContract.GetTool;
+import io.statehouse.proto.agent.ToolContract.KnownOutcome;
+import io.statehouse.proto.agent.ToolContract.ListTools;
+import io.statehouse.proto.agent.ToolContract.ReconcileTool;
+import io.statehouse.proto.agent.ToolContract.RenewClaim;
+import io.statehouse.proto.agent.ToolContract.ToolClaim;
+import io.statehouse.proto.agent.ToolContract.ToolFilter;
+import io.statehouse.proto.agent.ToolContract.ToolInfo;
+import io.statehouse.proto.agent.ToolContract.ToolOutcome;
+import io.statehouse.proto.agent.Word;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tools {
     private static final int HEARTBEATS_PER_CLAIM = 3;
-
-    /** Begins the error of a call that succeeded in another client with a result that could not be stored. */
-    private static final String RESULT_NOT_STORED = "result not stored: ";
 
     private final CallSender caller;
     private final UuidV7 ids;
@@ -83,47 +94,48 @@ public final class Tools {
      */
     public Json once(String key, String tool, Json input, Callable<Json> effect, ToolOptions chosen) {
         Duration wait = caller.options().callTimeout();
-        Map<String, @Nullable Object> request = new HashMap<>();
-        request.put("key", key.isEmpty() ? null : key);
-        request.put("tool", tool);
-        // Passed as Json, because a Java null would count as absent.
-        request.put("input", input);
-        request.put("holder", holder);
-        request.put("ttl_ms", chosen.claim().toMillis());
-        request.put("attempts_max", chosen.attemptsMax());
-        request.put("is_repeatable", chosen.isRepeatable());
-        request.put("approval", chosen.approval());
-        request.put("wait_ms", wait.toMillis());
-        Map<String, @Nullable Object> call =
-                agents.executeWaiting("tools.claim", request, wait).toMap();
-        String named = String.valueOf(call.get("key"));
-        if (call.get("token") instanceof Number token) {
-            // Tokens keep growing after a record expires; attempts restart at 1.
-            long attempt = call.get("attempt") instanceof Number counted ? counted.longValue() : 1;
-            return run(new Claim(named, token.longValue(), attempt, chosen), effect);
-        }
-        return recorded(tool, named, call);
+        var request = new ClaimTool(
+                key.isEmpty() ? null : key,
+                tool,
+                input.raw(),
+                holder,
+                chosen.claim().toMillis(),
+                wait.toMillis(),
+                null,
+                chosen.isRepeatable(),
+                (long) chosen.attemptsMax(),
+                chosen.approval(),
+                null,
+                null,
+                null);
+        ToolClaim claim = agents.callWaiting(ToolContract.CLAIM, request, wait);
+        ToolInfo call = claim.call();
+        return claim.token() == null
+                ? recorded(call)
+                : run(new Claim(call.key(), claim.token(), call.attempt(), chosen), effect);
     }
 
-    private Json recorded(String tool, String key, Map<String, @Nullable Object> call) {
-        String error = String.valueOf(call.get("error"));
-        return switch (String.valueOf(call.get("status"))) {
-            case "succeeded" -> {
-                if (call.get("output") == null && error.startsWith(RESULT_NOT_STORED)) {
+    private Json recorded(ToolInfo call) {
+        String key = call.key();
+        String error = String.valueOf(call.error());
+        return switch (call.status()) {
+            case SUCCEEDED -> {
+                Json output = results.whole(call.output());
+                if (output.equals(Json.NULL) && error.startsWith(ReservedKeys.RESULT_NOT_STORED)) {
                     throw ambiguous(key, "the tool ran; " + error + "; supply the result with reconcile", null);
                 }
-                yield results.whole(call.get("output"));
+                yield output;
             }
-            case "failed" -> throw new ToolException(ToolException.Reason.FAILED, key, error, null);
-            case "ambiguous" ->
+            case FAILED -> throw new ToolException(ToolException.Reason.FAILED, key, error, null);
+            case AMBIGUOUS ->
                 throw ambiguous(
                         key,
-                        "the outcome of " + tool + " under key " + key
+                        "the outcome of " + call.tool() + " under key " + key
                                 + " is unknown; check whether it ran, then reconcile",
                         null);
-            default ->
+            case RUNNING ->
                 throw new ToolException(
-                        ToolException.Reason.UNDER_WAY, key, call.get("holder") + " is still running " + tool, null);
+                        ToolException.Reason.UNDER_WAY, key, call.holder() + " is still running " + call.tool(), null);
         };
     }
 
@@ -158,7 +170,7 @@ public final class Tools {
 
     private void succeeded(Claim claim, Json output) {
         try {
-            finish(claim, "succeeded", output, null);
+            finish(claim, ToolOutcome.SUCCEEDED, output, null);
         } catch (StatehouseException.Refused | StatehouseException.Unavailable e) {
             // Unwrapped, these would tell the caller that nothing happened.
             throw ambiguous(
@@ -170,24 +182,24 @@ public final class Tools {
         try {
             return effect.call();
         } catch (EffectUnknownException | StatehouseException.OutcomeUnknown e) {
-            report(claim, "unknown", e);
+            report(claim, ToolOutcome.UNKNOWN, e);
             throw ambiguous(
                     claim.key,
                     "the outcome under key " + claim.key + " is unknown; check whether the tool ran, then reconcile: "
                             + e.getMessage(),
                     e);
         } catch (InterruptedException e) {
-            report(claim, "failed", e);
+            report(claim, ToolOutcome.FAILED, e);
             Thread.currentThread().interrupt();
             throw new ToolException(ToolException.Reason.FAILED, claim.key, e.toString(), e);
         } catch (Exception e) {
-            report(claim, "failed", e);
+            report(claim, ToolOutcome.FAILED, e);
             throw new ToolException(ToolException.Reason.FAILED, claim.key, e.toString(), e);
         }
     }
 
     /** If recording fails, the claim expires and the call becomes ambiguous. The tool's own exception matters more to the caller. */
-    private void report(Claim claim, String outcome, Exception why) {
+    private void report(Claim claim, ToolOutcome outcome, Exception why) {
         try {
             finish(claim, outcome, null, why.toString());
         } catch (StatehouseException e) {
@@ -210,29 +222,26 @@ public final class Tools {
     /** Returns false once the claim is lost. A failed heartbeat does not mean that it was. */
     private boolean renew(Claim claim) {
         try {
-            agents.execute(
-                    "tools.renew", Map.of("key", claim.key, "token", claim.token, "ttl_ms", claim.lastsMillis()));
+            agents.call(ToolContract.RENEW, new RenewClaim(claim.key, claim.token, claim.lastsMillis()));
             return true;
         } catch (StatehouseException e) {
             return !(e instanceof StatehouseException.Refused);
         }
     }
 
-    private void finish(Claim claim, String outcome, @Nullable Json output, @Nullable String error) {
-        Map<String, @Nullable Object> request = new HashMap<>();
-        request.put("key", claim.key);
-        request.put("token", claim.token);
-        request.put("outcome", outcome);
-        request.put("error", error);
-        if (outcome.equals("failed")) {
-            request.put("retry_after_ms", claim.chosen.waitAfter(claim.attempt).toMillis());
-        }
+    private void finish(Claim claim, ToolOutcome outcome, @Nullable Json output, @Nullable String error) {
+        Long retryAfter = outcome == ToolOutcome.FAILED
+                ? Long.valueOf(claim.chosen.waitAfter(claim.attempt).toMillis())
+                : null;
         CallSender recorder = forLengthOf(claim);
         // The outcome must be recorded even if the thread was interrupted, as by a server that shuts down.
         boolean isInterrupted = Thread.interrupted();
         try {
-            request.put("output", output == null ? null : new ToolResults(recorder, ids).recorded(output, ""));
-            new AgentClient(recorder, ids).execute("tools.finish", request);
+            RawJson stored = output == null ? null : new ToolResults(recorder, ids).recorded(output, "");
+            new AgentClient(recorder, ids)
+                    .call(
+                            ToolContract.FINISH,
+                            new FinishTool(claim.key, claim.token, outcome, stored, error, retryAfter, null));
         } finally {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
@@ -256,10 +265,16 @@ public final class Tools {
      *     expired
      */
     public Json get(String key) {
-        Map<String, @Nullable Object> known = new LinkedHashMap<>(
-                agents.query("tools.get", Map.of("key", key)).toMap());
-        known.put("output", results.whole(known.get("output")));
-        return Json.of(known);
+        Json call = agents.json("", ToolContract.GET, new GetTool(key));
+        return withOutput(
+                call,
+                results.whole(AgentJson.result(ToolContract.GET, call.text()).output()));
+    }
+
+    private static Json withOutput(Json call, Json output) {
+        Map<String, @Nullable Object> members = new LinkedHashMap<>(call.toMap());
+        members.put("output", output);
+        return Json.of(members);
     }
 
     /**
@@ -270,13 +285,18 @@ public final class Tools {
      *     {@code all}
      */
     public List<Json> list(String status) {
+        ToolFilter filter = Word.find(ToolFilter.class, status);
+        if (filter == null) {
+            throw new IllegalArgumentException(
+                    "status is '" + status + "'; use running, succeeded, failed, ambiguous, unknown or all");
+        }
         List<Json> calls = new ArrayList<>();
         String after = "";
         while (after != null) {
-            Map<String, @Nullable Object> page = agents.query("tools.list", Map.of("status", status, "after", after))
-                    .toMap();
-            ((List<?>) Objects.requireNonNull(page.get("calls"))).forEach(call -> calls.add(Json.of(call)));
-            after = (String) page.get("next");
+            String page = agents.json("", ToolContract.LIST, new ListTools(filter, null, after))
+                    .text();
+            AgentJson.itemTexts(ToolContract.LIST, page).forEach(call -> calls.add(Json.ofTrusted(call)));
+            after = AgentJson.result(ToolContract.LIST, page).next();
         }
         return calls;
     }
@@ -300,16 +320,8 @@ public final class Tools {
      * @return the record of the call, with its complete output
      */
     public Json reconcile(String transactionId, String key, Json output) {
-        Map<String, @Nullable Object> request = new HashMap<>();
-        request.put("key", key);
-        request.put("outcome", "succeeded");
-        request.put("output", results.recorded(output, transactionId));
-        Json response = transactionId.isEmpty()
-                ? agents.execute("tools.reconcile", request)
-                : agents.execute(transactionId, "tools.reconcile", request);
-        Map<String, @Nullable Object> known = new LinkedHashMap<>(response.toMap());
-        known.put("output", output.toJava());
-        return Json.of(known);
+        var request = new ReconcileTool(key, KnownOutcome.SUCCEEDED, results.recorded(output, transactionId), null);
+        return withOutput(agents.json(transactionId, ToolContract.RECONCILE, request), Json.of(output.toJava()));
     }
 
     /**
@@ -319,6 +331,6 @@ public final class Tools {
      * @param error the error to record
      */
     public void reconcileAsFailed(String key, String error) {
-        agents.execute("tools.reconcile", Map.of("key", key, "outcome", "failed", "error", error));
+        agents.call(ToolContract.RECONCILE, new ReconcileTool(key, KnownOutcome.FAILED, null, error));
     }
 }

@@ -60,7 +60,9 @@ class ToolRecordingTest {
             }
             served.add(request.getMethod());
             response.onNext(AgentResponse.newBuilder()
-                    .setResult(ByteString.copyFromUtf8("{\"key\":\"k\",\"token\":1,\"attempt\":1}"))
+                    .setResult(ByteString.copyFromUtf8(
+                            "{\"key\":\"k\",\"tool\":\"send\",\"status\":\"running\",\"attempt\":1,"
+                                    + "\"holder\":\"worker\",\"output\":null,\"token\":1}"))
                     .build());
             response.onCompleted();
         }

@@ -56,6 +56,25 @@ public final class AgentJson {
         return type.cast(read(RecordShape.of(type), new JsonCursor(json)));
     }
 
+    /** Returns the members of a JSON object, each with its exact text. */
+    public static Map<String, RawJson> members(String json) {
+        Map<String, RawJson> members = new LinkedHashMap<>();
+        JsonCursor in = new JsonCursor(json);
+        in.forEachMember(name -> members.put(name, RawJson.of(in.value())));
+        return members;
+    }
+
+    /** Returns the exact text of each item of a result that is a list, or a page whose first member is one. */
+    public static List<String> itemTexts(AgentMethod<?, ?> method, String json) {
+        JsonCursor in = new JsonCursor(
+                method.result() instanceof RecordShape page
+                        ? members(json).get(page.names().get(0)).text()
+                        : json);
+        List<String> items = new ArrayList<>();
+        in.forEachItem(() -> items.add(in.value()));
+        return items;
+    }
+
     private static Object read(Shape shape, JsonCursor in) {
         if (shape instanceof RecordShape record) {
             return readRecord(record, in);

@@ -149,7 +149,9 @@ public final class EventContract {
             @Omitted @Nullable Map<String, PayloadParts> dataParts) {}
 
     /** The sums over {@code llm_request} and {@code llm_response} events. */
-    public record TokenTotals(BigInteger in, BigInteger out, BigDecimal costUsd) {}
+    public record TokenTotals(BigInteger in, BigInteger out, BigDecimal costUsd) {
+        public static final TokenTotals ZERO = new TokenTotals(BigInteger.ZERO, BigInteger.ZERO, BigDecimal.ZERO);
+    }
 
     /** The sums over events. {@code types} counts them by type. */
     public record EventTotals(

@@ -72,7 +72,17 @@ public final class SessionContract {
             @Nullable Boolean summary,
             @Nullable SessionStatus status,
             @Nullable Boolean hasErrors,
-            @Nullable String search) {}
+            @Nullable String search) {
+        /** Creates a request that uses only the indexed filters. */
+        public ListSessions(
+                @Nullable Long limit,
+                @Nullable Long offset,
+                @Nullable Map<String, String> labels,
+                @Nullable String fromTime,
+                @Nullable String toTime) {
+            this(limit, offset, labels, fromTime, toTime, null, null, null, null);
+        }
+    }
 
     /** Lists all session ids, oldest first. A page may be empty before {@code next} is null. */
     public record ListSessionIds(

@@ -113,7 +113,12 @@ public final class ToolContract {
             @Nullable String error,
             @Nullable Long attempt,
             @NotEmpty @Nullable String by,
-            @Nullable RecordEvents record) {}
+            @Nullable RecordEvents record) {
+        /** Creates a request without conditions or events. */
+        public ReconcileTool(String key, KnownOutcome outcome, @Nullable RawJson output, @Nullable String error) {
+            this(key, outcome, output, error, null, null, null);
+        }
+    }
 
     /** Reads one call. */
     public record GetTool(@NotEmpty String key) {}
