@@ -1,11 +1,11 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CommandContext;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import io.statehouse.proto.agent.AgentMethod;
 import picocli.CommandLine.Option;
 
-/** What a command may say about a call of the agent layer that changes something. */
+/** The options of a command that writes through the agent layer. */
 final class AgentWrite {
     @Option(
             names = "--txn-id",
@@ -13,12 +13,7 @@ final class AgentWrite {
             description = "Use this transaction id, which makes the command safe to retry.")
     String transactionId = "";
 
-    /** Calls a method and returns the JSON that it answers. */
-    String execute(CommandContext session, String method, Map<String, ? extends @Nullable Object> params) {
-        var agents = session.client().agentLayer();
-        return (transactionId.isEmpty()
-                        ? agents.execute(method, params)
-                        : agents.execute(transactionId, method, params))
-                .text();
+    <P extends Record, R> Response<R> execute(CommandContext context, AgentMethod<P, R> method, P params) {
+        return AgentCalls.of(context).write(transactionId, method, params);
     }
 }

@@ -1,16 +1,28 @@
 package io.statehouse.cli.agent;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.InputText;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
-import io.statehouse.cli.output.JsonText;
+import io.statehouse.client.Json;
+import io.statehouse.proto.agent.ApprovalContract;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalFilter;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalInfo;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalPage;
+import io.statehouse.proto.agent.ApprovalContract.ApprovalStatus;
+import io.statehouse.proto.agent.ApprovalContract.DecideApproval;
+import io.statehouse.proto.agent.ApprovalContract.DecisionInfo;
+import io.statehouse.proto.agent.ApprovalContract.GetApproval;
+import io.statehouse.proto.agent.ApprovalContract.ListApprovals;
+import io.statehouse.proto.agent.ApprovalContract.RequestApproval;
+import io.statehouse.proto.agent.ApprovalContract.RequestedApproval;
+import io.statehouse.proto.agent.ApprovalContract.Verdict;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,16 +87,16 @@ public final class ApprovalCommand {
 
         @Override
         public void run() throws IOException {
-            Map<String, @Nullable Object> params = new HashMap<>();
-            params.put("id", id);
-            params.put("action", action);
-            params.put("arguments", InputText.argument(arguments, session.in()));
-            params.put("requester", requester);
-            params.put("reason", reason);
-            params.put("session", sessionId);
-            params.put("ttl_ms", OptionValues.age(life, "--expires-in").toMillis());
-            String approval = write.execute(session, "approval.request", params);
-            answer(approval, "Approval " + JsonText.text(approval, "id") + " is " + JsonText.text(approval, "status"));
+            Json given = InputText.argument(arguments, session.in());
+            long ttl = OptionValues.age(life, "--expires-in").toMillis();
+            Response<RequestedApproval> response = write.execute(
+                    session,
+                    ApprovalContract.REQUEST,
+                    new RequestApproval(id, action, given::text, requester, reason, ttl, sessionId, null));
+            ApprovalInfo approval = response.value().approval();
+            answer(
+                    response.json(),
+                    "Approval " + approval.id() + " is " + approval.status().word());
         }
     }
 
@@ -98,16 +110,30 @@ public final class ApprovalCommand {
 
         @Override
         public void run() {
-            List<String> approvals =
-                    session.askForAll("approval.list", "approvals", Map.of("status", isAll ? "all" : "pending"));
+            ApprovalFilter filter = isAll ? ApprovalFilter.ALL : ApprovalFilter.PENDING;
+            List<Response<ApprovalInfo>> approvals = AgentCalls.of(session)
+                    .allPages(
+                            ApprovalContract.LIST,
+                            after -> new ListApprovals(filter, null, after),
+                            ApprovalPage::approvals,
+                            ApprovalPage::next);
             list(
                     approvals,
-                    approval -> approval,
+                    Response::json,
                     "No " + (isAll ? "" : "pending ") + "approvals in namespace '" + session.namespace() + "'",
                     List.of("ID", "STATUS", "ACTION", "REQUESTER", "EXPIRES", "TIMELINE", "SESSION"),
-                    approval -> Stream.of("id", "status", "action", "requester", "expires_at", "timeline", "session")
-                            .map(name -> JsonText.text(approval, name))
-                            .toList());
+                    approval -> row(approval.value()));
+        }
+
+        private static List<String> row(ApprovalInfo approval) {
+            return List.of(
+                    approval.id(),
+                    approval.status().word(),
+                    approval.action(),
+                    requireNonNullElse(approval.requester(), ""),
+                    approval.expiresAt(),
+                    requireNonNullElse(approval.timeline(), ""),
+                    requireNonNullElse(approval.session(), ""));
         }
     }
 
@@ -116,8 +142,8 @@ public final class ApprovalCommand {
             description = "Shows an approval and the arguments of its action.",
             footer = {"", "Example:", "  statehousectl approval show order-7 --wait 5m"})
     static final class Show extends CliCommand {
-        /** How long one call waits. */
-        private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+        /** The longest wait of one request. */
+        private static final Duration POLL = Duration.ofSeconds(1);
 
         @Parameters(index = "0", paramLabel = "ID", description = "The approval.")
         String id = "";
@@ -128,55 +154,48 @@ public final class ApprovalCommand {
         @Override
         public void run() {
             Duration timeout = wait.isEmpty() ? Duration.ZERO : OptionValues.age(wait, "--wait");
-            String approval = await(System.nanoTime() + timeout.toNanos());
-            session.output().lines(session.isJson() ? List.of(approval) : shown(approval));
+            Response<ApprovalInfo> approval = await(System.nanoTime() + timeout.toNanos());
+            session.output().lines(session.isJson() ? List.of(approval.json()) : lines(approval.value()));
         }
 
-        private String await(long end) {
+        private Response<ApprovalInfo> await(long end) {
             while (true) {
                 long left =
                         Math.max(0, Duration.ofNanos(end - System.nanoTime()).toMillis());
-                var requested = Map.of("id", id, "wait_ms", Math.min(left, POLL_INTERVAL.toMillis()));
-                String approval = session.prompt("approval.get", requested);
-                if (left == 0 || !JsonText.text(approval, "status").equals("pending")) {
+                Response<ApprovalInfo> approval = AgentCalls.of(session)
+                        .read(ApprovalContract.GET, new GetApproval(id, Math.min(left, POLL.toMillis())));
+                if (left == 0 || approval.value().status() != ApprovalStatus.PENDING) {
                     return approval;
                 }
             }
         }
     }
 
-    private static List<String> shown(String approval) {
-        List<String> lines = new ArrayList<>();
-        lines.add("Approval: " + JsonText.text(approval, "id"));
-        lines.add("Status: " + JsonText.text(approval, "status"));
-        lines.add("Action: " + JsonText.text(approval, "action") + " " + JsonText.field(approval, "arguments"));
-        lines.add("Requested: " + JsonText.text(approval, "requested_at")
-                + by(approval, "requester")
-                + because(approval));
-        addIfSet(lines, "Timeline: ", JsonText.text(approval, "timeline"));
-        addIfSet(lines, "Session: ", JsonText.text(approval, "session"));
-        lines.add("Expires: " + JsonText.text(approval, "expires_at"));
-        String decision = JsonText.field(approval, "decision");
-        if (!decision.equals("null")) {
-            lines.add("Decided: " + JsonText.text(decision, "at") + by(decision, "by") + because(decision));
-        }
-        return lines;
+    private static List<String> lines(ApprovalInfo approval) {
+        DecisionInfo decision = approval.decision();
+        return Stream.of(
+                        "Approval: " + approval.id(),
+                        "Status: " + approval.status().word(),
+                        "Action: " + action(approval),
+                        "Requested: " + approval.requestedAt() + optional(" by ", approval.requester())
+                                + optional(": ", approval.reason()),
+                        optional("Timeline: ", approval.timeline()),
+                        optional("Session: ", approval.session()),
+                        "Expires: " + approval.expiresAt(),
+                        decision == null
+                                ? ""
+                                : "Decided: " + decision.at() + optional(" by ", decision.by())
+                                        + optional(": ", decision.reason()))
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 
-    private static void addIfSet(List<String> lines, String label, String value) {
-        if (!value.isEmpty()) {
-            lines.add(label + value);
-        }
+    private static String action(ApprovalInfo approval) {
+        return approval.action() + " " + approval.arguments().text();
     }
 
-    private static String by(String json, String name) {
-        String who = JsonText.text(json, name);
-        return who.isEmpty() ? "" : " by " + who;
-    }
-
-    private static String because(String json) {
-        String reason = JsonText.text(json, "reason");
-        return reason.isEmpty() ? "" : ": " + reason;
+    private static String optional(String prefix, @Nullable String text) {
+        return text == null || text.isEmpty() ? "" : prefix + text;
     }
 
     @Command(
@@ -224,17 +243,12 @@ public final class ApprovalCommand {
             if (isApproved == isRefused) {
                 throw new UsageError("specify --approve or --refuse");
             }
-            Map<String, @Nullable Object> params = new HashMap<>();
-            params.put("id", id);
-            params.put("decision", isApproved ? "approved" : "refused");
-            params.put("by", by);
-            params.put("reason", reason);
-            params.put("digest", digest);
-            String approval = write.execute(session, "approval.decide", params);
+            Verdict verdict = isApproved ? Verdict.APPROVED : Verdict.REFUSED;
+            Response<ApprovalInfo> approval = write.execute(
+                    session, ApprovalContract.DECIDE, new DecideApproval(id, verdict, by, reason, digest, null));
             answer(
-                    approval,
-                    "Approval " + id + " is " + JsonText.text(approval, "status") + ": "
-                            + JsonText.text(approval, "action") + " " + JsonText.field(approval, "arguments"));
+                    approval.json(),
+                    "Approval " + id + " is " + approval.value().status().word() + ": " + action(approval.value()));
         }
     }
 }

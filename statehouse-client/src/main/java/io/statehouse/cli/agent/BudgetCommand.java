@@ -1,13 +1,32 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.output.JsonText;
+import io.statehouse.client.Json;
+import io.statehouse.proto.agent.BudgetContract;
+import io.statehouse.proto.agent.BudgetContract.BudgetDetail;
+import io.statehouse.proto.agent.BudgetContract.BudgetInfo;
+import io.statehouse.proto.agent.BudgetContract.BudgetLimits;
+import io.statehouse.proto.agent.BudgetContract.BudgetPage;
+import io.statehouse.proto.agent.BudgetContract.BudgetPeriod;
+import io.statehouse.proto.agent.BudgetContract.ChangedReservation;
+import io.statehouse.proto.agent.BudgetContract.GetBudget;
+import io.statehouse.proto.agent.BudgetContract.GetUsage;
+import io.statehouse.proto.agent.BudgetContract.GivenAmounts;
+import io.statehouse.proto.agent.BudgetContract.ListBudgets;
+import io.statehouse.proto.agent.BudgetContract.Quantities;
+import io.statehouse.proto.agent.BudgetContract.ReleaseReservation;
+import io.statehouse.proto.agent.BudgetContract.RemoveBudget;
+import io.statehouse.proto.agent.BudgetContract.ReservationInfo;
+import io.statehouse.proto.agent.BudgetContract.SetBudget;
+import io.statehouse.proto.agent.BudgetContract.SettleReservation;
+import io.statehouse.proto.agent.BudgetContract.SettledReservation;
+import io.statehouse.proto.agent.RawJson;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +51,7 @@ import picocli.CommandLine.Parameters;
 public final class BudgetCommand {
     private static final List<String> UNITS = List.of("tokens", "money", "calls");
 
-    /** Amounts by unit. They are sent as text, and the server says what is wrong with them. */
+    /** Amounts by unit. They are sent as strings, which the server validates. */
     static final class Amounts {
         @Option(names = "--tokens", paramLabel = "N", description = "Number of model tokens.")
         @Nullable
@@ -46,27 +65,32 @@ public final class BudgetCommand {
         @Nullable
         String calls;
 
-        Map<String, @Nullable Object> params() {
-            Map<String, @Nullable Object> params = new HashMap<>();
-            params.put("tokens", tokens);
-            params.put("money", money);
-            params.put("calls", calls);
-            return params;
+        GivenAmounts given() {
+            return new GivenAmounts(string(tokens), string(money), string(calls));
+        }
+
+        private static @Nullable RawJson string(@Nullable String amount) {
+            return amount == null ? null : RawJson.of(Json.of(amount).text());
         }
     }
 
-    /** The amounts that a field holds, for people: {@code 0.25 money, 3 calls}. */
-    private static String amounts(String json, String field) {
-        String byUnit = JsonText.field(json, field);
-        List<String> amounts = UNITS.stream()
-                .filter(unit -> !JsonText.field(byUnit, unit).equals("null"))
-                .map(unit -> JsonText.field(byUnit, unit) + " " + unit)
-                .toList();
-        return amounts.isEmpty() ? "nothing" : String.join(", ", amounts);
+    /** Formats amounts, such as {@code 0.25 money, 3 calls}. */
+    private static String amounts(Quantities amounts) {
+        List<String> parts = new ArrayList<>();
+        if (amounts.tokens() != null) {
+            parts.add(amounts.tokens() + " tokens");
+        }
+        if (amounts.money() != null) {
+            parts.add(amounts.money().toPlainString() + " money");
+        }
+        if (amounts.calls() != null) {
+            parts.add(amounts.calls() + " calls");
+        }
+        return parts.isEmpty() ? "nothing" : String.join(", ", parts);
     }
 
-    private static String named(String budget, String period) {
-        return budget + (period.equals("total") ? " in total" : " per " + period);
+    private static String named(String budget, BudgetPeriod period) {
+        return budget + (period == BudgetPeriod.TOTAL ? " in total" : " per " + period.word());
     }
 
     @Command(
@@ -97,14 +121,13 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            Map<String, @Nullable Object> params = limits.params();
-            params.put("budget", budget);
-            params.put("period", period);
-            String set = write.execute(session, "budget.set", params);
-            String bounds = amounts(set, "limits");
+            BudgetPeriod per = AgentCalls.word(BudgetPeriod.class, "--per", period);
+            Response<BudgetLimits> set =
+                    write.execute(session, BudgetContract.SET, new SetBudget(budget, per, limits.given()));
+            String bounds = amounts(set.value().limits());
             answer(
-                    set,
-                    "Budget " + named(budget, period) + " is "
+                    set.json(),
+                    "Budget " + named(budget, per) + " is "
                             + (bounds.equals("nothing") ? "tracked without a limit" : bounds));
         }
     }
@@ -125,8 +148,9 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            var unused = write.execute(session, "budget.remove", Map.of("budget", budget, "period", period));
-            session.output().success("Removed budget " + named(budget, period));
+            BudgetPeriod per = AgentCalls.word(BudgetPeriod.class, "--per", period);
+            write.execute(session, BudgetContract.REMOVE, new RemoveBudget(budget, per));
+            session.output().success("Removed budget " + named(budget, per));
         }
     }
 
@@ -140,24 +164,24 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            List<String> periods = JsonText.elements(session.prompt("budget.get", Map.of("budget", budget)));
-            if (session.isJson()) {
-                session.output().lines(periods);
-                return;
+            for (Response<BudgetDetail> period :
+                    AgentCalls.of(session).list(BudgetContract.GET, new GetBudget(budget))) {
+                session.output().lines(session.isJson() ? List.of(period.json()) : lines(period.value()));
             }
-            for (String period : periods) {
-                session.output().line("Budget: " + named(budget, JsonText.text(period, "period")));
-                session.output().line("Limits: " + amounts(period, "limits"));
-                session.output().line("Spent: " + amounts(period, "spent"));
-                session.output().line("Reserved: " + amounts(period, "reserved"));
-                session.output().line("Left: " + amounts(period, "left"));
-                for (String held : JsonText.elements(JsonText.field(period, "held_by"))) {
-                    session.output()
-                            .line("  " + JsonText.text(held, "id") + "  "
-                                    + amounts(held, "reserved") + "  until "
-                                    + JsonText.text(held, "expires_at"));
-                }
+        }
+
+        private static List<String> lines(BudgetDetail detail) {
+            BudgetInfo budget = detail.budget();
+            List<String> lines = new ArrayList<>(List.of(
+                    "Budget: " + named(budget.budget(), budget.period()),
+                    "Limits: " + amounts(budget.limits()),
+                    "Spent: " + amounts(budget.spent()),
+                    "Reserved: " + amounts(budget.reserved()),
+                    "Left: " + amounts(budget.left())));
+            for (ReservationInfo held : detail.heldBy()) {
+                lines.add("  " + held.id() + "  " + amounts(held.reserved()) + "  until " + held.expiresAt());
             }
+            return lines;
         }
     }
 
@@ -168,18 +192,27 @@ public final class BudgetCommand {
     static final class ListAll extends CliCommand {
         @Override
         public void run() {
-            List<String> budgets = session.askForAll("budget.list", "budgets", Map.of());
+            List<Response<BudgetInfo>> budgets = AgentCalls.of(session)
+                    .allPages(
+                            BudgetContract.LIST,
+                            after -> new ListBudgets(null, after),
+                            BudgetPage::budgets,
+                            BudgetPage::next);
             list(
                     budgets,
-                    budget -> budget,
+                    Response::json,
                     "No budgets in namespace '" + session.namespace() + "'",
                     List.of("BUDGET", "PER", "LIMITS", "SPENT", "RESERVED"),
-                    budget -> List.of(
-                            JsonText.text(budget, "budget"),
-                            JsonText.text(budget, "period"),
-                            amounts(budget, "limits"),
-                            amounts(budget, "spent"),
-                            amounts(budget, "reserved")));
+                    budget -> row(budget.value()));
+        }
+
+        private static List<String> row(BudgetInfo budget) {
+            return List.of(
+                    budget.budget(),
+                    budget.period().word(),
+                    amounts(budget.limits()),
+                    amounts(budget.spent()),
+                    amounts(budget.reserved()));
         }
     }
 
@@ -223,15 +256,14 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            Map<String, @Nullable Object> params = most.params();
-            params.put("agent", agent);
-            params.put("session", sessionId);
-            params.put("labels", labels);
-            params.put("model", model);
-            params.put("tool", tool);
-            params.put("ttl_ms", OptionValues.age(life, "--expires-in").toMillis());
-            String reservation = write.execute(session, "budget.reserve", params);
-            session.output().line(session.isJson() ? reservation : JsonText.text(reservation, "id"));
+            long ttl = OptionValues.age(life, "--expires-in").toMillis();
+            var request = new BudgetContract.Reserve(agent, sessionId, labels, model, tool, most.given(), ttl, null);
+            Response<ChangedReservation> reserved = write.execute(session, BudgetContract.RESERVE, request);
+            session.output()
+                    .line(
+                            session.isJson()
+                                    ? reserved.json()
+                                    : reserved.value().reservation().id());
         }
     }
 
@@ -251,16 +283,14 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            Map<String, @Nullable Object> params = spent.params();
-            params.put("id", id);
-            String settled = write.execute(session, "budget.settle", params);
-            boolean isOver = !JsonText.field(settled, "over").equals("null");
-            boolean isLate = JsonText.field(settled, "late").equals("true");
+            Response<SettledReservation> response = write.execute(
+                    session, BudgetContract.SETTLE, new SettleReservation(id, spent.given(), null, null, null));
+            SettledReservation settled = response.value();
             answer(
-                    settled,
-                    "Charged " + amounts(settled, "spent")
-                            + (isOver ? "; exceeds the reservation by " + amounts(settled, "over") : "")
-                            + (isLate ? "; the reservation had expired" : ""));
+                    response.json(),
+                    "Charged " + amounts(settled.spent())
+                            + (settled.over() == null ? "" : "; exceeds the reservation by " + amounts(settled.over()))
+                            + (settled.late() ? "; the reservation had expired" : ""));
         }
     }
 
@@ -277,8 +307,11 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            String released = write.execute(session, "budget.release", Map.of("id", id));
-            answer(released, "Released " + amounts(released, "reserved"));
+            Response<ChangedReservation> released =
+                    write.execute(session, BudgetContract.RELEASE, new ReleaseReservation(id, null));
+            answer(
+                    released.json(),
+                    "Released " + amounts(released.value().reservation().reserved()));
         }
     }
 
@@ -304,11 +337,10 @@ public final class BudgetCommand {
 
         @Override
         public void run() {
-            Map<String, @Nullable Object> params = new HashMap<>();
-            params.put("by", by);
-            params.put("from", from);
-            params.put("to", to);
-            List<String> sums = JsonText.elements(session.prompt("budget.usage", params));
+            // The columns are the members that the user named, so the rows stay JSON.
+            List<String> sums = AgentCalls.of(session).list(BudgetContract.USAGE, new GetUsage(by, from, to)).stream()
+                    .map(Response::json)
+                    .toList();
             List<String> names = Stream.concat(by.stream(), UNITS.stream()).toList();
             list(
                     sums,

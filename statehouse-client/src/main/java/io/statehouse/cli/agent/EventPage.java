@@ -1,13 +1,14 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.output.Output;
+import io.statehouse.proto.agent.EventContract.EventInfo;
 
-/** Where the events of a session are shown, one after the other. */
+/** Prints the events of a session one by one. */
 sealed interface EventPage permits EventPage.Array, EventTimeline {
-    /** Shows an event, given as its JSON text. */
-    void add(String event);
+    void add(Response<EventInfo> event);
 
-    /** There are no more. */
+    /** Prints whatever follows the last event. */
     void end();
 
     /** One JSON array, an event to a line. */
@@ -20,10 +21,10 @@ sealed interface EventPage permits EventPage.Array, EventTimeline {
         }
 
         @Override
-        public void add(String event) {
+        public void add(Response<EventInfo> event) {
             // A line is written when it is known whether another follows.
             output.line(waiting.equals("[") ? waiting : waiting + ",");
-            waiting = event;
+            waiting = event.json();
         }
 
         @Override

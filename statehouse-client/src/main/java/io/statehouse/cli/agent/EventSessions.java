@@ -1,54 +1,74 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CommandContext;
-import io.statehouse.cli.output.JsonText;
-import io.statehouse.client.AgentClient;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.proto.agent.EventContract;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.EventContract.EventsPage;
+import io.statehouse.proto.agent.EventContract.ReadEvents;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.GetSession;
+import io.statehouse.proto.agent.SessionContract.ListSessionIds;
+import io.statehouse.proto.agent.SessionContract.SessionIdPage;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions of typed events as the cluster tells of them, each as the JSON text that it answered. */
+/** Reads and imports event sessions for the {@code session} commands. */
 final class EventSessions {
-    /** A page ends with so many events, or sooner where they are large. */
+    /** The server may end a page sooner if its events are large. */
     private static final long PAGE_EVENTS = 1_000;
 
-    private final AgentClient agents;
+    private final AgentCalls calls;
 
-    /** Refuses wrong options of every command, before any file is looked at. */
-    EventSessions(CommandContext session) {
-        this.agents = session.client().agentLayer();
+    /** Connects, so that invalid global options are reported before any file is touched. */
+    EventSessions(CommandContext context) {
+        this.calls = AgentCalls.of(context);
     }
 
-    /** Who is shown ids or events. */
-    interface Reader {
-        void read(String idOrEvent) throws IOException;
+    /** A consumer that may write to a file. */
+    interface Reader<T> {
+        void read(T item) throws IOException;
     }
 
-    /** Shows the ids of all sessions, the oldest first. */
-    void ids(Reader reader) throws IOException {
-        long next = 1;
-        while (next != 0) {
-            String page =
-                    agents.query("events.session_ids", Map.of("from", next)).text();
-            for (String id : JsonText.elements(JsonText.field(page, "ids"))) {
-                reader.read(JsonText.string(id));
-            }
-            next = JsonText.number(page, "next");
+    /** The events to read. The range of sequence numbers includes both ends; null does not filter. */
+    record Selection(
+            long first,
+            long last,
+            @Nullable List<String> types,
+            @Nullable String fromTime,
+            @Nullable String toTime) {
+        static Selection upTo(long last) {
+            return new Selection(1, last, null, null, null);
         }
     }
 
-    String get(String id) {
-        return agents.query("events.get_session", Map.of("id", id)).text();
+    /** Reads the ids of all sessions, oldest first. */
+    void ids(Reader<String> reader) throws IOException {
+        Long next = 1L;
+        while (next != null) {
+            SessionIdPage page = calls.read(SessionContract.IDS, new ListSessionIds(next, null))
+                    .value();
+            for (String id : page.ids()) {
+                reader.read(id);
+            }
+            next = page.next();
+        }
     }
 
-    /** The same; null where there is none. */
+    Response<SessionInfo> get(String id) {
+        return calls.read(SessionContract.GET, new GetSession(id, null));
+    }
+
+    /** Returns a session, or null if it does not exist. */
     @Nullable
-    String find(String id) {
+    SessionInfo find(String id) {
         try {
-            return get(id);
+            return get(id).value();
         } catch (Refused e) {
             if (e.code() == RefusalCode.KEY_NOT_FOUND) {
                 return null;
@@ -57,31 +77,24 @@ final class EventSessions {
         }
     }
 
-    void take(Map<String, ?> imported) {
-        agents.execute("events.import", imported);
+    /** Imports the contents of files as they are, which leaves their validation to the server. */
+    void importEvents(Map<String, ?> params) {
+        calls.agents().execute(EventContract.IMPORT.name(), params);
     }
 
-    /**
-     * Shows events in their order.
-     *
-     * @param narrowed which of them, as {@code events.read} takes it
-     * @param span the numbers to look at
-     */
-    void events(String id, Map<String, ?> narrowed, Span span, Reader reader) throws IOException {
-        Map<String, Object> params = new HashMap<>(narrowed);
-        params.put("id", id);
-        long next = Math.max(1, span.first());
-        while (next != 0 && next <= span.last()) {
-            params.put("from_seq", next);
-            params.put("limit", Math.min(PAGE_EVENTS, span.last() - next + 1));
-            String page = agents.query("events.read", params).text();
-            for (String event : JsonText.elements(JsonText.field(page, "events"))) {
+    /** Reads events in order. */
+    void events(String id, Selection wanted, Reader<Response<EventInfo>> reader) throws IOException {
+        Long next = Math.max(1, wanted.first());
+        while (next != null && next <= wanted.last()) {
+            long limit = Math.min(PAGE_EVENTS, wanted.last() - next + 1);
+            Response<EventsPage> page = calls.read(
+                    EventContract.READ,
+                    new ReadEvents(id, next, limit, wanted.types(), wanted.fromTime(), wanted.toTime()));
+            for (Response<EventInfo> event : AgentCalls.items(
+                    EventContract.READ, page.json(), page.value().events())) {
                 reader.read(event);
             }
-            next = JsonText.number(page, "next_seq");
+            next = page.value().nextSeq();
         }
     }
-
-    /** The numbers of the first and the last event to look at. */
-    record Span(long first, long last) {}
 }

@@ -1,10 +1,14 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.EventLines;
 import io.statehouse.cli.output.JsonText;
 import io.statehouse.cli.output.Output;
 import io.statehouse.cli.output.ValueSummary;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.EventContract.EventInfo;
+import io.statehouse.proto.agent.EventContract.MetadataInfo;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,16 +16,17 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The events of a session as a person reads them: when each was, what it was, and what all of them took. */
+/** Prints a session's events with their times, followed by the totals. A recorded run reads as a conversation. */
 final class EventTimeline implements EventPage {
     private static final int ID_SHOWN = 8;
     private static final int TYPE_PADDED_TO = 14;
 
-    /** What tells most of an event of a type; of others all is shown. */
-    private static final Map<String, List<String>> TELLING = Map.of(
+    /** The members that summarize an event of each type. Other types show their whole payload. */
+    private static final Map<String, List<String>> SUMMARY_MEMBERS = Map.of(
             "user_message", List.of("content"),
             "plan_created", List.of("goal", "steps"),
             "tool_called", List.of("tool", "args"),
@@ -45,27 +50,47 @@ final class EventTimeline implements EventPage {
     }
 
     @Override
-    public void add(String event) {
-        String type = JsonText.text(event, "type");
+    public void add(Response<EventInfo> response) {
+        EventInfo event = response.value();
+        String type = event.type();
         Instant at = time(event);
         first = first == null ? at : first;
         last = at;
         events++;
-        String metadata = JsonText.field(event, "metadata");
+        MetadataInfo metadata =
+                AgentJson.parse(MetadataInfo.class, event.metadata().text());
         if (type.equals("llm_request") || type.equals("llm_response")) {
-            tokens += JsonText.number(metadata, "tokens_in") + JsonText.number(metadata, "tokens_out");
-            cost = cost.add(SessionStats.cost(metadata));
+            tokens += tokens(metadata);
+            cost = cost.add(Objects.requireNonNullElse(metadata.costUsd(), BigDecimal.ZERO));
         }
         if (type.equals("tool_called")) {
             toolCalls++;
         }
-        output.line("│ " + clock(Duration.between(first, at)) + "  " + EventLines.padded(type, TYPE_PADDED_TO) + "  "
-                + summary(type, JsonText.field(event, "payload")));
+        Conversation.Turn turn = Conversation.turn(event, metadata);
+        print(
+                clock(Duration.between(first, at)),
+                turn == null
+                        ? new Conversation.Turn(
+                                type, List.of(summary(type, event.payload().text())))
+                        : turn);
     }
 
-    private static Instant time(String event) {
+    static long tokens(MetadataInfo metadata) {
+        return Objects.requireNonNullElse(metadata.tokensIn(), 0L)
+                + Objects.requireNonNullElse(metadata.tokensOut(), 0L);
+    }
+
+    private void print(String clock, Conversation.Turn turn) {
+        String head = clock + "  " + EventLines.padded(turn.speaker(), TYPE_PADDED_TO) + "  ";
+        for (String line : turn.lines().isEmpty() ? List.of("") : turn.lines()) {
+            output.line("│ " + head + line);
+            head = " ".repeat(EventLines.length(head));
+        }
+    }
+
+    private static Instant time(EventInfo event) {
         try {
-            return Instant.parse(JsonText.text(event, "timestamp"));
+            return Instant.parse(event.timestamp());
         } catch (DateTimeParseException e) {
             throw new UsageError("the server sent an event without a time", e);
         }
@@ -78,12 +103,12 @@ final class EventTimeline implements EventPage {
     }
 
     private static String summary(String type, String payload) {
-        String telling = TELLING.getOrDefault(type, List.of()).stream()
+        String summary = SUMMARY_MEMBERS.getOrDefault(type, List.of()).stream()
                 .map(name -> JsonText.field(payload, name))
                 .filter(value -> !value.equals("null"))
                 .map(ValueSummary::of)
                 .collect(Collectors.joining(" "));
-        return telling.isEmpty() ? ValueSummary.of(payload) : telling;
+        return summary.isEmpty() ? ValueSummary.of(payload) : summary;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.CompleteFile;
 import io.statehouse.cli.input.InputText;
@@ -9,18 +10,26 @@ import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.JsonText;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.EventContract;
+import io.statehouse.proto.agent.EventContract.EventTotals;
+import io.statehouse.proto.agent.EventContract.GetState;
+import io.statehouse.proto.agent.EventContract.GetTotals;
+import io.statehouse.proto.agent.EventContract.StateInfo;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code session}: what one session did and took. */
+/** {@code session}: the events and usage of one session, and exports and imports. */
 @Command(
         name = "session",
         description = "Shows the events and usage of a session; exports, imports and deletes sessions.",
@@ -36,7 +45,8 @@ import picocli.CommandLine.Parameters;
 public final class SessionCommand {
     @Command(
             name = "events",
-            description = "Shows the events of a session in order, with tokens and cost.",
+            description =
+                    "Shows the events of a session in order, with tokens and cost. A recorded run is shown as a conversation.",
             footer = {
                 "",
                 "Examples:",
@@ -81,34 +91,29 @@ public final class SessionCommand {
                 throw new UsageError("--from-seq is " + first + "; it must be 0 (all) or more");
             }
             var sessions = new EventSessions(session);
-            String name = JsonText.text(sessions.get(id), "name");
-            var all = new EventSessions.Span(first, Long.MAX_VALUE);
+            String name = Objects.requireNonNullElse(sessions.get(id).value().name(), "");
+            var wanted = new EventSessions.Selection(
+                    first,
+                    Long.MAX_VALUE,
+                    types.isEmpty() ? null : types,
+                    time("--from-time", fromTime),
+                    time("--to-time", toTime));
             if (session.isJson()) {
-                sessions.events(id, narrowed(), all, session.output()::line);
+                sessions.events(id, wanted, event -> session.output().line(event.json()));
                 return;
             }
             EventPage page = format == Format.JSON
                     ? new EventPage.Array(session.output())
                     : new EventTimeline(session.output(), id, name);
-            sessions.events(id, narrowed(), all, page::add);
+            sessions.events(id, wanted, page::add);
             page.end();
         }
 
-        private Map<String, Object> narrowed() {
-            Map<String, Object> narrowed = new HashMap<>();
-            if (!types.isEmpty()) {
-                narrowed.put("types", types);
+        /** Returns the value of a time option in UTC, or null if it was not given. */
+        static @Nullable String time(String option, String text) {
+            if (text.isEmpty()) {
+                return null;
             }
-            if (!fromTime.isEmpty()) {
-                narrowed.put("from_time", time("--from-time", fromTime));
-            }
-            if (!toTime.isEmpty()) {
-                narrowed.put("to_time", time("--to-time", toTime));
-            }
-            return narrowed;
-        }
-
-        static String time(String option, String text) {
             if (Moment.parse(text) instanceof Moment.Time moment) {
                 return moment.time().toString();
             }
@@ -126,8 +131,11 @@ public final class SessionCommand {
 
         @Override
         public void run() {
-            var stats = new SessionStats(
-                    new EventSessions(session).get(id), session.prompt("events.totals", Map.of("id", id)));
+            SessionInfo info = new EventSessions(session).get(id).value();
+            String totals = AgentCalls.of(session)
+                    .read(EventContract.TOTALS, new GetTotals(id, null, null))
+                    .json();
+            var stats = new SessionStats(info, AgentJson.parse(EventTotals.class, totals));
             if (session.isJson()) {
                 session.output().line(stats.json());
             } else {
@@ -146,7 +154,7 @@ public final class SessionCommand {
 
         @Override
         public void run() {
-            String audit = session.prompt("session.audit", Map.of("id", id));
+            String audit = session.query("session.audit", Map.of("id", id));
             if (session.isJson()) {
                 session.output().line(JsonText.compact(audit));
             } else {
@@ -191,32 +199,33 @@ public final class SessionCommand {
             }
         }
 
-        /** Each file appears when it is complete: the session last, which says that the others are there. */
+        /** Each file appears atomically. The session file comes last, which marks the export as complete. */
         private void write(EventSessions sessions, SessionFiles files, String id) throws IOException {
-            // In this order: a snapshot may be older than the events beside it, and never younger.
-            String state = session.prompt("events.state", Map.of("id", id));
-            String found = sessions.get(id);
-            long events = JsonText.number(found, "event_count");
-            var exported = new EventSessions.Span(1, events);
-            CompleteFile.write(files.events(id).toString(), out -> sessions.events(id, Map.of(), exported, out::add));
+            // The state is read first, so that the snapshot is never newer than the exported events.
+            Response<StateInfo> state = AgentCalls.of(session).read(EventContract.STATE, new GetState(id));
+            Response<SessionInfo> found = sessions.get(id);
+            long events = found.value().eventCount();
+            var exported = EventSessions.Selection.upTo(events);
+            CompleteFile.write(
+                    files.events(id).toString(), out -> sessions.events(id, exported, event -> out.add(event.json())));
             CompleteFile.write(files.snapshot(id).toString(), out -> out.add(snapshot(id, state)));
-            CompleteFile.write(files.session(id).toString(), out -> out.add(found));
+            CompleteFile.write(files.session(id).toString(), out -> out.add(found.json()));
             answer(
                     new JsonLine().text("id", id).number("events", events),
                     "Exported session " + id + " to " + directory + ": " + events + " events");
         }
 
-        private static String snapshot(String id, String state) {
+        private static String snapshot(String id, Response<StateInfo> state) {
             return new JsonLine()
                     .text("session_id", id)
-                    .number("version", JsonText.number(state, "version"))
-                    .json("state", state)
+                    .number("version", state.value().version())
+                    .json("state", state.json())
                     .text("created_at", Instant.now().toString())
-                    .number("event_count", JsonText.number(state, "event_count"))
+                    .number("event_count", state.value().eventCount())
                     .toString();
         }
 
-        /** Of all sessions one may be deleted meanwhile. */
+        /** Skips a session that was deleted after it was listed. */
         private void writeIfThere(EventSessions sessions, SessionFiles files, String id) throws IOException {
             try {
                 write(sessions, files, id);

@@ -2,8 +2,8 @@ package io.statehouse.cli.agent;
 
 import io.statehouse.cli.input.InputText;
 import io.statehouse.cli.input.UsageError;
-import io.statehouse.cli.output.JsonText;
 import io.statehouse.client.Json;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import io.statehouse.proto.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Imports sessions from files. Each is read and checked whole before anything of it is sent. */
 final class SessionImport {
-    /** All well within what a server takes in one transaction. */
+    /** A batch stays well within the limits of one transaction. */
     private static final int BATCH_EVENTS = 50;
 
     private static final int BATCH_BYTES = 256 << 10;
@@ -34,10 +34,10 @@ final class SessionImport {
     }
 
     /**
-     * What became of a session.
+     * The outcome of importing a session.
      *
-     * @param events taken by this run
-     * @param found those that an earlier run had taken
+     * @param events the number imported by this run
+     * @param found the number that an earlier run had imported
      */
     record Taken(String id, long events, long found) {}
 
@@ -57,7 +57,7 @@ final class SessionImport {
         return new Taken(id, events - found, found);
     }
 
-    /** Checks each line, and answers how many there are. */
+    /** Validates each line and returns their number. */
     private long check(String id) throws IOException {
         try (var lines = new Lines(files.events(id), id)) {
             long events = 0;
@@ -68,17 +68,17 @@ final class SessionImport {
         }
     }
 
-    /** How many events an earlier run has taken; where there is something else, nothing is sent. */
+    /** Returns how many events an earlier run imported, or throws if the existing session differs from the file. */
     private long compareWithWhatIsThere(String id, long events) throws IOException {
-        String there = sessions.find(id);
-        long found = there == null ? 0 : JsonText.number(there, "event_count");
+        SessionInfo there = sessions.find(id);
+        long found = there == null ? 0 : there.eventCount();
         if (found > events) {
             throw new UsageError("session " + id + " already exists with " + found + " events; the file has " + events);
         }
         try (var lines = new Lines(files.events(id), id)) {
-            sessions.events(id, Map.of(), new EventSessions.Span(1, found), event -> {
+            sessions.events(id, EventSessions.Selection.upTo(found), event -> {
                 Json line = lines.require();
-                if (!comparable(Json.parse(event)).equals(comparable(line))) {
+                if (!comparable(Json.parse(event.json())).equals(comparable(line))) {
                     throw new UsageError("session " + id + " already exists, and its event " + lines.number()
                             + " differs from the one in " + files.events(id));
                 }
@@ -114,12 +114,12 @@ final class SessionImport {
                     bytes += line.utf8Length();
                     line = lines.next();
                 }
-                sessions.take(imported(session, batch, line == null));
+                sessions.importEvents(imported(session, batch, line == null));
             } while (line != null);
         }
     }
 
-    /** The writer is named with the last events: from then on the session is guarded. */
+    /** The writer policy goes with the last batch, because a guarded session accepts no further imports. */
     private static Map<String, Object> imported(Json session, List<Json> events, boolean isLast) {
         Map<String, Object> params = new HashMap<>();
         params.put("session", session);

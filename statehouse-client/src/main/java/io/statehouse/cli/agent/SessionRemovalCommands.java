@@ -5,7 +5,6 @@ import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.output.JsonLine;
 import io.statehouse.cli.output.Plural;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +33,7 @@ final class SessionRemovalCommands {
             if (isPurge) {
                 agents.purgeSession(id);
             } else {
-                agents.execute("events.delete_session", Map.of("id", id));
+                agents.sessions().delete(id);
             }
             answer(
                     new JsonLine().text("id", id).truth("purged", isPurge),

@@ -1,8 +1,12 @@
 package io.statehouse.cli.agent;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.statehouse.cli.output.Columns;
 import io.statehouse.cli.output.JsonLine;
-import io.statehouse.cli.output.JsonText;
+import io.statehouse.proto.agent.EventContract.EventTotals;
+import io.statehouse.proto.agent.EventContract.TokenTotals;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -13,87 +17,73 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What a session took, in all. */
+/** Formats the totals of a session. */
 final class SessionStats {
     private static final int CENTS_DIGITS = 4;
     private static final int MILLIS_PER_CENTISECOND = 10;
 
-    private final String session;
-    private final String totals;
-    private final String tokens;
-    private final Map<String, String> types = new TreeMap<>();
+    private final SessionInfo session;
+    private final TokenTotals tokens;
+    private final long events;
+    private final long toolCalls;
+    private final long errors;
+    private final Map<String, Long> types;
+    private final Map<String, String> labels;
 
-    /**
-     * @param session as the server tells of it
-     * @param totals its sums; without a field where there was nothing to add
-     */
-    SessionStats(String session, String totals) {
+    SessionStats(SessionInfo session, EventTotals totals) {
         this.session = session;
-        this.totals = totals;
-        this.tokens = JsonText.field(totals, "tokens");
-        JsonText.fields(JsonText.field(totals, "types")).forEach(field -> types.put(field.name(), field.json()));
+        this.tokens = requireNonNullElse(totals.tokens(), TokenTotals.ZERO);
+        this.events = requireNonNullElse(totals.events(), 0L);
+        this.toolCalls = requireNonNullElse(totals.toolCalls(), 0L);
+        this.errors = requireNonNullElse(totals.errors(), 0L);
+        this.types = new TreeMap<>(requireNonNullElse(totals.types(), Map.of()));
+        this.labels = requireNonNullElse(session.labels(), Map.of());
     }
 
-    private long tokens(String which) {
-        return JsonText.number(tokens, which);
-    }
-
-    /** What an event, or all of them, cost by its metadata. */
-    static BigDecimal cost(String metadata) {
-        String cost = JsonText.field(metadata, "cost_usd");
-        return cost.equals("null") ? BigDecimal.ZERO : new BigDecimal(cost);
-    }
-
-    /** From when the session began to its last event. */
+    /** Returns the time from the session's creation to its last event. */
     private Duration duration() {
-        return Duration.between(
-                Instant.parse(JsonText.text(session, "created_at")),
-                Instant.parse(JsonText.text(session, "updated_at")));
+        return Duration.between(Instant.parse(session.createdAt()), Instant.parse(session.updatedAt()));
     }
 
     List<String> lines() {
-        String name = JsonText.text(session, "name");
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("Session:", JsonText.text(session, "id")));
-        rows.add(List.of("Name:", name.isEmpty() ? "(unnamed)" : name));
-        rows.add(List.of("Created:", JsonText.text(session, "created_at")));
+        rows.add(List.of("Session:", session.id()));
+        rows.add(List.of("Name:", requireNonNullElse(session.name(), "(unnamed)")));
+        rows.add(List.of("Created:", session.createdAt()));
         rows.add(List.of("Duration:", seconds(duration())));
-        if (!labels().isEmpty()) {
-            rows.add(List.of("Labels:", labels()));
+        if (!labels.isEmpty()) {
+            rows.add(List.of(
+                    "Labels:",
+                    labels.entrySet().stream()
+                            .map(label -> label.getKey() + "=" + label.getValue())
+                            .collect(Collectors.joining(", "))));
         }
-        rows.add(List.of("Events:", "" + JsonText.number(totals, "events")));
-        rows.add(List.of("Tool calls:", "" + JsonText.number(totals, "tool_calls")));
-        rows.add(List.of("Errors:", "" + JsonText.number(totals, "errors")));
-        rows.add(List.of("Tokens in:", "" + tokens("in")));
-        rows.add(List.of("Tokens out:", "" + tokens("out")));
-        rows.add(List.of("Tokens total:", "" + (tokens("in") + tokens("out"))));
-        rows.add(List.of("Cost (USD):", dollars(cost(tokens), CENTS_DIGITS)));
-        types.forEach((type, count) -> rows.add(List.of("  " + type, count)));
+        rows.add(List.of("Events:", "" + events));
+        rows.add(List.of("Tool calls:", "" + toolCalls));
+        rows.add(List.of("Errors:", "" + errors));
+        rows.add(List.of("Tokens in:", "" + tokens.in()));
+        rows.add(List.of("Tokens out:", "" + tokens.out()));
+        rows.add(List.of("Tokens total:", "" + tokens.in().add(tokens.out())));
+        rows.add(List.of("Cost (USD):", dollars(tokens.costUsd(), CENTS_DIGITS)));
+        types.forEach((type, count) -> rows.add(List.of("  " + type, "" + count)));
         return Columns.of(rows);
-    }
-
-    private String labels() {
-        return JsonText.fields(JsonText.field(session, "labels")).stream()
-                .map(label -> label.name() + "=" + JsonText.string(label.json()))
-                .collect(Collectors.joining(", "));
     }
 
     JsonLine json() {
         var byType = new JsonLine();
         types.forEach(byType::json);
-        String labels = JsonText.field(session, "labels");
         return new JsonLine()
-                .text("id", JsonText.text(session, "id"))
-                .text("name", JsonText.text(session, "name"))
-                .text("created_at", JsonText.text(session, "created_at"))
+                .text("id", session.id())
+                .text("name", requireNonNullElse(session.name(), ""))
+                .text("created_at", session.createdAt())
                 .number("duration_ms", duration().toMillis())
-                .json("labels", labels.equals("null") ? "{}" : labels)
-                .number("events", JsonText.number(totals, "events"))
-                .number("tool_calls", JsonText.number(totals, "tool_calls"))
-                .number("errors", JsonText.number(totals, "errors"))
-                .number("tokens_in", tokens("in"))
-                .number("tokens_out", tokens("out"))
-                .json("cost_usd", plain(cost(tokens), 0))
+                .texts("labels", labels)
+                .number("events", events)
+                .number("tool_calls", toolCalls)
+                .number("errors", errors)
+                .json("tokens_in", tokens.in())
+                .json("tokens_out", tokens.out())
+                .json("cost_usd", plain(tokens.costUsd(), 0))
                 .json("types", byType);
     }
 
@@ -101,7 +91,7 @@ final class SessionStats {
         return BigDecimal.valueOf(time.toMillis() / MILLIS_PER_CENTISECOND, 2) + "s";
     }
 
-    /** An amount with every digit that it has, and at least so many behind the point. */
+    /** Formats an amount with all its digits, and at least {@code digitsMin} decimal places. */
     static String dollars(BigDecimal amount, int digitsMin) {
         return "$" + plain(amount, digitsMin);
     }

@@ -1,13 +1,17 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.JsonText;
+import io.statehouse.proto.agent.SessionContract;
+import io.statehouse.proto.agent.SessionContract.ListSessions;
+import io.statehouse.proto.agent.SessionContract.SessionInfo;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,30 +71,25 @@ public final class SessionsCommand extends CliCommand {
         if (!status.isEmpty() && !(fromTime.isEmpty() && toTime.isEmpty())) {
             throw new UsageError("--from-time and --to-time select event sessions, and --status user sessions");
         }
-        var agents = session.client().agentLayer();
-        Map<String, Object> params = new HashMap<>(Map.of("limit", limit, "offset", offset));
-        if (!labels.isEmpty()) {
-            params.put("labels", OptionValues.labels(labels));
-        }
-        if (!fromTime.isEmpty()) {
-            params.put("from_time", SessionCommand.Events.time("--from-time", fromTime));
-        }
-        if (!toTime.isEmpty()) {
-            params.put("to_time", SessionCommand.Events.time("--to-time", toTime));
-        }
+        String ifNone = "No sessions found in namespace '" + session.namespace() + "'";
         if (!status.isEmpty()) {
-            params.put("status", status);
+            String found = session.query("list_sessions", Map.of("limit", limit, "offset", offset, "status", status));
+            list(
+                    JsonText.elements(found),
+                    each -> each,
+                    ifNone,
+                    List.of("ID", "USER", "STATUS", "LAST ACTIVITY"),
+                    SessionsCommand::rowOfUser);
+            return;
         }
-        String method = status.isEmpty() ? "events.list_sessions" : "list_sessions";
-        List<String> found = JsonText.elements(agents.query(method, params).text());
-        list(
-                found,
-                each -> each,
-                "No sessions found in namespace '" + session.namespace() + "'",
-                status.isEmpty()
-                        ? List.of("ID", "NAME", "EVENTS", "CREATED")
-                        : List.of("ID", "USER", "STATUS", "LAST ACTIVITY"),
-                each -> status.isEmpty() ? row(each) : rowOfUser(each));
+        var request = new ListSessions(
+                limit,
+                offset,
+                labels.isEmpty() ? null : OptionValues.labels(labels),
+                SessionCommand.Events.time("--from-time", fromTime),
+                SessionCommand.Events.time("--to-time", toTime));
+        List<Response<SessionInfo>> found = AgentCalls.of(session).list(SessionContract.LIST, request);
+        list(found, Response::json, ifNone, List.of("ID", "NAME", "EVENTS", "CREATED"), each -> row(each.value()));
     }
 
     private static void requireWithin(String option, long number, long max) {
@@ -99,13 +98,12 @@ public final class SessionsCommand extends CliCommand {
         }
     }
 
-    private static List<String> row(String each) {
-        String name = JsonText.text(each, "name");
+    private static List<String> row(SessionInfo info) {
         return List.of(
-                JsonText.text(each, "id"),
-                name.isEmpty() ? "(unnamed)" : name,
-                JsonText.field(each, "event_count"),
-                JsonText.text(each, "created_at"));
+                info.id(),
+                Objects.requireNonNullElse(info.name(), "(unnamed)"),
+                Long.toString(info.eventCount()),
+                info.createdAt());
     }
 
     private static List<String> rowOfUser(String each) {

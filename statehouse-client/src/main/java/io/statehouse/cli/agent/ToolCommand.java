@@ -1,24 +1,33 @@
 package io.statehouse.cli.agent;
 
+import io.statehouse.cli.agent.AgentCalls.Response;
 import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.input.InputText;
 import io.statehouse.cli.input.UsageError;
-import io.statehouse.cli.output.JsonText;
 import io.statehouse.cli.output.ShellWord;
 import io.statehouse.client.Json;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.ToolContract;
+import io.statehouse.proto.agent.ToolContract.KnownOutcome;
+import io.statehouse.proto.agent.ToolContract.ListTools;
+import io.statehouse.proto.agent.ToolContract.ReconcileTool;
+import io.statehouse.proto.agent.ToolContract.ToolFilter;
+import io.statehouse.proto.agent.ToolContract.ToolInfo;
+import io.statehouse.proto.agent.ToolContract.ToolPage;
+import io.statehouse.proto.agent.ToolContract.ToolStatus;
+import io.statehouse.proto.agent.ToolContract.ToolSummary;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tool}: what became of the tool calls of agents. */
+/** {@code tool}: the ledger of tool calls. */
 @Command(
         name = "tool",
         description = "Lists and shows tool calls, and reconciles those whose outcome is unknown.",
@@ -29,9 +38,6 @@ public final class ToolCommand {
             description = "Lists the tool calls of the namespace.",
             footer = {"", "Example:", "  statehousectl tool list --status unknown"})
     static final class ListAll extends CliCommand {
-        private static final List<String> STATUSES =
-                List.of("running", "succeeded", "failed", "ambiguous", "unknown", "all");
-
         @Option(
                 names = "--status",
                 paramLabel = "STATUS",
@@ -40,25 +46,31 @@ public final class ToolCommand {
 
         @Override
         public void run() {
-            String wanted = status.toLowerCase(Locale.ROOT);
-            if (!STATUSES.contains(wanted)) {
-                throw new UsageError("--status is '" + status + "'; use one of " + String.join(", ", STATUSES));
-            }
-            List<String> calls = session.askForAll("tools.list", "calls", Map.of("status", wanted));
-            calls.sort(Comparator.comparing(call -> JsonText.text(call, "claimed_at")));
+            ToolFilter wanted = AgentCalls.word(ToolFilter.class, "--status", status.toLowerCase(Locale.ROOT));
+            List<Response<ToolSummary>> calls = AgentCalls.of(session)
+                    .allPages(
+                            ToolContract.LIST,
+                            after -> new ListTools(wanted, null, after),
+                            ToolPage::calls,
+                            ToolPage::next);
+            calls.sort(Comparator.comparing(call -> call.value().claimedAt()));
             list(
                     calls,
-                    call -> call,
-                    "No " + (wanted.equals("all") ? "" : wanted + " ") + "tool calls in namespace '"
+                    Response::json,
+                    "No " + (wanted == ToolFilter.ALL ? "" : wanted.word() + " ") + "tool calls in namespace '"
                             + session.namespace() + "'",
                     List.of("KEY", "TOOL", "STATUS", "ATTEMPT", "HOLDER", "CLAIMED"),
-                    call -> List.of(
-                            JsonText.text(call, "key"),
-                            JsonText.text(call, "tool"),
-                            JsonText.text(call, "status"),
-                            JsonText.field(call, "attempt"),
-                            JsonText.text(call, "holder"),
-                            JsonText.text(call, "claimed_at")));
+                    call -> row(call.value()));
+        }
+
+        private static List<String> row(ToolSummary call) {
+            return List.of(
+                    call.key(),
+                    call.tool(),
+                    call.status().word(),
+                    Long.toString(call.attempt()),
+                    call.holder(),
+                    call.claimedAt());
         }
     }
 
@@ -82,30 +94,30 @@ public final class ToolCommand {
                 if (session.isJson()) {
                     session.output().line(call);
                 } else {
-                    show(key, call);
+                    show(key, AgentJson.result(ToolContract.GET, call));
                 }
             }
         }
 
-        private void show(String key, String call) {
+        private void show(String key, ToolInfo call) {
             var output = session.output();
-            String status = JsonText.text(call, "status");
-            String error = JsonText.text(call, "error");
-            String retryAt = JsonText.text(call, "retry_at");
             output.line("Tool call: " + key);
-            output.line("Tool: " + JsonText.text(call, "tool"));
-            output.line("Status: " + status);
-            output.line("Attempt: " + JsonText.field(call, "attempt") + " by " + JsonText.text(call, "holder"));
-            if (status.equals("succeeded")) {
-                output.line("Output: " + JsonText.field(call, "output"));
+            output.line("Tool: " + call.tool());
+            output.line("Status: " + call.status().word());
+            output.line("Attempt: " + call.attempt() + " by " + call.holder());
+            if (call.session() != null) {
+                output.line("Session: " + call.session());
             }
-            if (!error.isEmpty()) {
-                output.line("Error: " + error);
+            if (call.status() == ToolStatus.SUCCEEDED) {
+                output.line("Output: " + call.output().text());
             }
-            if (!retryAt.isEmpty()) {
-                output.line("Next attempt: not before " + retryAt);
+            if (call.error() != null && !call.error().isEmpty()) {
+                output.line("Error: " + call.error());
             }
-            if (status.equals("ambiguous")) {
+            if (call.retryAt() != null) {
+                output.line("Next attempt: not before " + call.retryAt());
+            }
+            if (call.status() == ToolStatus.AMBIGUOUS) {
                 output.remark(
                         "Find out whether it happened, then run: statehousectl tool reconcile " + ShellWord.of(key)
                                 + " --namespace " + ShellWord.of(session.namespace()) + " --succeeded, or --failed");
@@ -165,7 +177,13 @@ public final class ToolCommand {
                 throw new UsageError("--output requires --succeeded, and --error requires --failed");
             }
             String call = hasSucceeded ? succeeded() : failed();
-            answer(call, "Tool call " + key + " has " + JsonText.text(call, "status"));
+            answer(
+                    call,
+                    "Tool call " + key + " has "
+                            + AgentJson.result(ToolContract.RECONCILE, call)
+                                    .call()
+                                    .status()
+                                    .word());
         }
 
         private String succeeded() throws IOException {
@@ -176,7 +194,9 @@ public final class ToolCommand {
 
         private String failed() {
             String why = error == null ? "it did not happen" : error;
-            return write.execute(session, "tools.reconcile", Map.of("key", key, "outcome", "failed", "error", why));
+            return write.execute(
+                            session, ToolContract.RECONCILE, new ReconcileTool(key, KnownOutcome.FAILED, null, why))
+                    .json();
         }
     }
 }

@@ -3,15 +3,12 @@ package io.statehouse.cli.command;
 import io.statehouse.cli.input.Moment;
 import io.statehouse.cli.input.OptionValues;
 import io.statehouse.cli.input.UsageError;
-import io.statehouse.cli.output.JsonText;
 import io.statehouse.cli.output.Output;
 import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Read;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.Timeline;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -115,22 +112,9 @@ public final class CommandContext implements AutoCloseable {
         return client == null ? connect(clientOptions().memberDiscovery(isLasting)) : client;
     }
 
-    /** Asks a method of the agent layer that changes nothing, and returns the JSON that it answers. */
-    public String prompt(String method, Map<String, ? extends @Nullable Object> params) {
+    /** Calls a read-only agent method that is not part of the typed contract, and returns its JSON result. */
+    public String query(String method, Map<String, ? extends @Nullable Object> params) {
         return client().agentLayer().query(method, params).text();
-    }
-
-    /** All elements of a list that such a method answers page by page. */
-    public List<String> askForAll(String method, String list, Map<String, ?> params) {
-        List<String> elements = new ArrayList<>();
-        Map<String, Object> next = new HashMap<>(params);
-        next.put("after", "");
-        do {
-            String page = prompt(method, next);
-            elements.addAll(JsonText.elements(JsonText.field(page, list)));
-            next.put("after", JsonText.text(page, "next"));
-        } while (!"".equals(next.get("after")));
-        return elements;
     }
 
     /**

@@ -11,12 +11,15 @@ import io.statehouse.client.AdminClient;
 import io.statehouse.client.ClusterMember;
 import io.statehouse.client.MemberRole;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.ToolContract;
+import io.statehouse.proto.agent.ToolContract.ListTools;
+import io.statehouse.proto.agent.ToolContract.ToolFilter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -78,7 +81,9 @@ public final class DoctorCommand extends CliCommand {
                     client.namespaces(),
                     (namespace, after) -> client.inNamespace(namespace)
                             .agentLayer()
-                            .query("tools.list", Map.of("status", "ambiguous", "after", after))
+                            .query(
+                                    ToolContract.LIST.name(),
+                                    AgentJson.params(new ListTools(ToolFilter.AMBIGUOUS, null, after)))
                             .text());
         } catch (StatehouseException e) {
             // Other findings say why a cluster does not respond; an earlier release has no tools.list.

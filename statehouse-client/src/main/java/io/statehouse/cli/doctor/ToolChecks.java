@@ -2,11 +2,15 @@ package io.statehouse.cli.doctor;
 
 import io.statehouse.cli.doctor.DoctorFinding.Check;
 import io.statehouse.cli.doctor.DoctorFinding.Severity;
-import io.statehouse.cli.output.JsonText;
 import io.statehouse.cli.output.Plural;
 import io.statehouse.cli.output.ShellWord;
+import io.statehouse.proto.agent.AgentJson;
+import io.statehouse.proto.agent.ToolContract;
+import io.statehouse.proto.agent.ToolContract.ToolPage;
+import io.statehouse.proto.agent.ToolContract.ToolSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BinaryOperator;
 
 /** Looks for tool calls whose outcome is unknown; they block their keys until someone reconciles them. */
@@ -26,18 +30,18 @@ final class ToolChecks {
         int pagesLeft = PAGES_MAX;
         for (String namespace : namespaces) {
             int count = 0;
-            String example = "";
+            ToolSummary example = null;
             String after = "";
             boolean isComplete = false;
             for (; !isComplete && pagesLeft > 0; pagesLeft--) {
-                String page = pages.apply(namespace, after);
-                List<String> calls = JsonText.elements(JsonText.field(page, "calls"));
+                ToolPage page = AgentJson.result(ToolContract.LIST, pages.apply(namespace, after));
+                List<ToolSummary> calls = page.calls();
                 example = count == 0 && !calls.isEmpty() ? calls.get(0) : example;
                 count += calls.size();
-                after = JsonText.text(page, "next");
+                after = Objects.requireNonNullElse(page.next(), "");
                 isComplete = after.isEmpty();
             }
-            if (count > 0) {
+            if (example != null) {
                 findings.add(found(namespace, count, example));
             }
             if (!isComplete) {
@@ -48,14 +52,14 @@ final class ToolChecks {
         return findings;
     }
 
-    private static DoctorFinding found(String namespace, int count, String example) {
+    private static DoctorFinding found(String namespace, int count, ToolSummary example) {
         return new DoctorFinding(
                 Severity.WARNING,
                 "namespace " + namespace,
                 Check.TOOLS,
                 Plural.of(count, "tool call") + " with an unknown outcome, such as "
-                        + ShellWord.of(JsonText.text(example, "key")) + ", claimed at "
-                        + JsonText.text(example, "claimed_at"),
+                        + ShellWord.of(example.key()) + ", claimed at "
+                        + example.claimedAt(),
                 "list them with " + listing(namespace) + ", then settle each with statehousectl tool reconcile");
     }
 

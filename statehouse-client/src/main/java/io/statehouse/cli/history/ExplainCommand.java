@@ -11,6 +11,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.proto.agent.RunContract;
 import io.statehouse.proto.text.Printable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -88,7 +89,7 @@ public final class ExplainCommand extends CliCommand {
             explanation
                     .downstream()
                     .forEach(reader -> output.line("  txn=" + reader.transactionId() + "  commit_ts="
-                            + reader.commitTs() + "  " + where(reader.key(), reader.version())));
+                            + reader.commitTs() + "  " + where(reader.key(), reader.version()) + sessionOf(reader)));
         }
     }
 
@@ -114,6 +115,11 @@ public final class ExplainCommand extends CliCommand {
         return (next.exists() ? "  replaced at " : "  deleted at ") + next.commitTs() + "  " + next.committedAt();
     }
 
+    private static String sessionOf(Explanation.DownstreamRead reader) {
+        String id = reader.labels().get(RunContract.SESSION_LABEL);
+        return id == null ? "" : "  session=" + Printable.name(id);
+    }
+
     private static String where(StateKey key, long version) {
         return Printable.name(key.agentId()) + " " + Printable.name(key.key()) + "  v=" + version;
     }
@@ -123,13 +129,9 @@ public final class ExplainCommand extends CliCommand {
     }
 
     private JsonLine json(Explanation explanation) {
-        var reads = explanation.reads().stream().map(this::json).toList();
+        var reads = explanation.reads().stream().map(this::readJson).toList();
         var downstream = explanation.downstream().stream()
-                .map(reader -> new JsonLine()
-                        .key(reader.key())
-                        .number("version", reader.version())
-                        .number("commit_ts", reader.commitTs())
-                        .text("txn_id", reader.transactionId()))
+                .map(ExplainCommand::readerJson)
                 .toList();
         return new JsonLine()
                 .json("event", EventLines.jsonInFull(explanation.event()))
@@ -137,7 +139,16 @@ public final class ExplainCommand extends CliCommand {
                 .array("downstream", downstream);
     }
 
-    private JsonLine json(Explanation.ExplainedRead read) {
+    private static JsonLine readerJson(Explanation.DownstreamRead reader) {
+        JsonLine line = new JsonLine()
+                .key(reader.key())
+                .number("version", reader.version())
+                .number("commit_ts", reader.commitTs())
+                .text("txn_id", reader.transactionId());
+        return reader.labels().isEmpty() ? line : line.texts("labels", reader.labels());
+    }
+
+    private JsonLine readJson(Explanation.ExplainedRead read) {
         JsonLine line = new JsonLine()
                 .key(read.key())
                 .number("version", read.version())

@@ -8,6 +8,7 @@ import io.statehouse.cli.output.JsonText;
 import io.statehouse.client.Commit;
 import io.statehouse.client.Json;
 import io.statehouse.client.StateKey;
+import io.statehouse.proto.agent.ReservedKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ public final class ImportCommand extends CliCommand {
     }
 
     private void importDump(String agent, String file) throws IOException {
-        if (ForeignKeys.SHARED_AGENTS.contains(agent) && session.timelineMadeBy() != 0) {
+        if (ReservedKeys.SHARED_AGENTS.contains(agent) && session.timelineMadeBy() != 0) {
             throw new UsageError("all timelines share the keys of " + agent + "; import it without --timeline");
         }
         // All of it is read and checked before anything is sent.

@@ -71,6 +71,43 @@ class AgentLayerCommandsTest {
     }
 
     @Test
+    void recordedRunIsPrintedAsAConversationAndNamedByExplain() {
+        String record = """
+                {"session_id": "ticket", "create": {}, "reads": [{"agent_id": "notes", "key": "promo", "version": 1}],
+                 "events": [
+                  {"key": "1", "type": "user_message", "payload": {"v": 1, "key": "1",
+                    "message": {"parts": [{"type": "text", "content": "Refund A-7\\nplease"}, {"type": "blob", "modality": "image"}]}}},
+                  {"key": "2", "type": "llm_response", "metadata": {"tokens_in": 7, "tokens_out": 3, "cost_usd": 0.25},
+                   "payload": {"v": 1, "key": "2",
+                    "message": {"parts": [{"type": "tool_call", "name": "refund", "arguments": {"order": "A-7"}}]}}},
+                  {"key": "3", "type": "approval_decided", "metadata": {"tool_name": "refund"},
+                   "payload": {"v": 1, "key": "3", "status": "refused", "by": "ada", "reason": "too late"}},
+                  {"key": "4", "type": "tool_result", "metadata": {"tool_name": "refund"},
+                   "payload": {"v": 1, "key": "4", "status": "rejected", "agent": "clerk", "parent": "t",
+                    "message": {"parts": [{"type": "tool_call_response", "response": "Not executed"}]}}},
+                  {"key": "5", "type": "user_message", "payload": {"v": 1, "key": "5", "message": {"parts": 3}}}]}
+                """;
+        shell.run("put", "notes", "promo", "1");
+        try (var client = StatehouseClient.connect(node.address())) {
+            client.agentLayer().execute("events.record", Json.parse(record).toMap());
+        }
+
+        assertThat(shell.run("session", "events", "ticket").out().lines().map(String::stripTrailing))
+                .containsSequence(
+                        "│ 00:00.000  user            Refund A-7",
+                        "│                            please",
+                        "│                            (image)",
+                        "│ 00:00.000  assistant       → refund {\"order\":\"A-7\"}",
+                        "│                            (10 tokens, $0.25)",
+                        "│ 00:00.000  approval        refund refused by ada: too late",
+                        "│ 00:00.000  tool result     [clerk] refund (rejected): \"Not executed\"",
+                        "│ 00:00.000  user");
+        assertThat(shell.run("explain", "notes", "promo", "--version", "1", "--downstream")
+                        .out())
+                .contains("session=ticket");
+    }
+
+    @Test
     void doctorAndToolListReportCallsWithAnUnknownOutcome() {
         try (var client = StatehouseClient.connect(node.address())) {
             var agents = client.inNamespace("shop").agentLayer();
@@ -87,7 +124,7 @@ class AgentLayerCommandsTest {
                         .out()
                         .lines())
                 .hasSize(2);
-        assertThat(shell.run("tool", "list", "--status", "lost").err()).contains("use one of running, succeeded");
+        assertThat(shell.run("tool", "list", "--status", "lost").err()).contains("use one of all, running, succeeded");
         assertThat(shell.run("doctor").out())
                 .contains(
                         "WARNING namespace shop tools: 1 tool call with an unknown outcome, such as in-doubt",
