@@ -5,11 +5,11 @@ import type { Json, JsonText } from "./json.js";
 
 export const APPROVALS = "@approvals";
 export const BUDGETS = "@budgets";
+export const CHECKPOINT_PREFIX = "checkpoint/";
 export const DECISIONS = "@decisions";
 export const GLOBAL_DOCUMENT = "@global";
 export const GRANT = "grant/";
 export const GUILD = "@guild:";
-export const GUILD_CHECKPOINT = "checkpoint/";
 export const LEASES = "@leases";
 export const LEASE_HELD = "held/";
 export const LEASE_QUEUE = "queue/";

@@ -16,11 +16,11 @@ if TYPE_CHECKING:
 
 APPROVALS: Final = "@approvals"
 BUDGETS: Final = "@budgets"
+CHECKPOINT_PREFIX: Final = "checkpoint/"
 DECISIONS: Final = "@decisions"
 GLOBAL_DOCUMENT: Final = "@global"
 GRANT: Final = "grant/"
 GUILD: Final = "@guild:"
-GUILD_CHECKPOINT: Final = "checkpoint/"
 LEASES: Final = "@leases"
 LEASE_HELD: Final = "held/"
 LEASE_QUEUE: Final = "queue/"

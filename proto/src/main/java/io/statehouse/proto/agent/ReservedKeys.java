@@ -52,7 +52,7 @@ public final class ReservedKeys {
     public static final String GUILD = "@guild:";
 
     /** Followed by a name: a checkpoint of a guild. */
-    public static final String GUILD_CHECKPOINT = "checkpoint/";
+    public static final String CHECKPOINT_PREFIX = "checkpoint/";
 
     public static final String GLOBAL_DOCUMENT = "@global";
 

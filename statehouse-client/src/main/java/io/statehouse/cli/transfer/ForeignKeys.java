@@ -27,6 +27,6 @@ final class ForeignKeys {
     private static boolean isNumberOfCommit(StateKey key) {
         return key.agentId().equals(ReservedKeys.TIMELINE_MARKS)
                 || (key.agentId().startsWith(ReservedKeys.GUILD)
-                        && key.key().startsWith(ReservedKeys.GUILD_CHECKPOINT));
+                        && key.key().startsWith(ReservedKeys.CHECKPOINT_PREFIX));
     }
 }

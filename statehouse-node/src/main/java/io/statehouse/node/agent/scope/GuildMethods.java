@@ -74,7 +74,7 @@ public final class GuildMethods {
     /** Stores the commit that was read, on the condition that the guild has not changed since. */
     private static CheckpointInfo checkpoint(MethodCall call, CheckpointRef request) {
         Agent home = Scope.home(call, request.guildId());
-        Key key = home.key(ReservedKeys.GUILD_CHECKPOINT + request.name());
+        Key key = home.key(ReservedKeys.CHECKPOINT_PREFIX + request.name());
         return call.commit(
                 view -> {
                     DocumentBuilder kept =
@@ -116,7 +116,7 @@ public final class GuildMethods {
     }
 
     private static CommitTs moment(StateView view, Agent home, String name) {
-        DocumentBuilder checkpoint = Keys.document(view, home.key(ReservedKeys.GUILD_CHECKPOINT + name));
+        DocumentBuilder checkpoint = Keys.document(view, home.key(ReservedKeys.CHECKPOINT_PREFIX + name));
         if (checkpoint == null) {
             throw MethodCall.notFound("checkpoint", name);
         }
