@@ -179,7 +179,7 @@ public final class AdminClient {
     }
 
     private NodeAddress node(String endpoint) {
-        if (NodeAddress.asksForTls(endpoint) && caller.options().access().tls() == null) {
+        if (NodeAddress.requiresTls(endpoint) && caller.options().access().tls() == null) {
             throw new IllegalArgumentException(
                     "endpoint '" + endpoint + "' requires TLS, but this client is not configured for it");
         }

@@ -90,7 +90,7 @@ public record ClientOptions(
         if (endpoints.isEmpty() || endpoints.size() > ENDPOINTS_MAX) {
             throw new IllegalArgumentException("a client needs 1 to " + ENDPOINTS_MAX + " endpoints");
         }
-        if (access.tls() == null && endpoints.stream().anyMatch(NodeAddress::asksForTls)) {
+        if (access.tls() == null && endpoints.stream().anyMatch(NodeAddress::requiresTls)) {
             access = access.tls(new Tls(null, null, null));
         }
         if (namespace.isEmpty()) {

@@ -42,8 +42,8 @@ final class EventFeed<Q, R> {
     private @Nullable ClientCall<Q, R> stream;
     private @Nullable SendTracker sending;
     private long wanted;
-    private int underWay;
-    private int tries;
+    private int inFlight;
+    private int attempts;
     private int rounds;
     private int hopsInRound;
     private long progressNanos = System.nanoTime();
@@ -87,11 +87,11 @@ final class EventFeed<Q, R> {
         if (ended) {
             return;
         }
-        tries++;
-        underWay = 0;
+        attempts++;
+        inFlight = 0;
         progressNanos = System.nanoTime();
         NodeAddress endpoint = failover.leader().anyone();
-        var listener = new Listener(endpoint, tries);
+        var listener = new Listener(endpoint, attempts);
         sending = listener.sending;
         try {
             var next = failover.connections()
@@ -105,22 +105,22 @@ final class EventFeed<Q, R> {
         } catch (IllegalStateException e) {
             stream = null;
             Status closed = Status.UNAVAILABLE.withDescription(e.getMessage());
-            failover.goOnAfter(Duration.ZERO, () -> listener.onClose(closed, new Metadata()));
+            failover.retryAfter(Duration.ZERO, () -> listener.onClose(closed, new Metadata()));
         }
     }
 
     private synchronized void pull() {
-        long more = Math.min(wanted - underWay, WINDOW - underWay);
+        long more = Math.min(wanted - inFlight, WINDOW - inFlight);
         if (stream != null && !ended && more > 0) {
             // Silence counts from the moment something was asked for.
-            progressNanos = underWay == 0 ? System.nanoTime() : progressNanos;
-            underWay += (int) more;
+            progressNanos = inFlight == 0 ? System.nanoTime() : progressNanos;
+            inFlight += (int) more;
             stream.request((int) more);
         }
     }
 
     private synchronized FeedPosition.Step accept(R message) {
-        underWay--;
+        inFlight--;
         progressNanos = System.nanoTime();
         if (ended) {
             return FeedPosition.Step.REPEATED;
@@ -146,10 +146,10 @@ final class EventFeed<Q, R> {
         }
         switch (verdict.kind()) {
             case DECIDED, REFUSED -> end(CallObserver.Outcome.REFUSED, () -> sink.fail(verdict.refusal()));
-            case NOT_LEADER, NOT_READY, OVERLOADED -> goOn(endpoint, verdict);
+            case NOT_LEADER, NOT_READY, OVERLOADED -> resume(endpoint, verdict);
             case NOT_SENT, MISCONNECTED, IN_DOUBT -> {
                 failover.leader().failed(endpoint);
-                goOn(endpoint, verdict);
+                resume(endpoint, verdict);
             }
         }
     }
@@ -158,7 +158,7 @@ final class EventFeed<Q, R> {
         return ended;
     }
 
-    private void goOn(NodeAddress endpoint, AttemptFailure verdict) {
+    private void resume(NodeAddress endpoint, AttemptFailure verdict) {
         if (isParkedNow()) {
             return;
         }
@@ -186,7 +186,7 @@ final class EventFeed<Q, R> {
 
     // As for unary calls: every endpoint once without waiting, then longer and longer waits. Negative = time is up.
     private synchronized Duration nextWait(AttemptFailure verdict) {
-        Duration asked = verdict.retryAfter();
+        Duration requested = verdict.retryAfter();
         hasReachedANode |= verdict.hasReachedANode();
         if (failingSinceNanos == null) {
             failingSinceNanos = System.nanoTime();
@@ -199,16 +199,16 @@ final class EventFeed<Q, R> {
             return Duration.ofNanos(-1);
         }
         hopsInRound++;
-        if (hopsInRound < failover.leader().size() && asked.isZero()) {
+        if (hopsInRound < failover.leader().size() && requested.isZero()) {
             return Duration.ZERO;
         }
         hopsInRound = 0;
-        return asked.plus(failover.delay(rounds++));
+        return requested.plus(failover.delay(rounds++));
     }
 
     private synchronized boolean isUnconnected() {
         return !hasReachedANode
-                && tries >= failover.leader().size()
+                && attempts >= failover.leader().size()
                 && since(startNanos).compareTo(failover.connectTimeout()) >= 0;
     }
 
@@ -223,7 +223,7 @@ final class EventFeed<Q, R> {
             }
             ended = true;
         }
-        failover.report(observer -> observer.callEnded(name(), tries, since(startNanos), outcome));
+        failover.report(observer -> observer.callEnded(name(), attempts, since(startNanos), outcome));
         last.run();
     }
 
@@ -233,13 +233,13 @@ final class EventFeed<Q, R> {
             return;
         }
         boolean isSent = sending != null && sending.isSent();
-        Duration patience =
+        Duration timeout =
                 isSent ? caller.options().streamIdleTimeout() : caller.options().tryTimeout();
-        if (stream != null && underWay > 0 && since(progressNanos).compareTo(patience) >= 0) {
+        if (stream != null && inFlight > 0 && since(progressNanos).compareTo(timeout) >= 0) {
             progressNanos = System.nanoTime();
-            stream.cancel("silent for " + patience.toMillis() + " ms", null);
+            stream.cancel("silent for " + timeout.toMillis() + " ms", null);
         }
-        failover.after(patience.dividedBy(CHECKS_PER_TIMEOUT), this::check);
+        failover.after(timeout.dividedBy(CHECKS_PER_TIMEOUT), this::check);
     }
 
     private static Duration since(long nanos) {
@@ -260,7 +260,7 @@ final class EventFeed<Q, R> {
 
         @Override
         public void onMessage(R message) {
-            failover.answered(endpoint);
+            failover.onResponse(endpoint);
             FeedPosition.Step step = accept(message);
             if (step instanceof FeedPosition.Step.Deliver deliver) {
                 sink.event(ResponseMapper.event(deliver.event(), new LargeValues(caller)));
@@ -274,7 +274,7 @@ final class EventFeed<Q, R> {
         public void onClose(Status status, Metadata trailers) {
             if (status.isOk() && position.mayEnd()) {
                 report(CallObserver.Outcome.OK, status);
-                failover.answered(endpoint);
+                failover.onResponse(endpoint);
                 end(CallObserver.Outcome.OK, sink::end);
                 return;
             }

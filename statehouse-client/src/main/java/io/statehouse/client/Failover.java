@@ -29,7 +29,7 @@ final class Failover implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final Connections connections;
-    private final CallbackThreads answers;
+    private final CallbackThreads callbackThreads;
     private final boolean isLocal;
     private final boolean mayCompleteInline;
     private final MultiplexedStreams<CommitRequest, CommitResponse, ?, ?> commits;
@@ -44,13 +44,13 @@ final class Failover implements AutoCloseable {
     private volatile boolean closed;
 
     Failover(ClientOptions options, @Nullable Executor callbacks) {
-        this.answers = new CallbackThreads(callbacks);
+        this.callbackThreads = new CallbackThreads(callbacks);
         // gRPC would leave a call without an end that the caller's threads refuse.
-        this.connections = new Connections(options, callbacks == null ? null : answers);
+        this.connections = new Connections(options, callbacks == null ? null : callbackThreads);
         this.isLocal = options.transport() == Transport.IN_PROCESS;
         this.mayCompleteInline = callbacks == null;
-        this.commits = new MultiplexedStreams<>(StreamKind.COMMITS, this, answers);
-        this.reads = new MultiplexedStreams<>(StreamKind.READS, this, answers);
+        this.commits = new MultiplexedStreams<>(StreamKind.COMMITS, this, callbackThreads);
+        this.reads = new MultiplexedStreams<>(StreamKind.READS, this, callbackThreads);
         this.leader = new LeaderTracker(options.parsedEndpoints(), System::nanoTime);
         this.retry = options.retry();
         this.observer = options.observer();
@@ -84,12 +84,14 @@ final class Failover implements AutoCloseable {
      * Says which thread handles the answer of a try. A node in this JVM may answer before the try has been sent: then it is the thread that makes
      * the call, if this is its first try and callbacks have no threads of the caller's choice.
      */
-    CallOptions heard(CallOptions options, boolean isFirstAttempt) {
+    CallOptions withListener(CallOptions options, boolean isFirstAttempt) {
         if (!isLocal) {
             return options;
         }
         return options.withExecutor(
-                isFirstAttempt && mayCompleteInline ? answers.besides(Thread.currentThread()) : answers);
+                isFirstAttempt && mayCompleteInline
+                        ? callbackThreads.besides(Thread.currentThread())
+                        : callbackThreads);
     }
 
     MultiplexedStreams<CommitRequest, CommitResponse, ?, ?> commits() {
@@ -114,7 +116,7 @@ final class Failover implements AutoCloseable {
     }
 
     /** A call was answered by this endpoint. */
-    void answered(NodeAddress endpoint) {
+    void onResponse(NodeAddress endpoint) {
         leader.onResponse(endpoint);
         if (members != null) {
             members.onResponse(endpoint);
@@ -141,8 +143,8 @@ final class Failover implements AutoCloseable {
     }
 
     /** As {@link #after}, on the threads for callbacks: {@code next} may end a call, and what hangs on that may block. */
-    void goOnAfter(Duration wait, Runnable next) {
-        after(wait, () -> answers.execute(next));
+    void retryAfter(Duration wait, Runnable next) {
+        after(wait, () -> callbackThreads.execute(next));
     }
 
     private void end(Waiting once) {
@@ -195,6 +197,6 @@ final class Failover implements AutoCloseable {
         connections.close();
         // Who waited for another try hears now that there will be none.
         List.copyOf(waiting).forEach(this::end);
-        answers.close();
+        callbackThreads.close();
     }
 }

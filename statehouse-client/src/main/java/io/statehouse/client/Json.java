@@ -67,7 +67,7 @@ public final class Json {
             if (String.valueOf(e.getMessage()).startsWith("Nesting limit")) {
                 throw new IllegalArgumentException("nested deeper than " + JsonWriting.DEPTH_MAX + " levels", e);
             }
-            throw new IllegalArgumentException("not one JSON value: " + placeIn(e) + strangerIn(text), e);
+            throw new IllegalArgumentException("not one JSON value: " + placeIn(e) + invalidCharacterIn(text), e);
         }
         return new Json(JsonWriting.escapeLoneSurrogates(text));
     }
@@ -320,7 +320,7 @@ public final class Json {
     }
 
     /** Names a character that JSON has within strings only: editors and web pages make them of quotes, dashes and blanks. */
-    private static String strangerIn(String text) {
+    private static String invalidCharacterIn(String text) {
         boolean isInString = false;
         boolean isEscaped = false;
         for (int i = 0; i < text.length(); i++) {

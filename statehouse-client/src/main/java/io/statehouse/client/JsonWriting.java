@@ -20,7 +20,7 @@ final class JsonWriting {
     static final TypeAdapter<JsonElement> ELEMENTS = new Gson().getAdapter(JsonElement.class);
 
     static final int DEPTH_MAX = 255;
-    private static final int USUAL_CHARS = 128;
+    private static final int TYPICAL_CHARS = 128;
 
     /** JavaScript once ended lines at these two. */
     private static final char LINE_SEPARATOR = '\u2028';
@@ -30,7 +30,7 @@ final class JsonWriting {
     private JsonWriting() {}
 
     static String write(@Nullable Object value) {
-        var out = new StringBuilder(USUAL_CHARS);
+        var out = new StringBuilder(TYPICAL_CHARS);
         write(value, out, 0);
         return out.toString();
     }

@@ -69,7 +69,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
     private volatile boolean isResponding;
 
     /** A request that was taken and not heard of. */
-    private record Waiting<R>(UnaryCall.Hearer<R> listener, long deadlineNanos, Duration time) {}
+    private record Waiting<R>(UnaryCall.ResponseListener<R> listener, long deadlineNanos, Duration time) {}
 
     /**
      * @param callbacks runs what follows an answer, so that a callback which blocks does not keep the others from theirs; it
@@ -101,7 +101,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
     }
 
     /** Sends a request; false = it is too large, or this is full or broken, and the hearer hears nothing. */
-    synchronized boolean take(Q request, Duration time, UnaryCall.Hearer<R> listener) {
+    synchronized boolean take(Q request, Duration time, UnaryCall.ResponseListener<R> listener) {
         if (isBroken || waiting.size() >= IN_FLIGHT_MAX || request.getSerializedSize() > REQUEST_BYTES_MAX) {
             return false;
         }
@@ -144,9 +144,9 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
             callbacks.execute(() ->
                     received.listener().failed(AttemptFailure.of(kind.error().apply(result))));
         } else if (received.listener().isAwaited()) {
-            received.listener().answered(response);
+            received.listener().onResponse(response);
         } else {
-            callbacks.execute(() -> received.listener().answered(response));
+            callbacks.execute(() -> received.listener().onResponse(response));
         }
     }
 

@@ -54,7 +54,7 @@ final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryC
     }
 
     @Override
-    public boolean take(NodeAddress endpoint, Q request, Duration time, UnaryCall.Hearer<R> listener) {
+    public boolean take(NodeAddress endpoint, Q request, Duration time, UnaryCall.ResponseListener<R> listener) {
         if ((!isSoon && inFlight.get() < TOGETHER_FROM) || isUnfit(endpoint)) {
             return false;
         }

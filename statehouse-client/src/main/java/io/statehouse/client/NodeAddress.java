@@ -63,7 +63,7 @@ record NodeAddress(String host, int port) {
     static List<String> parseList(String text) {
         return Arrays.stream(text.split(",", -1))
                 .filter(part -> !part.isBlank())
-                .map(part -> (asksForTls(part) ? TLS_SCHEME : "") + parse(part).called())
+                .map(part -> (requiresTls(part) ? TLS_SCHEME : "") + parse(part).called())
                 .distinct()
                 .toList();
     }
@@ -73,7 +73,7 @@ record NodeAddress(String host, int port) {
         return new HostPort(host, port).isWildcard() ? new NodeAddress("localhost", port) : this;
     }
 
-    static boolean asksForTls(String text) {
+    static boolean requiresTls(String text) {
         return ASKS_FOR_TLS.matcher(text.strip()).find();
     }
 

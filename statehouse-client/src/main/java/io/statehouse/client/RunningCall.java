@@ -23,7 +23,7 @@ final class RunningCall<Q, R> {
     static final Metadata.Key<String> NO_FORWARD =
             Metadata.Key.of("statehouse-no-forward", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final ClientInterceptor ASK_FOR_HINTS = Connections.sending(NO_FORWARD, "1");
+    private static final ClientInterceptor REQUEST_HINTS = Connections.sending(NO_FORWARD, "1");
 
     private final Failover failover;
     private final UnaryCall<Q, R> call;
@@ -35,17 +35,17 @@ final class RunningCall<Q, R> {
     // Written by one try after the other; a try's end happens before the next one's start.
     private final Set<NodeAddress> followers = new HashSet<>();
     private long timedFromNanos = startNanos;
-    private int tries;
-    private int triesBefore;
+    private int attempts;
+    private int attemptsBefore;
     private int rounds;
     private int hopsInRound;
     private boolean inDoubt;
     private boolean hintFailed;
     private boolean hasReachedANode;
     private @Nullable AttemptFailure last;
-    private @Nullable NodeAddress lastTried;
+    private @Nullable NodeAddress lastEndpoint;
     private volatile @Nullable ClientCall<Q, R> current;
-    private volatile @Nullable CompletableFuture<?> mending;
+    private volatile @Nullable CompletableFuture<?> upload;
 
     RunningCall(Failover failover, UnaryCall<Q, R> call, Duration timeout, Duration tryTimeout) {
         this.failover = failover;
@@ -63,7 +63,7 @@ final class RunningCall<Q, R> {
         if (shortcut != null) {
             shortcut.began();
         }
-        var unused = result.whenComplete((answer, failure) -> {
+        var unused = result.whenComplete((response, failure) -> {
             if (shortcut != null) {
                 shortcut.ended();
             }
@@ -71,7 +71,7 @@ final class RunningCall<Q, R> {
                 cancelled(failure);
             }
         });
-        tryNext();
+        nextAttempt();
     }
 
     private void cancelled(Throwable cancellation) {
@@ -80,13 +80,13 @@ final class RunningCall<Q, R> {
         if (running != null) {
             running.cancel("the caller cancelled", cancellation);
         }
-        CompletableFuture<?> mended = mending;
-        if (mended != null) {
-            mended.cancel(true);
+        CompletableFuture<?> uploaded = upload;
+        if (uploaded != null) {
+            uploaded.cancel(true);
         }
     }
 
-    private void tryNext() {
+    private void nextAttempt() {
         Duration left = left();
         if (result.isDone()) {
             return;
@@ -95,15 +95,15 @@ final class RunningCall<Q, R> {
             giveUp("the client was closed");
         } else if (left.isNegative() || left.isZero()) {
             giveUp("no response within " + timeout.toMillis() + " ms");
-        } else if (tries >= failover.leader().size()
+        } else if (attempts >= failover.leader().size()
                 && !hasReachedANode
                 && since(startNanos).compareTo(failover.connectTimeout()) >= 0) {
             giveUp("no node accepted a connection");
-        } else if (tries - triesBefore >= failover.retry().triesMax()) {
-            giveUp("no response after " + tries + " attempts");
+        } else if (attempts - attemptsBefore >= failover.retry().triesMax()) {
+            giveUp("no response after " + attempts + " attempts");
         } else {
             Duration most = mostOf(left);
-            tryOnce(left.compareTo(most) < 0 ? left : most);
+            attempt(left.compareTo(most) < 0 ? left : most);
         }
     }
 
@@ -116,28 +116,28 @@ final class RunningCall<Q, R> {
         return half.compareTo(tryTimeout) > 0 ? half : tryTimeout;
     }
 
-    private void tryOnce(Duration time) {
-        tries++;
-        boolean askForHints = call.route() == UnaryCall.Route.LEADER
+    private void attempt(Duration time) {
+        attempts++;
+        boolean wantsHints = call.route() == UnaryCall.Route.LEADER
                 && !hintFailed
                 && failover.leader().mayFollowHints();
         NodeAddress endpoint = pick();
-        var attempt = new Attempt(endpoint, askForHints);
+        var attempt = new Attempt(endpoint, wantsHints);
         UnaryCall.Shortcut<Q, R> shortcut = call.shortcut();
         try {
             // What only a leader may do goes that way to one that says who leads, and not to a member that forwards.
-            boolean mayShorten = askForHints || call.route() != UnaryCall.Route.LEADER;
+            boolean mayShorten = wantsHints || call.route() != UnaryCall.Route.LEADER;
             if (mayShorten && shortcut != null && shortcut.take(endpoint, call.request(), time, attempt)) {
                 return;
             }
             Channel channel = failover.connections().to(endpoint);
-            if (askForHints) {
-                channel = ClientInterceptors.intercept(channel, ASK_FOR_HINTS);
+            if (wantsHints) {
+                channel = ClientInterceptors.intercept(channel, REQUEST_HINTS);
             }
             CallOptions options = CallOptions.DEFAULT
                     .withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS)
                     .withStreamTracerFactory(attempt.sending);
-            ClientCall<Q, R> running = channel.newCall(call.method(), failover.heard(options, tries == 1));
+            ClientCall<Q, R> running = channel.newCall(call.method(), failover.withListener(options, attempts == 1));
             current = running;
             ClientCalls.asyncUnaryCall(running, call.request(), attempt);
         } catch (IllegalStateException e) {
@@ -158,16 +158,16 @@ final class RunningCall<Q, R> {
                 : failover.leader().likelyLeader();
     }
 
-    private void succeed(NodeAddress endpoint, boolean asLeader, R answer) {
+    private void succeed(NodeAddress endpoint, boolean asLeader, R response) {
         if (result.isDone()) {
             return;
         }
-        failover.answered(endpoint);
+        failover.onResponse(endpoint);
         if (asLeader) {
             failover.leader().leads(endpoint);
         }
         reportEnd(CallObserver.Outcome.OK);
-        result.complete(answer);
+        result.complete(response);
     }
 
     private void failed(NodeAddress endpoint, AttemptFailure verdict) {
@@ -177,13 +177,13 @@ final class RunningCall<Q, R> {
         }
         // A try that the end of the call cut short says less than the one before, and so does a node that is down after
         // a wrong setting.
-        boolean saysLess = verdict.kind() == AttemptFailure.Kind.NOT_SENT
+        boolean isLessInformative = verdict.kind() == AttemptFailure.Kind.NOT_SENT
                 && last != null
                 && (verdict.status() == Status.Code.DEADLINE_EXCEEDED
                         || last.kind() == AttemptFailure.Kind.MISCONNECTED);
-        if (!saysLess) {
+        if (!isLessInformative) {
             last = verdict;
-            lastTried = endpoint;
+            lastEndpoint = endpoint;
         }
         hasReachedANode |= verdict.hasReachedANode();
         switch (verdict.kind()) {
@@ -191,28 +191,28 @@ final class RunningCall<Q, R> {
             case REFUSED -> refuse(verdict);
             case NOT_LEADER -> {
                 follow(endpoint, verdict.hint());
-                tryElsewhere(verdict);
+                failOver(verdict);
             }
             case NOT_READY, OVERLOADED -> {
                 failover.leader().leadsNot(endpoint);
-                tryElsewhere(verdict);
+                failOver(verdict);
             }
             case NOT_SENT, MISCONNECTED, IN_DOUBT -> {
                 lose(endpoint);
-                doubt(verdict);
+                markInDoubt(verdict);
             }
         }
     }
 
     private void refuse(AttemptFailure verdict) {
-        CompletableFuture<?> mended = mended(verdict);
-        if (mended != null) {
-            mending = mended;
-            var unused = mended.whenComplete((done, failure) -> {
+        CompletableFuture<?> uploaded = mended(verdict);
+        if (uploaded != null) {
+            upload = uploaded;
+            var unused = uploaded.whenComplete((done, failure) -> {
                 if (failure == null) {
-                    tryAnew();
+                    retryAfterUpload();
                 } else if (!result.isDone()) {
-                    endUnmended(failure instanceof CompletionException ? failure.getCause() : failure);
+                    failUpload(failure instanceof CompletionException ? failure.getCause() : failure);
                 }
             });
         } else if (inDoubt) {
@@ -224,9 +224,9 @@ final class RunningCall<Q, R> {
     }
 
     private @Nullable CompletableFuture<?> mended(AttemptFailure verdict) {
-        UnaryCall.Mending remedy = call.mending();
+        UnaryCall.Mending remedy = call.upload();
         try {
-            return remedy == null || result.isDone() ? null : remedy.mend(verdict);
+            return remedy == null || result.isDone() ? null : remedy.upload(verdict);
         } catch (IllegalStateException e) {
             // The client was closed meanwhile.
             return CompletableFuture.failedFuture(e);
@@ -234,15 +234,15 @@ final class RunningCall<Q, R> {
     }
 
     /** The server has now what it lacked, however long that took. An earlier try stays in doubt. */
-    private void tryAnew() {
+    private void retryAfterUpload() {
         timedFromNanos = System.nanoTime();
-        triesBefore = tries;
+        attemptsBefore = attempts;
         rounds = 0;
         hopsInRound = 0;
-        tryNext();
+        nextAttempt();
     }
 
-    private void endUnmended(@Nullable Throwable failure) {
+    private void failUpload(@Nullable Throwable failure) {
         if (!inDoubt && failure instanceof StatehouseException known) {
             end(known);
         } else {
@@ -266,7 +266,7 @@ final class RunningCall<Q, R> {
         }
     }
 
-    private void doubt(AttemptFailure verdict) {
+    private void markInDoubt(AttemptFailure verdict) {
         if (verdict.kind() == AttemptFailure.Kind.IN_DOUBT) {
             if (call.repeating() == UnaryCall.Repeating.ONCE) {
                 giveUp("sent, and not retried because it might be applied twice");
@@ -274,38 +274,39 @@ final class RunningCall<Q, R> {
             }
             inDoubt = call.repeating() == UnaryCall.Repeating.KEYED;
         }
-        tryElsewhere(verdict);
+        failOver(verdict);
     }
 
     // Every endpoint may be asked once in a round without waiting; then the round is over and the wait grows.
-    private void tryElsewhere(AttemptFailure verdict) {
+    private void failOver(AttemptFailure verdict) {
         hopsInRound++;
-        Duration asked = verdict.retryAfter();
+        Duration requested = verdict.retryAfter();
         // One more than there are endpoints: a client that knows one node follows its hint without waiting.
         int hopsMax = call.only() == null ? failover.leader().size() + 1 : 1;
-        if (hopsInRound < hopsMax && asked.isZero()) {
-            tryNext();
+        if (hopsInRound < hopsMax && requested.isZero()) {
+            nextAttempt();
             return;
         }
         hopsInRound = 0;
         // What a server asks for is the same for all; the drawn part keeps them from coming back together.
-        Duration wait = asked.plus(failover.delay(rounds++));
+        Duration wait = requested.plus(failover.delay(rounds++));
         Duration left = left();
-        failover.goOnAfter(wait.compareTo(left) < 0 ? wait : left, this::tryNext);
+        failover.retryAfter(wait.compareTo(left) < 0 ? wait : left, this::nextAttempt);
     }
 
     private void giveUp(String why) {
         boolean isMistake = last != null && last.kind() == AttemptFailure.Kind.MISCONNECTED;
-        end(inDoubt ? outcomeUnknown(why, null) : new StatehouseException.Unavailable(told(why), isMistake));
+        end(inDoubt ? outcomeUnknown(why, null) : new StatehouseException.Unavailable(describe(why), isMistake));
     }
 
     private StatehouseException outcomeUnknown(String why, @Nullable Throwable refusal) {
-        return new StatehouseException.OutcomeUnknown(String.valueOf(call.transactionId()), told(why), refusal);
+        return new StatehouseException.OutcomeUnknown(String.valueOf(call.transactionId()), describe(why), refusal);
     }
 
-    private String told(String why) {
-        return call.name() + ": " + why + " (" + tries + " attempts"
-                + (last == null || lastTried == null ? "" : ", last attempt at " + lastTried.describe(last)) + ")";
+    private String describe(String why) {
+        return call.name() + ": " + why + " (" + attempts + " attempts"
+                + (last == null || lastEndpoint == null ? "" : ", last attempt at " + lastEndpoint.describe(last))
+                + ")";
     }
 
     private void end(StatehouseException failure) {
@@ -317,7 +318,7 @@ final class RunningCall<Q, R> {
     }
 
     private void reportEnd(CallObserver.Outcome outcome) {
-        failover.report(observer -> observer.callEnded(call.name(), tries, since(startNanos), outcome));
+        failover.report(observer -> observer.callEnded(call.name(), attempts, since(startNanos), outcome));
     }
 
     private Duration left() {
@@ -329,12 +330,12 @@ final class RunningCall<Q, R> {
     }
 
     /** Hears how one try ends, exactly once. */
-    private final class Attempt implements StreamObserver<R>, UnaryCall.Hearer<R> {
+    private final class Attempt implements StreamObserver<R>, UnaryCall.ResponseListener<R> {
         private final NodeAddress endpoint;
         private final boolean asLeader;
         private final SendTracker sending = new SendTracker();
         private final long sinceNanos = System.nanoTime();
-        private @Nullable R answer;
+        private @Nullable R response;
 
         private Attempt(NodeAddress endpoint, boolean asLeader) {
             this.endpoint = endpoint;
@@ -343,19 +344,19 @@ final class RunningCall<Q, R> {
 
         @Override
         public void onNext(R value) {
-            answer = value;
+            response = value;
         }
 
         @Override
         public void onCompleted() {
-            R value = answer;
+            R value = response;
             if (value == null) {
                 onError(Status.INTERNAL
                         .withDescription("the response has no message")
                         .asRuntimeException());
                 return;
             }
-            answered(value);
+            onResponse(value);
         }
 
         @Override
@@ -365,7 +366,7 @@ final class RunningCall<Q, R> {
         }
 
         @Override
-        public void answered(R value) {
+        public void onResponse(R value) {
             report(CallObserver.Outcome.OK, Status.Code.OK);
             succeed(endpoint, asLeader, value);
         }
@@ -383,7 +384,7 @@ final class RunningCall<Q, R> {
 
         private void report(CallObserver.Outcome outcome, Status.Code status) {
             failover.report(observer -> observer.tryEnded(new CallObserver.Try(
-                    call.name(), endpoint.toString(), tries, since(sinceNanos), outcome, status.toString())));
+                    call.name(), endpoint.toString(), attempts, since(sinceNanos), outcome, status.toString())));
         }
     }
 }

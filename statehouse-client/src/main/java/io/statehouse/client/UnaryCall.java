@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactionId the id a doubtful outcome is named by; set when keyed
  * @param only the one endpoint that is asked; null = the endpoint that the route names
  * @param shortcut another way to the same node; null = there is none
- * @param mending what is done about a refusal before the call is sent again; null = nothing
+ * @param upload what is done about a refusal before the call is sent again; null = nothing
  * @param isAwaited whether a thread only waits for the answer, and nothing of the caller's own follows it
  */
 record UnaryCall<Q, R>(
@@ -24,7 +24,7 @@ record UnaryCall<Q, R>(
         @Nullable String transactionId,
         @Nullable NodeAddress only,
         @Nullable Shortcut<Q, R> shortcut,
-        @Nullable Mending mending,
+        @Nullable Mending upload,
         boolean isAwaited) {
     /** A way to send one try that is not a call of its own. */
     interface Shortcut<Q, R> {
@@ -35,7 +35,7 @@ record UnaryCall<Q, R>(
         void ended();
 
         /** Takes a try, and tells the hearer once how it ended; false = it does not, and never will. */
-        boolean take(NodeAddress endpoint, Q request, Duration time, Hearer<R> listener);
+        boolean take(NodeAddress endpoint, Q request, Duration time, ResponseListener<R> listener);
     }
 
     /** Sends the server what it says that a call lacks. */
@@ -43,12 +43,12 @@ record UnaryCall<Q, R>(
     interface Mending {
         /** Completes when the call may be sent again; null = nothing helps against this refusal. */
         @Nullable
-        CompletableFuture<?> mend(AttemptFailure refusal);
+        CompletableFuture<?> upload(AttemptFailure refusal);
     }
 
     /** Hears how one try ends. */
-    interface Hearer<R> {
-        void answered(R response);
+    interface ResponseListener<R> {
+        void onResponse(R response);
 
         void failed(AttemptFailure verdict);
 
@@ -83,16 +83,15 @@ record UnaryCall<Q, R>(
     }
 
     UnaryCall<Q, R> named(String id) {
-        return new UnaryCall<>(method, request, repeating, route, id, only, shortcut, mending, isAwaited);
+        return new UnaryCall<>(method, request, repeating, route, id, only, shortcut, upload, isAwaited);
     }
 
     UnaryCall<Q, R> onlyTo(@Nullable NodeAddress endpoint) {
-        return new UnaryCall<>(
-                method, request, repeating, route, transactionId, endpoint, shortcut, mending, isAwaited);
+        return new UnaryCall<>(method, request, repeating, route, transactionId, endpoint, shortcut, upload, isAwaited);
     }
 
     UnaryCall<Q, R> by(Shortcut<Q, R> way, boolean awaited) {
-        return new UnaryCall<>(method, request, repeating, route, transactionId, only, way, mending, awaited);
+        return new UnaryCall<>(method, request, repeating, route, transactionId, only, way, upload, awaited);
     }
 
     UnaryCall<Q, R> withUpload(Mending deed) {

@@ -201,10 +201,10 @@ class ReadPipeTest {
         return new MultiplexedStream<>(StreamKind.READS, channel, Runnable::run, time -> {});
     }
 
-    private static UnaryCall.Hearer<GetStateResponse> hearer(CompletableFuture<GetStateResponse> heard) {
-        return new UnaryCall.Hearer<>() {
+    private static UnaryCall.ResponseListener<GetStateResponse> hearer(CompletableFuture<GetStateResponse> heard) {
+        return new UnaryCall.ResponseListener<>() {
             @Override
-            public void answered(GetStateResponse answer) {
+            public void onResponse(GetStateResponse answer) {
                 heard.complete(answer);
             }
 

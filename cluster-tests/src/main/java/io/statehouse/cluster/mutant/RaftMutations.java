@@ -68,7 +68,7 @@ final class RaftMutations {
                     List.of(
                             new Change(SETTINGS, "setLog", RaftMutations::warnAndReturn),
                             new Change(SETTINGS_CHECK, "check", (self, arguments, original) -> null),
-                            new Change(RAFT + "disk.DiskGuard", "proveLog", (self, arguments, original) -> null)),
+                            new Change(RAFT + "disk.DiskGuard", "verifyLog", (self, arguments, original) -> null)),
                     Trap.inNodes("io.statehouse.cluster.fault.DamagedNodeTest", "aFlippedBitInTheRaftLogIsRefused")),
             new Mutation(
                     "M16",
@@ -161,7 +161,7 @@ final class RaftMutations {
         durable.setAccessible(true);
         Object now = durable.newInstance(progress.position(), progress.commitTs());
         @SuppressWarnings("unchecked") // what the field holds
-        var forced = (AtomicReference<Object>) requireNonNull(Private.get(replica, "forced"));
+        var forced = (AtomicReference<Object>) requireNonNull(Private.get(replica, "flushed"));
         forced.set(now);
         return now;
     }

@@ -16,7 +16,7 @@ final class CallMetrics implements CallObserver {
     }
 
     @Override
-    public void callEnded(String call, int tries, Duration duration, Outcome outcome) {
+    public void callEnded(String call, int attempts, Duration duration, Outcome outcome) {
         Timer.builder("statehouse.client.calls")
                 .description("Client calls, including their retries")
                 .tag("call", call)
@@ -26,11 +26,11 @@ final class CallMetrics implements CallObserver {
     }
 
     @Override
-    public void tryEnded(Try tried) {
+    public void tryEnded(Try attempt) {
         Counter.builder("statehouse.client.tries")
                 .description("Attempts per node")
-                .tag("endpoint", tried.endpoint())
-                .tag("status", tried.status())
+                .tag("endpoint", attempt.endpoint())
+                .tag("status", attempt.status())
                 .register(registry)
                 .increment();
     }

@@ -94,7 +94,7 @@ public final class ApprovalCommand {
                     ApprovalContract.REQUEST,
                     new RequestApproval(id, action, given::text, requester, reason, ttl, sessionId, null));
             ApprovalInfo approval = response.value().approval();
-            answer(
+            printResult(
                     response.json(),
                     "Approval " + approval.id() + " is " + approval.status().word());
         }
@@ -246,7 +246,7 @@ public final class ApprovalCommand {
             Verdict verdict = isApproved ? Verdict.APPROVED : Verdict.REFUSED;
             Response<ApprovalInfo> approval = write.execute(
                     session, ApprovalContract.DECIDE, new DecideApproval(id, verdict, by, reason, digest, null));
-            answer(
+            printResult(
                     approval.json(),
                     "Approval " + id + " is " + approval.value().status().word() + ": " + action(approval.value()));
         }

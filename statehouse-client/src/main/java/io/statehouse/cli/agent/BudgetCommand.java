@@ -125,7 +125,7 @@ public final class BudgetCommand {
             Response<BudgetLimits> set =
                     write.execute(session, BudgetContract.SET, new SetBudget(budget, per, limits.given()));
             String bounds = amounts(set.value().limits());
-            answer(
+            printResult(
                     set.json(),
                     "Budget " + named(budget, per) + " is "
                             + (bounds.equals("nothing") ? "tracked without a limit" : bounds));
@@ -286,7 +286,7 @@ public final class BudgetCommand {
             Response<SettledReservation> response = write.execute(
                     session, BudgetContract.SETTLE, new SettleReservation(id, spent.given(), null, null, null));
             SettledReservation settled = response.value();
-            answer(
+            printResult(
                     response.json(),
                     "Charged " + amounts(settled.spent())
                             + (settled.over() == null ? "" : "; exceeds the reservation by " + amounts(settled.over()))
@@ -309,7 +309,7 @@ public final class BudgetCommand {
         public void run() {
             Response<ChangedReservation> released =
                     write.execute(session, BudgetContract.RELEASE, new ReleaseReservation(id, null));
-            answer(
+            printResult(
                     released.json(),
                     "Released " + amounts(released.value().reservation().reserved()));
         }

@@ -210,7 +210,7 @@ public final class SessionCommand {
                     files.events(id).toString(), out -> sessions.events(id, exported, event -> out.add(event.json())));
             CompleteFile.write(files.snapshot(id).toString(), out -> out.add(snapshot(id, state)));
             CompleteFile.write(files.session(id).toString(), out -> out.add(found.json()));
-            answer(
+            printResult(
                     new JsonLine().text("id", id).number("events", events),
                     "Exported session " + id + " to " + directory + ": " + events + " events");
         }
@@ -255,7 +255,7 @@ public final class SessionCommand {
             for (Path file : files.sessions()) {
                 var taken = taking.take(file);
                 String found = taken.found() == 0 ? "" : " (already present: " + taken.found() + ")";
-                answer(
+                printResult(
                         new JsonLine()
                                 .text("id", taken.id())
                                 .number("events", taken.events())

@@ -35,7 +35,7 @@ final class SessionRemovalCommands {
             } else {
                 agents.sessions().delete(id);
             }
-            answer(
+            printResult(
                     new JsonLine().text("id", id).truth("purged", isPurge),
                     (isPurge ? "Purged" : "Deleted") + " session " + id);
         }
@@ -64,7 +64,7 @@ final class SessionRemovalCommands {
             var count = new AtomicLong();
             session.client().agentLayer().pruneSessions(age, isDryRun, id -> {
                 count.incrementAndGet();
-                answer(new JsonLine().text("id", id).truth("purged", !isDryRun), verb + " session " + id);
+                printResult(new JsonLine().text("id", id).truth("purged", !isDryRun), verb + " session " + id);
             });
             session.output().remark(verb + " " + Plural.of(count.get(), "session") + " older than " + olderThan);
         }

@@ -177,7 +177,7 @@ public final class ToolCommand {
                 throw new UsageError("--output requires --succeeded, and --error requires --failed");
             }
             String call = hasSucceeded ? succeeded() : failed();
-            answer(
+            printResult(
                     call,
                     "Tool call " + key + " has "
                             + AgentJson.result(ToolContract.RECONCILE, call)

@@ -32,7 +32,7 @@ public final class BackupCommand extends CliCommand {
     @Override
     public void run() throws IOException {
         Backup backup = backup(session.endpoints());
-        answer(
+        printResult(
                 new JsonLine()
                         .text("directory", directory)
                         .text("cluster_id", backup.clusterId())
@@ -58,7 +58,7 @@ public final class BackupCommand extends CliCommand {
                         .backup(
                                 endpoints.get(i),
                                 path,
-                                (done, all) -> remarks.say(() -> done / MIB + " of " + all / MIB + " MiB"));
+                                (done, all) -> remarks.print(() -> done / MIB + " of " + all / MIB + " MiB"));
             } catch (Unavailable e) {
                 if (i == endpoints.size() - 1) {
                     throw e;

@@ -149,7 +149,7 @@ public final class ClusterCommand {
         }
 
         private void print(SnapshotResult taken) {
-            answer(
+            printResult(
                     new JsonLine()
                             .text("node_id", taken.nodeId())
                             .number("commit_ts", taken.commitTs())
@@ -175,7 +175,7 @@ public final class ClusterCommand {
         @Override
         public void run() {
             String leader = session.client().admin().transferLeadership(node);
-            answer(new JsonLine().text("leader_id", leader), "Leader is " + leader);
+            printResult(new JsonLine().text("leader_id", leader), "Leader is " + leader);
         }
     }
 
@@ -190,7 +190,7 @@ public final class ClusterCommand {
         @Override
         public void run() {
             Duration ahead = session.client().admin().resetLogTime();
-            answer(
+            printResult(
                     new JsonLine().number("ahead_ms", ahead.toMillis()),
                     ahead.isZero()
                             ? "Log time is not ahead of the clocks: nothing was changed"

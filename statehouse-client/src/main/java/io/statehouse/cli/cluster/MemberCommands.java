@@ -45,7 +45,7 @@ final class MemberCommands {
             while (true) {
                 try {
                     sendWithProgress();
-                    answer(new JsonLine().text("done", what()), resultText());
+                    printResult(new JsonLine().text("done", what()), resultText());
                     return;
                 } catch (StatehouseException e) {
                     long now = System.nanoTime();

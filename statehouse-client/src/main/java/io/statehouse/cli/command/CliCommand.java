@@ -26,7 +26,7 @@ public abstract class CliCommand implements Callable<Integer> {
     public abstract void run() throws IOException, InterruptedException;
 
     /** Says what was done: in JSON, or in a sentence for people. */
-    public final void answer(Object json, String sentence) {
+    public final void printResult(Object json, String sentence) {
         if (session.isJson()) {
             session.output().line(json);
         } else {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Help.Ansi;
 
 /** What one run of statehousectl shares: its options once they are parsed, its output, its client once it is needed. */
 public final class CommandContext implements AutoCloseable {
-    private final CommandEnvironment surroundings;
+    private final CommandEnvironment process;
     private final GlobalOptions options = new GlobalOptions();
     private @Nullable ClientOptions clientOptions;
     private @Nullable StatehouseClient connection;
@@ -26,8 +26,8 @@ public final class CommandContext implements AutoCloseable {
     private boolean isLasting;
     private @Nullable Output output;
 
-    public CommandContext(CommandEnvironment surroundings) {
-        this.surroundings = surroundings;
+    public CommandContext(CommandEnvironment process) {
+        this.process = process;
     }
 
     public GlobalOptions options() {
@@ -48,19 +48,19 @@ public final class CommandContext implements AutoCloseable {
     }
 
     public InputStream in() {
-        return surroundings.in();
+        return process.in();
     }
 
     /** Decided at its first use, when the options are known. */
     public Output output() {
         if (output == null) {
-            output = new Output(surroundings.out(), surroundings.err(), options.isQuiet, isColored());
+            output = new Output(process.out(), process.err(), options.isQuiet, isColored());
         }
         return output;
     }
 
     private boolean isColored() {
-        boolean isForbidden = options.isColorless || surroundings.environment().containsKey("NO_COLOR");
+        boolean isForbidden = options.isColorless || process.environment().containsKey("NO_COLOR");
         return !isForbidden && Ansi.AUTO.enabled();
     }
 
@@ -68,7 +68,7 @@ public final class CommandContext implements AutoCloseable {
     public ClientOptions clientOptions() {
         if (clientOptions == null) {
             try {
-                clientOptions = options.clientOptions(surroundings.environment());
+                clientOptions = options.clientOptions(process.environment());
             } catch (IllegalArgumentException e) {
                 throw new UsageError(String.valueOf(e.getMessage()), e);
             }
@@ -92,7 +92,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     private boolean isFromListenAddress() {
-        var environment = surroundings.environment();
+        var environment = process.environment();
         return options.address.isEmpty()
                 && environment.getOrDefault("STATEHOUSE_ADDRESS", "").isBlank()
                 && !environment.getOrDefault("STATEHOUSE_ADDR", "").isBlank();
@@ -123,7 +123,7 @@ public final class CommandContext implements AutoCloseable {
      */
     public StatehouseClient clientOfOneNode() {
         ClientOptions how = clientOptions();
-        String own = isFromListenAddress() ? GlobalOptions.nodeHere(surroundings.environment()) : "";
+        String own = isFromListenAddress() ? GlobalOptions.nodeHere(process.environment()) : "";
         return connect(own.isEmpty() ? how : how.endpoints(List.of(String.join(",", how.endpoints()), own)));
     }
 
@@ -134,7 +134,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     private String timeline() {
-        return options.timeline(surroundings.environment());
+        return options.timeline(process.environment());
     }
 
     /** The commit that made the timeline that is worked on, and no other; 0 = main. */
@@ -163,7 +163,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     public boolean wantsStackTraces() {
-        return surroundings.isDebugging();
+        return process.isDebugging();
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class ProgressOutput {
         this.session = session;
     }
 
-    public void say(Supplier<String> text) {
+    public void print(Supplier<String> text) {
         if (session.isWatched() && System.nanoTime() - printedNanos >= NANOS_BETWEEN) {
             printedNanos = System.nanoTime();
             session.output().remark(text.get());

@@ -59,7 +59,7 @@ public final class RevertCommand extends CliCommand {
         RevertResult result = session.client().history().revert(revert);
         String before = result.replayed() && !transactionId.isEmpty() ? ", already done under this transaction id" : "";
         String keys = Plural.of(result.changedKeys().size(), "key") + " changed";
-        answer(
+        printResult(
                 new JsonLine()
                         .text("txn_id", result.transactionId())
                         .number("commit_ts", result.commitTs())

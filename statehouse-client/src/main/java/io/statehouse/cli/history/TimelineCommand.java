@@ -91,7 +91,7 @@ public final class TimelineCommand {
                 made = made.withoutEffects();
             }
             Timeline timeline = session.client().timelines().create(made);
-            answer(
+            printResult(
                     json(timeline),
                     "Created timeline " + timeline.name() + " from " + timeline.parent() + " at commit "
                             + timeline.forkTs());
@@ -300,7 +300,7 @@ public final class TimelineCommand {
                 merge = merge.value(values.get(at), values.get(at + 1), value);
             }
             int keys = session.client().timelines().merge(merge);
-            answer(
+            printResult(
                     new JsonLine().text("merged", name).number("keys", keys),
                     "Merged " + (agent == null ? "" : "agent " + agent + " of ") + "timeline " + name + ": "
                             + Plural.of(keys, "key"));
@@ -327,7 +327,7 @@ public final class TimelineCommand {
         @Override
         public void run() {
             session.client().timelines().delete(name);
-            answer(new JsonLine().text("deleted", name), "Deleted timeline " + name);
+            printResult(new JsonLine().text("deleted", name), "Deleted timeline " + name);
         }
     }
 

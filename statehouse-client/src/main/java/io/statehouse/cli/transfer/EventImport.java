@@ -78,7 +78,7 @@ final class EventImport {
         try (InputStream in = Files.newInputStream(path)) {
             ExportReader reader = ExportReader.open(in, fileOrDash);
             while (reader.next() != null) {
-                remarks.say(() -> "line " + reader.line() + " is valid");
+                remarks.print(() -> "line " + reader.line() + " is valid");
             }
         }
         try (InputStream in = Files.newInputStream(path)) {
@@ -142,7 +142,7 @@ final class EventImport {
         }
         split += count > 1 ? 1 : 0;
         leftOut += parts.leftOut();
-        remarks.say(() -> "commit_ts " + line.commitTs() + " of the export");
+        remarks.print(() -> "commit_ts " + line.commitTs() + " of the export");
     }
 
     /** Whether this run has made the commit. */
@@ -191,12 +191,12 @@ final class EventImport {
     }
 
     /** What people are told instead. */
-    String told() {
+    String summary() {
         return "Imported " + Plural.of(applied, "commit") + (found == 0 ? "" : " (already present: " + found + ")")
                 + ", the last at commit_ts " + lastCommitTs;
     }
 
-    void sayWhatDiffers() {
+    void reportDifferences() {
         if (split > 0) {
             session.output()
                     .remark(Plural.of(split, "commit") + " exceeded the limits of one transaction and had to be split");

@@ -114,7 +114,7 @@ public final class ExportCommand extends CliCommand {
                 if (!parts.isEmpty() && parts.get(0).commitTs() != event.commitTs()) {
                     out.add(lines.commit(parts));
                     parts.clear();
-                    remarks.say(() -> "commit_ts " + event.commitTs() + " of " + until);
+                    remarks.print(() -> "commit_ts " + event.commitTs() + " of " + until);
                 }
                 parts.add(event);
             }

@@ -56,9 +56,9 @@ public final class ImportCommand extends CliCommand {
     private void importExport(String file) throws IOException {
         var events = new EventImport(session);
         events.run(file);
-        answer(events.json(), events.told());
+        printResult(events.json(), events.summary());
         if (!session.isJson()) {
-            events.sayWhatDiffers();
+            events.reportDifferences();
         }
     }
 
@@ -82,7 +82,7 @@ public final class ImportCommand extends CliCommand {
             commitTs = session.client().commit(commit).commitTs();
             keys += commit.size();
         }
-        answer(
+        printResult(
                 new JsonLine()
                         .number("keys", keys)
                         .number("transactions", commits.size())

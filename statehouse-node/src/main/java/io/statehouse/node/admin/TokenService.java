@@ -5,7 +5,7 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.CallerRefusals;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.raft.ReplicatedLog;
@@ -72,7 +72,7 @@ public final class TokenService {
         }
         long own = active.stream().filter(token -> mayRevoke(caller, token)).count();
         long free = (long) Limits.TOKENS_MAX - active.size();
-        if (own > 0 && own >= Shares.TIMES_FREE * free) {
+        if (own > 0 && own >= FairShareLimiter.TIMES_FREE * free) {
             throw CallerRefusals.tokens(own, active.size(), Limits.TOKENS_MAX);
         }
     }

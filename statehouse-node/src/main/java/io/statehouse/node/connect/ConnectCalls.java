@@ -107,10 +107,10 @@ public final class ConnectCalls implements AutoCloseable {
             ServerMethodDefinition<?, ?> method = method(Request.getPathInContext(request));
             boolean isStreamed = method.getMethodDescriptor().getType() != MethodType.UNARY;
             requireHttpMethod(exchange, method.getMethodDescriptor());
-            RequestHead ask = HttpMethod.GET.is(request.getMethod())
+            RequestHead head = HttpMethod.GET.is(request.getMethod())
                     ? RequestHead.get(request)
                     : RequestHead.post(request, isStreamed);
-            waiters.execute(() -> serve(method, exchange, ask));
+            waiters.execute(() -> serve(method, exchange, head));
         } catch (HttpRefusal e) {
             exchange.refuse(e);
         }
@@ -161,39 +161,40 @@ public final class ConnectCalls implements AutoCloseable {
                 && schema.getMethodDescriptor().getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS;
     }
 
-    private void serve(ServerMethodDefinition<?, ?> method, Exchange exchange, RequestHead ask) {
+    private void serve(ServerMethodDefinition<?, ?> method, Exchange exchange, RequestHead head) {
         boolean isStreamed = method.getMethodDescriptor().getType() != MethodType.UNARY;
-        MessageForm form = ask.isJson()
-                ? new JsonForm(ask.isPlain(), served.jsonDepthMax(), types)
+        MessageForm form = head.isJson()
+                ? new JsonForm(head.isPlain(), served.jsonDepthMax(), types)
                 : new BinaryForm(served.messagesDeepMax());
-        Answer answer = isStreamed
-                ? new StreamedAnswer(
-                        exchange, ask.isEnveloped() ? new Envelopes(form, ask.isGzipTaken()) : new Lines(form))
-                : new UnaryAnswer(exchange, form, ask.isGzipTaken());
-        serve(method, exchange, ask, new Body(form::read, answer));
+        HttpResponder responder = isStreamed
+                ? new StreamingResponder(
+                        exchange, head.isEnveloped() ? new Envelopes(form, head.isGzipTaken()) : new Lines(form))
+                : new UnaryResponder(exchange, form, head.isGzipTaken());
+        serve(method, exchange, head, new Body(form::read, responder));
     }
 
     /** How a request is read, given the type of its message, and how it is answered. */
-    record Body(BiFunction<Message, byte[], Message> reader, Answer answer) {}
+    record Body(BiFunction<Message, byte[], Message> reader, HttpResponder responder) {}
 
     /** Serves a call whose messages have a form of their own. */
-    void begin(MethodDescriptor<?, ?> method, Exchange exchange, RequestHead ask, Body body) {
-        waiters.execute(() -> serve(definition(method), exchange, ask, body));
+    void begin(MethodDescriptor<?, ?> method, Exchange exchange, RequestHead head, Body body) {
+        waiters.execute(() -> serve(definition(method), exchange, head, body));
     }
 
     /** Makes a call whose request is here already. */
-    void make(MethodDescriptor<?, ?> method, Exchange exchange, Answer answer, Message request) {
-        waiters.execute(() -> make(definition(method), exchange, answer, request));
+    void make(MethodDescriptor<?, ?> method, Exchange exchange, HttpResponder responder, Message request) {
+        waiters.execute(() -> make(definition(method), exchange, responder, request));
     }
 
     private ServerMethodDefinition<?, ?> definition(MethodDescriptor<?, ?> method) {
         return Objects.requireNonNull(methods.get("/" + method.getFullMethodName()));
     }
 
-    private <Q, R> void make(ServerMethodDefinition<Q, R> method, Exchange exchange, Answer answer, Message request) {
+    private <Q, R> void make(
+            ServerMethodDefinition<Q, R> method, Exchange exchange, HttpResponder responder, Message request) {
         var headers = Headers.toMetadata(exchange.request().getHeaders());
         ServerStreamTracer bytes = tracer(method, headers);
-        var call = new HttpCall<>(method, answer, bytes, context(bytes.filterContext(Context.ROOT), null), waiters);
+        var call = new HttpCall<>(method, responder, bytes, context(bytes.filterContext(Context.ROOT), null), waiters);
         call.begin(exchange.request().getConnectionMetaData().getRemoteSocketAddress(), headers);
         call.take(request);
     }
@@ -202,26 +203,26 @@ public final class ConnectCalls implements AutoCloseable {
         return served.bytes().newServerStreamTracer(method.getMethodDescriptor().getFullMethodName(), headers);
     }
 
-    private <Q, R> void serve(ServerMethodDefinition<Q, R> method, Exchange exchange, RequestHead ask, Body body) {
+    private <Q, R> void serve(ServerMethodDefinition<Q, R> method, Exchange exchange, RequestHead head, Body body) {
         var headers = Headers.toMetadata(exchange.request().getHeaders());
         ServerStreamTracer bytes = tracer(method, headers);
-        Status problem = ask.problem();
-        var context = context(bytes.filterContext(Context.ROOT), problem.isOk() ? ask.timeout() : null);
-        var call = new HttpCall<>(method, body.answer(), bytes, context, waiters);
+        Status problem = head.problem();
+        var context = context(bytes.filterContext(Context.ROOT), problem.isOk() ? head.timeout() : null);
+        var call = new HttpCall<>(method, body.responder(), bytes, context, waiters);
         if (problem.isOk()) {
             context.addListener(ended -> endLate(ended, call), Runnable::run);
             call.begin(exchange.request().getConnectionMetaData().getRemoteSocketAddress(), headers);
         } else {
             call.close(problem, new Metadata());
         }
-        var requests =
-                new RequestReader.Form(body.reader(), ask.isEnveloped(), ask.isCompressed(), served.requestBytesMax());
+        var requests = new RequestReader.Form(
+                body.reader(), head.isEnveloped(), head.isCompressed(), served.requestBytesMax());
         var intake = new RequestReader(
                 exchange, call, requests, bytes, waiters.of(served.accounts().apply(call, headers)));
-        if (ask.message() == null) {
+        if (head.message() == null) {
             intake.start();
         } else {
-            intake.take(ask.message());
+            intake.take(head.message());
         }
     }
 

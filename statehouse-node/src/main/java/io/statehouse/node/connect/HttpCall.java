@@ -23,11 +23,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** A call that came over HTTP, as the services of gRPC and their interceptors know it. */
-final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
+final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Listener {
     private static final String LATE = "the call did not finish within its Connect-Timeout-Ms";
 
     private final ServerMethodDefinition<Q, R> served;
-    private final Answer responder;
+    private final HttpResponder responder;
     private final ServerStreamTracer bytes;
     private final Context.CancellableContext context;
     private final Executor executor;
@@ -44,7 +44,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements Answer.Listener {
     /** @param executor whose threads may wait */
     HttpCall(
             ServerMethodDefinition<Q, R> served,
-            Answer responder,
+            HttpResponder responder,
             ServerStreamTracer bytes,
             Context.CancellableContext context,
             Executor executor) {

@@ -98,7 +98,8 @@ public record McpCalls(ConnectCalls calls) {
 
     private void follow(Exchange exchange, McpResponse subscribed, String namespace, @Nullable EventId last) {
         McpEvents events = new McpEvents(subscribed, namespace, last, System::nanoTime);
-        calls.make(WatchServiceGrpc.getWatchMethod(), exchange, new StreamedAnswer(exchange, events), events.watch());
+        calls.make(
+                WatchServiceGrpc.getWatchMethod(), exchange, new StreamingResponder(exchange, events), events.watch());
     }
 
     /** A body is the message as it is; what else the call takes stands in the headers. */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response to one message of the Model Context Protocol. */
-final class McpResponder extends Answer {
+final class McpResponder extends HttpResponder {
     private static final String JSON = "application/json";
     private static final int INTERNAL_ERROR = -32603;
 

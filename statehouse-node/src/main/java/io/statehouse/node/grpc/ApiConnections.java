@@ -15,7 +15,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -39,10 +39,10 @@ final class ApiConnections implements AutoCloseable {
     /** As many threads as Netty thinks right. */
     private final EventLoopGroup connected = group("statehouse-api", 0);
 
-    private final Shares shares;
+    private final FairShareLimiter shares;
     private final Duration idleMax;
 
-    ApiConnections(Shares shares, Duration idleMax) {
+    ApiConnections(FairShareLimiter shares, Duration idleMax) {
         this.shares = shares;
         this.idleMax = idleMax;
     }
@@ -77,9 +77,9 @@ final class ApiConnections implements AutoCloseable {
 
     /** Stands before what gRPC does with a new connection. */
     private static final class Admission extends ChannelDuplexHandler {
-        private final Shares shares;
+        private final FairShareLimiter shares;
 
-        private Admission(Shares shares) {
+        private Admission(FairShareLimiter shares) {
             this.shares = shares;
         }
 
@@ -112,7 +112,7 @@ final class ApiConnections implements AutoCloseable {
         }
 
         private boolean admit(Channel connection) {
-            String host = Shares.host(connection.remoteAddress());
+            String host = FairShareLimiter.host(connection.remoteAddress());
             try {
                 shares.take(host, 1);
             } catch (ServiceException refusal) {

@@ -202,7 +202,7 @@ final class DashboardFiles {
         }
         File file = path.startsWith(FILES) ? files.get(path) : index;
         if (file == null) {
-            RpcPage.say(response, callback, HttpStatus.NOT_FOUND_404, "no such file; reload the page\n");
+            RpcPage.respondText(response, callback, HttpStatus.NOT_FOUND_404, "no such file; reload the page\n");
             return;
         }
         send(request, response, callback, file);

@@ -1,7 +1,7 @@
 package io.statehouse.node.http;
 
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SocketChannel;
@@ -15,17 +15,17 @@ import org.slf4j.LoggerFactory;
 final class HttpConnections implements SelectorManager.AcceptListener {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnections.class);
 
-    private final Shares shares;
+    private final FairShareLimiter shares;
     private final Map<SelectableChannel, String> hosts = new ConcurrentHashMap<>();
 
-    HttpConnections(Shares shares) {
+    HttpConnections(FairShareLimiter shares) {
         this.shares = shares;
     }
 
     @Override
     public void onAccepting(SelectableChannel connection) {
         try {
-            String host = Shares.host(((SocketChannel) connection).getRemoteAddress());
+            String host = FairShareLimiter.host(((SocketChannel) connection).getRemoteAddress());
             shares.take(host, 1);
             hosts.put(connection, host);
         } catch (ServiceException | IOException refusal) {

@@ -11,7 +11,7 @@ import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.grpc.ServedMethods;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.endpoint.Services;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
@@ -152,16 +152,17 @@ public final class HttpServer implements AutoCloseable {
                 return true;
             }
             switch (path) {
-                case "/healthz" -> RpcPage.say(response, callback, HttpStatus.OK_200, "ok\n");
-                case "/readyz", "/health" -> answerReady(response, callback);
+                case "/healthz" -> RpcPage.respondText(response, callback, HttpStatus.OK_200, "ok\n");
+                case "/readyz", "/health" -> respondReady(response, callback);
                 // They ask the state, which waits while a snapshot replaces it. However many ask, the threads that
                 // answer
                 // probes stay free, and so does a processor for others.
                 case "/metrics" ->
                     services.agents()
                             .waiters()
-                            .of(Shares.host(request.getConnectionMetaData().getRemoteSocketAddress()))
-                            .execute(() -> answerMetrics(request, response, callback));
+                            .of(FairShareLimiter.host(
+                                    request.getConnectionMetaData().getRemoteSocketAddress()))
+                            .execute(() -> respondMetrics(request, response, callback));
                 default -> throw new IllegalStateException("a handler produced no response");
             }
             return true;
@@ -197,7 +198,7 @@ public final class HttpServer implements AutoCloseable {
             }
         }
 
-        private void answerMetrics(Request request, Response response, Callback callback) {
+        private void respondMetrics(Request request, Response response, Callback callback) {
             try {
                 NodeMetrics metrics = node.metrics();
                 boolean isNamed = mayNameNamespaces(request);
@@ -209,9 +210,10 @@ public final class HttpServer implements AutoCloseable {
                     status = HttpStatus.UNAUTHORIZED_401;
                     response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
                 }
-                RpcPage.say(response, callback, status, e.text() + "\n");
+                RpcPage.respondText(response, callback, status, e.text() + "\n");
             } catch (LogException e) {
-                RpcPage.say(response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "the state is not open yet\n");
+                RpcPage.respondText(
+                        response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "the state is not open yet\n");
             } catch (RuntimeException | Error e) {
                 callback.failed(e);
             }
@@ -234,12 +236,13 @@ public final class HttpServer implements AutoCloseable {
             return policy.permits(caller, Role.READER, Grant.EVERYWHERE);
         }
 
-        private void answerReady(Response response, Callback callback) {
+        private void respondReady(Response response, Callback callback) {
             String reason = services.health().whyNotReady();
             if (reason == null) {
-                RpcPage.say(response, callback, HttpStatus.OK_200, "ok\n");
+                RpcPage.respondText(response, callback, HttpStatus.OK_200, "ok\n");
             } else {
-                RpcPage.say(response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "not ready: " + reason + "\n");
+                RpcPage.respondText(
+                        response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "not ready: " + reason + "\n");
             }
         }
     }

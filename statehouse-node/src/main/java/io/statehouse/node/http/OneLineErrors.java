@@ -16,7 +16,7 @@ final class OneLineErrors implements Request.Handler {
         String reason = HttpStatus.getMessage(response.getStatus());
         String why = why(request);
         String line = response.getStatus() + " " + reason + (why == null || why.equals(reason) ? "" : ": " + why);
-        RpcPage.say(response, callback, response.getStatus(), line + "\n");
+        RpcPage.respondText(response, callback, response.getStatus(), line + "\n");
         return true;
     }
 

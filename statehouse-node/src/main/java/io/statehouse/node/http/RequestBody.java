@@ -1,6 +1,6 @@
 package io.statehouse.node.http;
 
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,11 +12,11 @@ import org.eclipse.jetty.server.Request;
 final class RequestBody implements AutoCloseable {
     private static final int PART_BYTES = 64 << 10;
 
-    private final Shares shares;
+    private final FairShareLimiter shares;
     private final String caller;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
-    RequestBody(Shares shares, String caller) {
+    RequestBody(FairShareLimiter shares, String caller) {
         this.shares = shares;
         this.caller = caller;
     }

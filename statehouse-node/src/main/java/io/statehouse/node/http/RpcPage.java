@@ -183,10 +183,10 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
     /** Says that the connection ends: what is left of the body is not read, and a next request on it would be lost. */
     static void refuseUnread(Response response, Callback callback, int status, String text) {
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
-        say(response, callback, status, text);
+        respondText(response, callback, status, text);
     }
 
-    static void say(Response response, Callback callback, int status, String text) {
+    static void respondText(Response response, Callback callback, int status, String text) {
         write(response, callback, status, TEXT, text);
     }
 

@@ -18,15 +18,15 @@ import java.lang.management.ManagementFactory;
  * @param httpConnections the same of HTTP
  */
 public record NodeLimiters(
-        Shares calls,
-        Shares feeds,
-        Shares healthWatches,
-        Shares adminCalls,
-        Shares requestBytes,
-        Shares streamedBytes,
-        Shares responseBytes,
-        Shares apiConnections,
-        Shares httpConnections) {
+        FairShareLimiter calls,
+        FairShareLimiter feeds,
+        FairShareLimiter healthWatches,
+        FairShareLimiter adminCalls,
+        FairShareLimiter requestBytes,
+        FairShareLimiter streamedBytes,
+        FairShareLimiter responseBytes,
+        FairShareLimiter apiConnections,
+        FairShareLimiter httpConnections) {
     private static final int ADMIN_CALLS_MAX = 256;
 
     /** As much as may wait at the leader to be committed. */
@@ -46,15 +46,16 @@ public record NodeLimiters(
                 Runtime.getRuntime().maxMemory() / HEAP_PER_BUFFERED, BUFFERED_BYTES_LEAST, BUFFERED_BYTES_MOST);
         long connectionsMax = connectionsMax();
         return new NodeLimiters(
-                Shares.beyond("callsMax", limits.callsMax()),
-                Shares.beyond("feedsMax", limits.callsMax()),
-                Shares.beyond("healthWatchesMax", limits.callsMax()),
-                new Shares("adminCallsMax", ADMIN_CALLS_MAX),
-                new Shares("requestBytesUnderWayMax", Math.max(REQUEST_BYTES_MAX, 2L * limits.requestBytesMax())),
-                new Shares("streamedBytesUnderWayMax", bufferedMax),
-                new Shares("answerBytesUnderWayMax", bufferedMax),
-                new Shares("apiConnectionsMax", connectionsMax),
-                new Shares("httpConnectionsMax", connectionsMax));
+                FairShareLimiter.beyond("callsMax", limits.callsMax()),
+                FairShareLimiter.beyond("feedsMax", limits.callsMax()),
+                FairShareLimiter.beyond("healthWatchesMax", limits.callsMax()),
+                new FairShareLimiter("adminCallsMax", ADMIN_CALLS_MAX),
+                new FairShareLimiter(
+                        "requestBytesUnderWayMax", Math.max(REQUEST_BYTES_MAX, 2L * limits.requestBytesMax())),
+                new FairShareLimiter("streamedBytesUnderWayMax", bufferedMax),
+                new FairShareLimiter("answerBytesUnderWayMax", bufferedMax),
+                new FairShareLimiter("apiConnectionsMax", connectionsMax),
+                new FairShareLimiter("httpConnectionsMax", connectionsMax));
     }
 
     /** Of each of the two ports, so that half of all file descriptors are left for the files of the store. */

@@ -2,7 +2,7 @@ package io.statehouse.node.service;
 
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.DiskGauge;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.NotReady;
@@ -20,11 +20,11 @@ public final class NodeHealth {
 
     private final ReplicatedLog log;
     private final DiskGauge disk;
-    private final Shares calls;
+    private final FairShareLimiter calls;
     private volatile Phase phase = Phase.STARTING;
 
     /** @param calls what the calls that write need a place of */
-    public NodeHealth(ReplicatedLog log, DiskGauge disk, Shares calls) {
+    public NodeHealth(ReplicatedLog log, DiskGauge disk, FairShareLimiter calls) {
         this.log = log;
         this.disk = disk;
         this.calls = calls;

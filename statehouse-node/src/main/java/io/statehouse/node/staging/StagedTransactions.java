@@ -4,8 +4,8 @@ import io.statehouse.node.caller.Authority;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.error.TransactionRefusals;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.limit.Shares;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitOrigin;
@@ -51,13 +51,13 @@ final class StagedTransactions {
     private final Map<TxnId, Staged> open = new HashMap<>();
     private final TreeMap<Due, Staged> due = new TreeMap<>();
     private final Map<TxnId, Ended> ended = new LinkedHashMap<>();
-    private final Shares transactions;
-    private final Shares bytes;
+    private final FairShareLimiter transactions;
+    private final FairShareLimiter bytes;
     private long begun;
 
     StagedTransactions(NodeLimits limits, LimitGuard guard, LongSupplier nanoTime, Supplier<TxnId> newId) {
-        this.transactions = Shares.beyond("stagedTransactionsMax", limits.stagedTransactionsMax());
-        this.bytes = Shares.beyond("stagedBytesMax", limits.stagedBytesMax());
+        this.transactions = FairShareLimiter.beyond("stagedTransactionsMax", limits.stagedTransactionsMax());
+        this.bytes = FairShareLimiter.beyond("stagedBytesMax", limits.stagedBytesMax());
         this.guard = guard;
         this.nanoTime = nanoTime;
         this.newId = newId;

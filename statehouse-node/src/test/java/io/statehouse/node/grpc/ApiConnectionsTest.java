@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ class ApiConnectionsTest {
 
     @Test
     void connectionsBeyondTheShareOfTheirHostAreClosedAtOnceAndOthersStay() throws Exception {
-        Shares shares = new Shares("apiConnectionsMax", MAX);
+        FairShareLimiter shares = new FairShareLimiter("apiConnectionsMax", MAX);
         List<Socket> sockets = new ArrayList<>();
         try (var connections = new ApiConnections(shares, ApiConnections.IDLE_MAX)) {
             Server server = connections
@@ -58,7 +58,8 @@ class ApiConnectionsTest {
     @Test
     void aNameThatDidNotResolveWhenTheServerWasMadeIsLookedUpWhenItStarts() throws Exception {
         var early = InetSocketAddress.createUnresolved("localhost", 0);
-        try (var connections = new ApiConnections(new Shares("apiConnectionsMax", MAX), ApiConnections.IDLE_MAX)) {
+        try (var connections =
+                new ApiConnections(new FairShareLimiter("apiConnectionsMax", MAX), ApiConnections.IDLE_MAX)) {
             Server server = connections
                     .serve(NettyServerBuilder.forAddress(early, InsecureServerCredentials.create()))
                     .build();
@@ -73,7 +74,8 @@ class ApiConnectionsTest {
     @Test
     void aTakenPortIsABindException() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var connections = new ApiConnections(new Shares("apiConnectionsMax", MAX), ApiConnections.IDLE_MAX)) {
+                var connections =
+                        new ApiConnections(new FairShareLimiter("apiConnectionsMax", MAX), ApiConnections.IDLE_MAX)) {
             Server server = connections
                     .serve(NettyServerBuilder.forAddress(
                             taken.getLocalSocketAddress(), InsecureServerCredentials.create()))
@@ -88,7 +90,7 @@ class ApiConnectionsTest {
 
     @Test
     void aConnectionWithoutCallsLosesItsPlace() throws Exception {
-        Shares shares = new Shares("apiConnectionsMax", MAX);
+        FairShareLimiter shares = new FairShareLimiter("apiConnectionsMax", MAX);
         try (var connections = new ApiConnections(shares, Duration.ofMillis(500))) {
             Server server = connections
                     .serve(NettyServerBuilder.forAddress(

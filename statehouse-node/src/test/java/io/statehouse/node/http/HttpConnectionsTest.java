@@ -3,7 +3,7 @@ package io.statehouse.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,7 +22,7 @@ class HttpConnectionsTest {
 
     @Test
     void connectionsBeyondTheShareOfTheirHostAreClosedAtOnceAndOthersStay() throws Exception {
-        Shares shares = new Shares("httpConnectionsMax", MAX);
+        FairShareLimiter shares = new FairShareLimiter("httpConnectionsMax", MAX);
         Server server = new Server();
         ServerConnector connector = new ServerConnector(server);
         connector.setHost("127.0.0.1");

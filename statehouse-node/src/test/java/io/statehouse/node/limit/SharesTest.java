@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class SharesTest {
-    private final Shares shares = new Shares("callsMax", 10_000);
+    private final FairShareLimiter shares = new FairShareLimiter("callsMax", 10_000);
 
     /** How many places a caller gets who takes all it can. */
-    private static int takeAll(Shares from, String caller) {
+    private static int takeAll(FairShareLimiter from, String caller) {
         for (int taken = 0; ; taken++) {
             try {
                 from.take(caller, 1);
@@ -41,7 +41,7 @@ class SharesTest {
 
     @Test
     void theSmallestLimitIsStillOfUse() {
-        Shares one = new Shares("callsMax", 1);
+        FairShareLimiter one = new FairShareLimiter("callsMax", 1);
 
         assertThat(takeAll(one, "ada")).isEqualTo(1);
         assertThat(one.isFull()).isTrue();
@@ -52,10 +52,10 @@ class SharesTest {
 
     @Test
     void aCallerAloneGetsWhatTheSettingSays() {
-        assertThat(takeAll(Shares.beyond("callsMax", 10_000), "ada")).isEqualTo(10_000);
-        assertThat(takeAll(Shares.beyond("callsMax", 100), "ada")).isEqualTo(100);
-        assertThat(takeAll(Shares.beyond("callsMax", 3), "ada")).isEqualTo(3);
-        assertThat(takeAll(Shares.beyond("callsMax", 1), "ada")).isEqualTo(1);
+        assertThat(takeAll(FairShareLimiter.beyond("callsMax", 10_000), "ada")).isEqualTo(10_000);
+        assertThat(takeAll(FairShareLimiter.beyond("callsMax", 100), "ada")).isEqualTo(100);
+        assertThat(takeAll(FairShareLimiter.beyond("callsMax", 3), "ada")).isEqualTo(3);
+        assertThat(takeAll(FairShareLimiter.beyond("callsMax", 1), "ada")).isEqualTo(1);
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.statehouse.node.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.limit.DiskGauge;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.server.SoloLog;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class NodeHealthTest {
     @Test
     void aNodeWithAsManyCallsAsItMayHaveIsNotReady() {
-        var calls = new Shares("callsMax", 1);
+        var calls = new FairShareLimiter("callsMax", 1);
         var state = StateMachine.open(new TreeStore(), Limits.DEFAULT);
         try (var log =
                 SoloLog.open(new Member("n1", "127.0.0.1:1", "127.0.0.1:2"), state, Clock.systemUTC(), new Random(1))) {

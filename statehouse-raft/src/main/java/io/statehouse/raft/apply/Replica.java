@@ -44,7 +44,7 @@ public final class Replica {
     private final AppliedWaiters commits;
     private final ScopeWaiters scopes;
     private final AppliedWaiters entries;
-    private final AtomicReference<Durable> forced = new AtomicReference<>(Durable.NOTHING);
+    private final AtomicReference<Durable> flushed = new AtomicReference<>(Durable.NOTHING);
     private final AtomicReference<Durable> published = new AtomicReference<>(Durable.NOTHING);
 
     /** Whether a snapshot was put in place and has not been opened yet. */
@@ -157,7 +157,7 @@ public final class Replica {
     private LogPosition resume() {
         isReloadExpected = false;
         var now = query(state -> new Durable(state.applied(), state.view().at()));
-        forced.set(now);
+        flushed.set(now);
         published.set(now);
         entries.advance(now.position.index());
         scopes.jump(now.commitTs);
@@ -260,7 +260,7 @@ public final class Replica {
             var durable = live.query(state -> {
                 var commitTs = state.view().at();
                 var now = new Durable(state.makeDurable(), commitTs);
-                return forced.accumulateAndGet(now, Durable::or);
+                return flushed.accumulateAndGet(now, Durable::or);
             });
             stage.commit();
             observer.flushed(System.nanoTime() - began);
@@ -274,7 +274,7 @@ public final class Replica {
     /** Writes a copy of the present state into a directory that does not exist yet, and reads it all once. */
     public void checkpoint(Path target) {
         link(target);
-        prove(target, RocksStore::verify);
+        verify(target, RocksStore::verify);
     }
 
     private void link(Path target) {
@@ -285,9 +285,9 @@ public final class Replica {
         });
     }
 
-    private void prove(Path copied, Consumer<Path> proof) {
+    private void verify(Path copied, Consumer<Path> verifier) {
         try {
-            proof.accept(copied);
+            verifier.accept(copied);
         } catch (StoreFailedException e) {
             throw damaged(e);
         }
@@ -306,16 +306,16 @@ public final class Replica {
 
     /** The same for a reader who would not wait for so long: each file is proven when its turn comes. */
     public StateCopy copyFileByFile(SnapshotDirectory directory) throws IOException {
-        return copy(directory, this::link, file -> prove(file, RocksStore::verifyFile));
+        return copy(directory, this::link, file -> verify(file, RocksStore::verifyFile));
     }
 
-    private StateCopy copy(SnapshotDirectory directory, Consumer<Path> writer, Consumer<Path> proof)
+    private StateCopy copy(SnapshotDirectory directory, Consumer<Path> writer, Consumer<Path> verifier)
             throws IOException {
         Path target = directory.newCheckpoint();
         StateCopy copy = null;
         try {
             writer.accept(target);
-            copy = StateCopy.of(target, progressOf(target, directory), proof);
+            copy = StateCopy.of(target, progressOf(target, directory), verifier);
             return copy;
         } finally {
             if (copy == null) {
@@ -334,7 +334,7 @@ public final class Replica {
 
     /** From now on Ratis may believe that what was forced last survives a crash. */
     public void publish() {
-        published.accumulateAndGet(forced.get(), Durable::or);
+        published.accumulateAndGet(flushed.get(), Durable::or);
     }
 
     public Durable durable() {

@@ -127,7 +127,7 @@ public final class StateFlusher implements AutoCloseable {
                 return Purge.HELD;
             }
         }
-        LogSegments.forceDirectory(options.dataDirectory(), guard.identity());
+        LogSegments.fsyncDirectory(options.dataDirectory(), guard.identity());
         return Purge.DONE;
     }
 
@@ -167,10 +167,10 @@ public final class StateFlusher implements AutoCloseable {
 
     private void flush(boolean isPurgeWanted) throws InterruptedException {
         if (replica.entries().reached() > replica.durable().position().index() || isPurgeWanted) {
-            var forced = replica.makeDurable();
+            var flushed = replica.makeDurable();
             // A follower may have applied what is committed by others and not yet in its own log; that proves nothing.
-            if (log().getFlushIndex() >= forced.position().index()) {
-                guard.recordCommitted(forced.position());
+            if (log().getFlushIndex() >= flushed.position().index()) {
+                guard.recordCommitted(flushed.position());
             }
             replica.publish();
         }

@@ -107,9 +107,9 @@ public final class Salvage {
             RocksStore.verify(partial);
             seal(partial, log.clusterId(), saved.at());
             // The survivor may be the only copy there is, and its disk is wiped next.
-            SnapshotDirectory.forceAll(partial);
+            SnapshotDirectory.fsyncAll(partial);
             Files.move(partial, target);
-            DurableFile.forceDirectory(directoryOf(target));
+            DurableFile.fsyncDirectory(directoryOf(target));
             return saved;
         } finally {
             // Half a copy that filled the disk would keep the survivor from starting.

@@ -44,7 +44,7 @@ public final class CleanupCoordinator extends PeriodicTask {
 
     /** The members, as the coordinator reaches them. */
     public interface Cluster {
-        /** Returns a call to {@link Scrubber#answer} for each member, by peer id. A call fails if it times out. */
+        /** Returns a call to {@link Scrubber#respond} for each member, by peer id. A call fails if it times out. */
         Map<String, Function<byte[], CompletableFuture<byte[]>>> scrubbers();
 
         boolean isJoining();
@@ -115,14 +115,15 @@ public final class CleanupCoordinator extends PeriodicTask {
             Map<String, Function<byte[], CompletableFuture<byte[]>>> scrubbers) throws InterruptedException {
         Map<String, CompletableFuture<byte[]>> calls = new TreeMap<>();
         scrubbers.forEach((member, call) -> calls.put(member, call.apply(Scrubber.request(CommitTs.ZERO))));
-        SortedMap<String, CleanupStatus> answers = new TreeMap<>();
+        SortedMap<String, CleanupStatus> responses = new TreeMap<>();
         for (var call : calls.entrySet()) {
             try {
-                answers.put(call.getKey(), CleanupStatus.decode(call.getValue().get()));
+                responses.put(
+                        call.getKey(), CleanupStatus.decode(call.getValue().get()));
             } catch (ExecutionException e) {
                 LOG.debug("member {} did not report its disk cleanup", call.getKey(), e);
             }
         }
-        return answers;
+        return responses;
     }
 }

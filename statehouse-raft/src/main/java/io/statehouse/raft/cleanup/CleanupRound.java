@@ -17,10 +17,10 @@ import java.util.TreeMap;
  * One poll of all members by the leader, and the decisions that follow from it.
  *
  * @param members the peer ids in the configuration
- * @param answers by peer id; a member that did not respond is missing
+ * @param responses by peer id; a member that did not respond is missing
  * @param isJoining whether a node is being added, which may have copied the state before it was clean
  */
-record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answers, boolean isJoining) {
+record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> responses, boolean isJoining) {
     static final CleanupRound NONE = new CleanupRound(Set.of(), new TreeMap<>(), false);
 
     /** A cleanup rewrites whole tables, so erasures that are not urgent share one. */
@@ -35,7 +35,7 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answer
      * @param turn counts the rounds, so that a member that cannot start yet does not hold up the others
      */
     List<String> due(CommitTs lastFinished, CommitTs urgentThrough, long nowMillis, long turn) {
-        List<String> idle = answers.keySet().stream()
+        List<String> idle = responses.keySet().stream()
                 .filter(id -> status(id).phase() == Phase.IDLE && lastFinished.isAfter(mark(id).through()))
                 .toList();
         List<String> urgent = idle.stream()
@@ -51,7 +51,7 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answer
     }
 
     boolean isAny(Phase phase) {
-        return answers.values().stream().anyMatch(status -> status.phase() == phase);
+        return responses.values().stream().anyMatch(status -> status.phase() == phase);
     }
 
     /** Returns the progress to record, given the previous round and the progress in the state. */
@@ -69,7 +69,7 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answer
                             isRemoved,
                             isRemoved ? "" : NO_RESPONSE));
         }
-        answers.forEach((id, status) -> {
+        responses.forEach((id, status) -> {
             CleanMark mark = status.mark();
             String waitingFor =
                     lastFinished.isAfter(mark.through()) ? status.phase().waitingFor() : "";
@@ -88,8 +88,8 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answer
         boolean isStable = !isJoining
                 && !previous.isJoining
                 && members.equals(previous.members)
-                && answers.keySet().equals(members)
-                && previous.answers.keySet().equals(members)
+                && responses.keySet().equals(members)
+                && previous.responses.keySet().equals(members)
                 && members.stream().allMatch(id -> mark(id).equals(previous.mark(id)));
         return isStable
                 ? new CommitTs(members.stream()
@@ -104,6 +104,6 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> answer
     }
 
     private CleanupStatus status(String id) {
-        return Objects.requireNonNull(answers.get(id));
+        return Objects.requireNonNull(responses.get(id));
     }
 }

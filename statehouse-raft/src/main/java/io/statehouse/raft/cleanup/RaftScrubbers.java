@@ -20,7 +20,7 @@ public record RaftScrubbers(RaftServer.Division division, ClusterViewReader view
             calls.put(
                     peer.getId().toString(),
                     peer.getId().equals(division.getId())
-                            ? request -> CompletableFuture.completedFuture(own.answer(request))
+                            ? request -> CompletableFuture.completedFuture(own.respond(request))
                             : request -> link.cleanUp(Members.member(peer), request));
         }
         return calls;

@@ -63,7 +63,7 @@ public final class Scrubber implements AutoCloseable {
      * Returns this member's encoded status at once, and starts a cleanup if the disk is not clean through the requested commit.
      * Commit 0 only asks for the status.
      */
-    public byte[] answer(byte[] request) {
+    public byte[] respond(byte[] request) {
         CommitTs target = new CommitTs(ByteBuffer.wrap(request).getLong());
         CleanMark mark = directory.cleanMark();
         if (target.isAfter(mark.through()) && !isClosed && phase.compareAndSet(Phase.IDLE, Phase.COMPACTION)) {

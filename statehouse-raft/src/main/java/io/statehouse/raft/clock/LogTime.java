@@ -53,7 +53,7 @@ public final class LogTime implements InstantSource {
         long applied = appliedMillis.getAsLong();
         if (isBeingReset || applied < slowedFromMillis) {
             // Log time was set back, so what it had come to before does not count.
-            startAnew();
+            restart();
         }
         long reached = isSlowed ? slowedMillis() : now;
         if (!isBeingReset && reached < applied) {
@@ -70,7 +70,7 @@ public final class LogTime implements InstantSource {
      * Forgets what log time had come to here, when this member begins or ceases to lead: meanwhile another leader may have had it set
      * back and moved it on. It goes on from what is applied.
      */
-    public synchronized void startAnew() {
+    public synchronized void restart() {
         isSlowed = false;
         slowedFromMillis = 0;
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens a data directory only if this node may vote with it.
  *
- * <p>In order: {@link #open} before anything else, {@link #proveLog} when the durable position of the state is known and
+ * <p>In order: {@link #open} before anything else, {@link #verifyLog} when the durable position of the state is known and
  * before {@code RaftServer.build()}, the {@code record} methods while running, {@link #recordCleanStop} after the Raft
  * server is closed, {@link #close} last. Ratis is always started with {@code RECOVER}: its directory was made here.
  */
@@ -218,7 +218,7 @@ public final class DiskGuard implements AutoCloseable {
                 storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(begin.term(), null));
             }
         }
-        DurableFile.forceDirectory(group);
+        DurableFile.fsyncDirectory(group);
     }
 
     private static Path raftDirectory(Path directory) {
@@ -293,7 +293,7 @@ public final class DiskGuard implements AutoCloseable {
      * @param durable what the state on this disk holds for certain
      * @throws StartRefusedException with the facts and the way to repair
      */
-    public void proveLog(LogPosition durable) {
+    public void verifyLog(LogPosition durable) {
         synchronized (marksLock) {
             try {
                 marks = new LogTailCheck(metadataDirectory(directory, identity), marks, durable).verify();

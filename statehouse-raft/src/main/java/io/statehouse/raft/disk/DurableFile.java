@@ -41,12 +41,12 @@ public final class DurableFile {
     /** Gives a file that is on disk already its name, durably. */
     static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        forceDirectory(directoryOf(to));
+        fsyncDirectory(directoryOf(to));
     }
 
     static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
-            forceDirectory(directoryOf(file));
+            fsyncDirectory(directoryOf(file));
         }
     }
 
@@ -61,12 +61,12 @@ public final class DurableFile {
         }
         Files.createDirectories(directory, OwnerOnly.directory(directory));
         if (parent != null) {
-            forceDirectory(parent);
+            fsyncDirectory(parent);
         }
     }
 
     /** Makes the names in a directory as durable as their files. */
-    public static void forceDirectory(Path directory) throws IOException {
+    public static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

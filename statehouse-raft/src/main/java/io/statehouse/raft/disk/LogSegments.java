@@ -28,8 +28,8 @@ public record LogSegments(List<Segment> files, long lastIndex) {
     }
 
     /** Makes the deletion of purged segments durable. */
-    public static void forceDirectory(Path dataDirectory, NodeIdentity identity) throws IOException {
-        DurableFile.forceDirectory(DiskGuard.metadataDirectory(dataDirectory, identity));
+    public static void fsyncDirectory(Path dataDirectory, NodeIdentity identity) throws IOException {
+        DurableFile.fsyncDirectory(DiskGuard.metadataDirectory(dataDirectory, identity));
     }
 
     public long entries() {

@@ -194,7 +194,7 @@ final class LogTailCheck {
             DurableFile.delete(segment.path());
         } else {
             Files.move(segment.path(), segment.path().resolveSibling("log_" + segment.first() + "-" + last.index()));
-            DurableFile.forceDirectory(directory);
+            DurableFile.fsyncDirectory(directory);
         }
     }
 

@@ -260,8 +260,8 @@ public final class SnapshotDirectory {
     public synchronized void recordClean(Path database, CleanMark mark) throws IOException {
         if (database.equals(current())) {
             // A power cut must not bring deleted files back after the mark is written.
-            DurableFile.forceDirectory(root);
-            DurableFile.forceDirectory(database);
+            DurableFile.fsyncDirectory(root);
+            DurableFile.fsyncDirectory(database);
             mark.write(database);
         }
     }
@@ -271,7 +271,7 @@ public final class SnapshotDirectory {
     }
 
     /** Forces every file of a copy, and the directory that names them, to the disk. */
-    public static void forceAll(Path directory) throws IOException {
+    public static void fsyncAll(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -279,7 +279,7 @@ public final class SnapshotDirectory {
                 }
             }
         }
-        DurableFile.forceDirectory(directory);
+        DurableFile.fsyncDirectory(directory);
     }
 
     /** Removes what a crash left behind. Runs at the start, when nothing else uses the directory. */

@@ -107,7 +107,7 @@ public final class FeatureLevels extends PeriodicTask {
      * Fails when the cluster does not use yet what a command needs: for good when a member does not know it, and for now when
      * it is only that not all have said that they do.
      */
-    public void requireInForce(Command command) {
+    public void requireActive(Command command) {
         int needed = command.neededLevel();
         if (needed <= FeatureLevel.FIRST || command instanceof RaiseFeatureLevel || needed <= current()) {
             return;

@@ -60,39 +60,39 @@ public final class PeerLink implements AutoCloseable {
 
     /** Asks a leader for a log index that covers every commit acknowledged before. */
     public CompletableFuture<Long> readIndex(Member leader) {
-        return ask(leader, PeerMethods.READ_INDEX);
+        return send(leader, PeerMethods.READ_INDEX);
     }
 
     /** Asks a member for its clock, in milliseconds since 1970. */
     public CompletableFuture<Long> readClock(Member member) {
-        return ask(member, PeerMethods.READ_CLOCK);
+        return send(member, PeerMethods.READ_CLOCK);
     }
 
     /** Asks a member for the time that it goes by, in milliseconds since 1970; 0 when it does not know yet. */
     public CompletableFuture<Long> readAgreedTime(Member member) {
-        return ask(member, PeerMethods.READ_AGREED_TIME);
+        return send(member, PeerMethods.READ_AGREED_TIME);
     }
 
     /** Asks a member whether a peer belongs to the cluster; only the leader answers. */
     public CompletableFuture<Boolean> readMembership(Member member, String peerId) {
-        return ask(member, PeerMethods.READ_MEMBERSHIP, PeerMethods.request(clusterId, peerId))
-                .thenApply(answer -> answer == 1);
+        return send(member, PeerMethods.READ_MEMBERSHIP, PeerMethods.request(clusterId, peerId))
+                .thenApply(result -> result == 1);
     }
 
     /** Tells a member where a peer is. False as long as it has not found the peer there; a member of an earlier release fails. */
     public CompletableFuture<Boolean> announce(Member member, AddressAnnouncement announcement) {
-        return ask(member, PeerMethods.ANNOUNCE, PeerMethods.request(clusterId, announcement.toText()))
-                .thenApply(answer -> answer == 1);
+        return send(member, PeerMethods.ANNOUNCE, PeerMethods.request(clusterId, announcement.toText()))
+                .thenApply(result -> result == 1);
     }
 
     /** Asks a member for the last log index that it has applied; one of an earlier release fails. */
     public CompletableFuture<Long> readApplied(Member member) {
-        return ask(member, PeerMethods.READ_APPLIED);
+        return send(member, PeerMethods.READ_APPLIED);
     }
 
     /** Asks a member for the highest feature level that it knows. One that does not know the question knows the first. */
     public CompletableFuture<Integer> readFeatureLevel(Member member) {
-        return ask(member, PeerMethods.READ_FEATURE_LEVEL)
+        return send(member, PeerMethods.READ_FEATURE_LEVEL)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? CompletableFuture.completedFuture((long) FeatureLevel.FIRST)
                         : CompletableFuture.failedFuture(failure))
@@ -101,7 +101,7 @@ public final class PeerLink implements AutoCloseable {
 
     /** Returns a member's forwarding key, or 0 if the member runs an earlier release, which neither has nor checks one. */
     public CompletableFuture<Long> readForwardingKey(Member member) {
-        return ask(member, PeerMethods.READ_FORWARDING_KEY)
+        return send(member, PeerMethods.READ_FORWARDING_KEY)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? CompletableFuture.completedFuture(0L)
                         : CompletableFuture.failedFuture(failure));
@@ -112,17 +112,17 @@ public final class PeerLink implements AutoCloseable {
         return call(member, PeerMethods.CLEAN_UP, PeerMethods.request(clusterId, request), response -> response);
     }
 
-    private CompletableFuture<Long> ask(Member member, MethodDescriptor<byte[], byte[]> method) {
-        return ask(member, method, PeerMethods.request(clusterId));
+    private CompletableFuture<Long> send(Member member, MethodDescriptor<byte[], byte[]> method) {
+        return send(member, method, PeerMethods.request(clusterId));
     }
 
-    private CompletableFuture<Long> ask(Member member, MethodDescriptor<byte[], byte[]> method, byte[] request) {
+    private CompletableFuture<Long> send(Member member, MethodDescriptor<byte[], byte[]> method, byte[] request) {
         return call(member, method, request, PeerMethods::number);
     }
 
     private <T> CompletableFuture<T> call(
             Member member, MethodDescriptor<byte[], byte[]> method, byte[] request, Function<byte[], T> decode) {
-        var answer = new CompletableFuture<T>();
+        var result = new CompletableFuture<T>();
         var options = CallOptions.DEFAULT.withDeadlineAfter(readTimeout.toMillis(), TimeUnit.MILLISECONDS);
         Member present = addresses.current(member);
         ManagedChannel channel = channel(present);
@@ -132,26 +132,26 @@ public final class PeerLink implements AutoCloseable {
                 if (failures.remove(present.id()) != null) {
                     LOG.info("member {} is reachable again", present.id());
                 }
-                answer.complete(decode.apply(reply));
+                result.complete(decode.apply(reply));
             }
 
             @Override
             public void onError(Throwable failure) {
-                answer.completeExceptionally(told(present, channel, failure));
+                result.completeExceptionally(translate(present, channel, failure));
             }
 
             @Override
             public void onCompleted() {
                 // Without effect after a reply.
-                answer.completeExceptionally(
+                result.completeExceptionally(
                         new LogException.Unavailable("the member ended the call without a response", null));
             }
         });
-        return answer;
+        return result;
     }
 
     /** What the asker is told: an answer that is a refusal as it came, and anything else with the member's name. */
-    private Throwable told(Member member, ManagedChannel channel, Throwable failure) {
+    private Throwable translate(Member member, ManagedChannel channel, Throwable failure) {
         Status status = Status.fromThrowable(failure);
         if (!ConnectionFailure.isOne(status)) {
             failures.remove(member.id());

@@ -35,7 +35,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
             Set.of("ratis.grpc.RaftClientProtocolService", "ratis.grpc.AdminProtocolService");
 
     private final Self self;
-    private final Answers answers;
+    private final Handlers handlers;
     private final List<ServerServiceDefinition> others;
 
     /** Who answers here. */
@@ -47,37 +47,37 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
      * @param featureLevelMax what this member knows
      * @param isMember whether a peer belongs to the cluster, as this leader knows it
      * @param takeAnnouncement hears where a member is; true when it was found there
-     * @param forcedIndex up to where this member's log is on its disk
+     * @param flushIndex up to where this member's log is on its disk
      * @param appliedIndex up to where this member has applied its log
      * @param currentTerm the latest that this member knows
      * @param scrubber responds to the leader's requests about the disk cleanup after erasures
      * @param forwardingKey the secret with which other members authenticate to this member's API
      */
-    public record Answers(
+    public record Handlers(
             Supplier<CompletableFuture<Long>> confirmLeadership,
             BiConsumer<byte[], ServerCallStreamObserver<byte[]>> sendSnapshot,
             LongSupplier clock,
             LongSupplier agreedTime,
             Predicate<String> isMember,
             Predicate<AddressAnnouncement> takeAnnouncement,
-            LongSupplier forcedIndex,
+            LongSupplier flushIndex,
             LongSupplier appliedIndex,
             LongSupplier currentTerm,
             UnaryOperator<byte[]> scrubber,
             int featureLevelMax,
             long forwardingKey) {}
 
-    public PeerService(Self self, Answers answers, List<ServerServiceDefinition> others) {
+    public PeerService(Self self, Handlers handlers, List<ServerServiceDefinition> others) {
         this.self = self;
-        this.answers = answers;
+        this.handlers = handlers;
         this.others = others;
     }
 
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        builder.intercept(new CorrectedAnswers(
-                new DeposedLeaders(answers.currentTerm),
-                new ForcedAppends(answers.forcedIndex, ForcedAppends.LOOKS_MAX)));
+        builder.intercept(new CorrectedResponses(
+                new DeposedLeaders(handlers.currentTerm),
+                new FlushedAppends(handlers.flushIndex, FlushedAppends.POLLS_MAX)));
         builder.intercept(new PeerMessageCheck(self.peerId));
         // The last one is asked first, and the certificates come before all.
         builder.intercept(this);
@@ -88,13 +88,13 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
 
     private ServerServiceDefinition definition() {
         return ServerServiceDefinition.builder(PeerMethods.SERVICE)
-                .addMethod(PeerMethods.READ_INDEX, unary((request, reply) -> answerAsLeader(reply, index -> index)))
+                .addMethod(PeerMethods.READ_INDEX, unary((request, reply) -> respondAsLeader(reply, index -> index)))
                 .addMethod(PeerMethods.FETCH_SNAPSHOT, ServerCalls.asyncServerStreamingCall(this::fetchSnapshot))
-                .addMethod(PeerMethods.READ_CLOCK, number(answers.clock))
-                .addMethod(PeerMethods.READ_AGREED_TIME, number(answers.agreedTime))
-                .addMethod(PeerMethods.READ_APPLIED, number(answers.appliedIndex))
-                .addMethod(PeerMethods.READ_FEATURE_LEVEL, number(() -> answers.featureLevelMax))
-                .addMethod(PeerMethods.READ_FORWARDING_KEY, number(() -> answers.forwardingKey))
+                .addMethod(PeerMethods.READ_CLOCK, number(handlers.clock))
+                .addMethod(PeerMethods.READ_AGREED_TIME, number(handlers.agreedTime))
+                .addMethod(PeerMethods.READ_APPLIED, number(handlers.appliedIndex))
+                .addMethod(PeerMethods.READ_FEATURE_LEVEL, number(() -> handlers.featureLevelMax))
+                .addMethod(PeerMethods.READ_FORWARDING_KEY, number(() -> handlers.forwardingKey))
                 .addMethod(PeerMethods.READ_MEMBERSHIP, unary(this::readMembership))
                 .addMethod(PeerMethods.ANNOUNCE, unary(this::takeAnnouncement))
                 .addMethod(PeerMethods.CLEAN_UP, unary(this::cleanUp))
@@ -104,14 +104,14 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
     /** A call that members of other clusters are refused. */
     private ServerCallHandler<byte[], byte[]> unary(ServerCalls.UnaryMethod<byte[], byte[]> method) {
         return ServerCalls.asyncUnaryCall((request, reply) -> {
-            if (!isStranger(request, reply)) {
+            if (!isUnknownMember(request, reply)) {
                 method.invoke(request, reply);
             }
         });
     }
 
-    private ServerCallHandler<byte[], byte[]> number(LongSupplier answer) {
-        return unary((request, reply) -> sendNumber(reply, answer.getAsLong()));
+    private ServerCallHandler<byte[], byte[]> number(LongSupplier handler) {
+        return unary((request, reply) -> sendNumber(reply, handler.getAsLong()));
     }
 
     private static void sendNumber(StreamObserver<byte[]> reply, long number) {
@@ -120,12 +120,12 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
     }
 
     private void cleanUp(byte[] request, StreamObserver<byte[]> reply) {
-        reply.onNext(answers.scrubber.apply(PeerMethods.payload(request)));
+        reply.onNext(handlers.scrubber.apply(PeerMethods.payload(request)));
         reply.onCompleted();
     }
 
     private void readMembership(byte[] request, StreamObserver<byte[]> reply) {
-        answerAsLeader(reply, index -> answers.isMember.test(PeerMethods.text(request)) ? 1 : 0);
+        respondAsLeader(reply, index -> handlers.isMember.test(PeerMethods.text(request)) ? 1 : 0);
     }
 
     private void takeAnnouncement(byte[] request, StreamObserver<byte[]> reply) {
@@ -138,28 +138,28 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                     .asRuntimeException());
             return;
         }
-        sendNumber(reply, answers.takeAnnouncement.test(announcement) ? 1 : 0);
+        sendNumber(reply, handlers.takeAnnouncement.test(announcement) ? 1 : 0);
     }
 
-    private void answerAsLeader(StreamObserver<byte[]> reply, LongUnaryOperator answer) {
-        var unused = answers.confirmLeadership.get().whenComplete((index, failure) -> {
+    private void respondAsLeader(StreamObserver<byte[]> reply, LongUnaryOperator handler) {
+        var unused = handlers.confirmLeadership.get().whenComplete((index, failure) -> {
             if (failure != null) {
                 reply.onError(Status.FAILED_PRECONDITION
                         .withDescription(RatisFailures.waiting(failure).getMessage())
                         .asRuntimeException());
             } else {
-                sendNumber(reply, answer.applyAsLong(index));
+                sendNumber(reply, handler.applyAsLong(index));
             }
         });
     }
 
     private void fetchSnapshot(byte[] request, StreamObserver<byte[]> reply) {
-        if (!isStranger(request, reply)) {
-            answers.sendSnapshot.accept(PeerMethods.payload(request), (ServerCallStreamObserver<byte[]>) reply);
+        if (!isUnknownMember(request, reply)) {
+            handlers.sendSnapshot.accept(PeerMethods.payload(request), (ServerCallStreamObserver<byte[]>) reply);
         }
     }
 
-    private boolean isStranger(byte[] request, StreamObserver<byte[]> reply) {
+    private boolean isUnknownMember(byte[] request, StreamObserver<byte[]> reply) {
         boolean isStranger = !PeerMethods.isFrom(request, self.clusterId);
         if (isStranger) {
             reply.onError(Status.PERMISSION_DENIED

@@ -5,9 +5,9 @@ import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.NotReady;
 import io.statehouse.raft.RatisFailures;
 import io.statehouse.raft.Threads;
+import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.settings.RaftSettings;
-import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Reply;
@@ -77,7 +77,8 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** What a proposer is made of. */
-    public record Wiring(RaftOptions options, LeaderStamp stamps, Surroundings environment, Executor repliesThread) {}
+    public record Wiring(
+            RaftOptions options, LeaderStamp stamps, RaftEnvironment environment, Executor repliesThread) {}
 
     public void start() {
         thread.start();

@@ -28,7 +28,7 @@ public record PendingCommand(
     }
 
     /** The same for a caller whose work on the reply is short and asks nothing of the log. */
-    public PendingCommand answeredInline() {
+    public PendingCommand completedInline() {
         return new PendingCommand(caller, command, bytes, reply, arrivedNanos, true);
     }
 

@@ -21,8 +21,8 @@ import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.StateCopy;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.propose.PendingCommand;
+import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
-import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
@@ -48,24 +48,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisLog implements ReplicatedLog {
     private final RaftOptions options;
-    private final Surroundings surroundings;
+    private final RaftEnvironment environment;
     private volatile @Nullable RunningMember running;
 
-    private RatisLog(RaftOptions options, Surroundings surroundings) {
+    private RatisLog(RaftOptions options, RaftEnvironment environment) {
         this.options = options;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     /** Prepares this member of a cluster for {@link #start}; nothing is touched before. */
     public static ReplicatedLog open(RaftOptions options, LogObserver observer) {
         return open(
                 options,
-                new Surroundings(Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}));
+                new RaftEnvironment(
+                        Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}));
     }
 
     /** The same with the outer world given. */
-    static RatisLog open(RaftOptions options, Surroundings surroundings) {
-        return new RatisLog(options, surroundings);
+    static RatisLog open(RaftOptions options, RaftEnvironment environment) {
+        return new RatisLog(options, environment);
     }
 
     /**
@@ -77,7 +78,7 @@ public final class RatisLog implements ReplicatedLog {
     public void start() {
         requireFreePort();
         warnOfOwnName();
-        var guard = DiskGuard.open(options, surroundings.halt());
+        var guard = DiskGuard.open(options, environment.halt());
         try {
             startBehind(guard);
         } catch (IOException e) {
@@ -88,7 +89,7 @@ public final class RatisLog implements ReplicatedLog {
     private void startBehind(DiskGuard guard) throws IOException {
         RunningMember member = null;
         try {
-            member = new RunningMember(options, surroundings, guard);
+            member = new RunningMember(options, environment, guard);
             member.start();
             running = member;
         } finally {
@@ -163,7 +164,7 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public CompletableFuture<Reply> proposeInline(String caller, Command command) {
         return orFailed(
-                () -> running().propose(PendingCommand.of(caller, command).answeredInline()));
+                () -> running().propose(PendingCommand.of(caller, command).completedInline()));
     }
 
     @Override
@@ -181,9 +182,9 @@ public final class RatisLog implements ReplicatedLog {
         return orFailed(() -> running().replica().scopes().await(scope, from));
     }
 
-    private static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> asked) {
+    private static <T> CompletableFuture<T> orFailed(Supplier<CompletableFuture<T>> requested) {
         try {
-            return asked.get();
+            return requested.get();
         } catch (LogException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -212,7 +213,7 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public LogFigures figures() {
         var member = running();
-        return RatisFigures.of(member.division(), member.replica());
+        return RatisStatistics.of(member.division(), member.replica());
     }
 
     @Override
@@ -270,7 +271,7 @@ public final class RatisLog implements ReplicatedLog {
     public CompletableFuture<Void> change(MembershipChange change) {
         return CompletableFuture.completedFuture(change)
                 .thenComposeAsync(
-                        asked -> orFailed(() -> changeNow(asked)),
+                        requested -> orFailed(() -> changeNow(requested)),
                         act -> Thread.ofPlatform()
                                 .name(options.self().id() + "-membership")
                                 .daemon()

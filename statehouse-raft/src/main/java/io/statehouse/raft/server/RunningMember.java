@@ -32,10 +32,10 @@ import io.statehouse.raft.read.AppenderRegistry;
 import io.statehouse.raft.read.BarrierRpcType;
 import io.statehouse.raft.read.ReadBarrier;
 import io.statehouse.raft.read.ReadRoute;
+import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.settings.RaftSettings;
 import io.statehouse.raft.settings.SettingsCheck;
-import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.raft.snapshot.SnapshotInstall;
 import io.statehouse.raft.snapshot.SnapshotSender;
 import io.statehouse.statemachine.StoreFailedException;
@@ -112,34 +112,34 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final Scrubber scrubber;
     private volatile boolean isClosing;
 
-    RunningMember(RaftOptions options, Surroundings surroundings, DiskGuard guard) throws IOException {
+    RunningMember(RaftOptions options, RaftEnvironment environment, DiskGuard guard) throws IOException {
         this.options = options;
-        this.forwardingKey = surroundings.random().nextLong();
-        Halt halt = surroundings.halt();
+        this.forwardingKey = environment.random().nextLong();
+        Halt halt = environment.halt();
         this.guard = guard;
         this.clusterId = Objects.requireNonNull(guard.identity().clusterId(), "the guard knows the cluster");
         String id = options.self().id();
         this.repliesThread = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().name(id + "-replies").daemon().factory());
-        this.replica = new Replica(halt, repliesThread, surroundings.observer(), options.featureLevelMax());
+        this.replica = new Replica(halt, repliesThread, environment.observer(), options.featureLevelMax());
         this.directory = new SnapshotDirectory(guard.stateDirectory(), options.limits(), halt);
         directory.prepare();
-        guard.proveLog(replica.open(directory));
+        guard.verifyLog(replica.open(directory));
 
         this.registry = new AppenderRegistry(options.electionTimeoutMax());
         this.barrier = new ReadBarrier(this::division, registry, options.electionTimeoutMax());
         this.link = new PeerLink(clusterId, options.tls(), options.electionTimeoutMax());
         Duration readTimeout = options.electionTimeoutMax().multipliedBy(2);
         this.reads = new ReadRoute(this::division, barrier, link, replica, readTimeout);
-        this.time = new MemberTime(surroundings.clock(), replica);
-        var stamps = new LeaderStamp(time.logTime(), surroundings.random());
+        this.time = new MemberTime(environment.clock(), replica);
+        var stamps = new LeaderStamp(time.logTime(), environment.random());
         this.proposals = new GroupCommit(
-                new GroupCommit.Wiring(options, stamps, surroundings, repliesThread), this::submit, this);
+                new GroupCommit.Wiring(options, stamps, environment, repliesThread), this::submit, this);
         replica.onApplied(proposals::applied);
         this.sender = new SnapshotSender(
                 id, replica, directory, () -> division().getRaftLog().getStartIndex());
         this.install = new SnapshotInstall(id, link::fetchSnapshot, replica, directory, guard);
-        this.server = buildServer(new RatisStateMachine(this, replica, directory, halt), surroundings.change());
+        this.server = buildServer(new RatisStateMachine(this, replica, directory, halt), environment.change());
         this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
         this.view =
                 new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
@@ -192,7 +192,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 parameters,
                 new PeerService(
                         new PeerService.Self(clusterId, guard.identity().peerId(), options.tls()),
-                        new PeerService.Answers(
+                        new PeerService.Handlers(
                                 barrier::confirmToAll,
                                 sender::send,
                                 time.clock()::ownMillis,
@@ -202,11 +202,11 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                                 () -> division().getRaftLog().getFlushIndex(),
                                 () -> replica.entries().reached(),
                                 () -> division().getInfo().getCurrentTerm(),
-                                request -> scrubber.answer(request),
+                                request -> scrubber.respond(request),
                                 options.featureLevelMax(),
                                 forwardingKey),
                         List.of(guard.identityService())));
-        options.tls().tell(parameters);
+        options.tls().report(parameters);
         return parameters;
     }
 
@@ -242,7 +242,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     }
 
     CompletableFuture<Reply> propose(PendingCommand command) {
-        features.requireInForce(command.command());
+        features.requireActive(command.command());
         return proposals.propose(command);
     }
 
@@ -299,7 +299,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 options.self().id(),
                 division.getInfo().getCurrentTerm(),
                 replica.commits().reached());
-        time.logTime().startAnew();
+        time.logTime().restart();
         // At once, but in the first moments of a process.
         var unused = time.clock().agreed().thenRun(this::openIfLeading);
     }
@@ -313,7 +313,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     void onNotLeader() {
         LOG.info("this member is no longer the leader member={}", options.self().id());
         proposals.stop();
-        time.logTime().startAnew();
+        time.logTime().restart();
         barrier.onNotLeader();
     }
 

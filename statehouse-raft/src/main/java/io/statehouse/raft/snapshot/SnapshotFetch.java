@@ -164,7 +164,7 @@ public final class SnapshotFetch {
     public static LogPosition prove(SnapshotDirectory directory, Path staging) throws IOException {
         RocksStore.verify(staging);
         LogPosition position = directory.positionOf(staging);
-        SnapshotDirectory.forceAll(staging);
+        SnapshotDirectory.fsyncAll(staging);
         return position;
     }
 }

@@ -89,7 +89,7 @@ public final class MemberTls {
     }
 
     /** Has Ratis do the same. */
-    public void tell(Parameters parameters) {
+    public void report(Parameters parameters) {
         LiveCertificates shown = certificates;
         if (shown != null) {
             GrpcConfigKeys.TLS.setConf(

@@ -49,7 +49,7 @@ class CleanupRoundTest {
 
     @Test
     void aJoiningNodeKeepsTheReceiptOpen() {
-        var joining = new CleanupRound(MEMBERS, round(CLEAN, CLEAN).answers(), true);
+        var joining = new CleanupRound(MEMBERS, round(CLEAN, CLEAN).responses(), true);
 
         assertThat(closed(joining, joining)).isZero();
     }

@@ -111,7 +111,7 @@ class LogTimeTest {
         // Another leader has it set back, and moves it on beyond where it was here.
         pass(2 * DAY);
         appliedMillis.set(NOON + 2 * DAY);
-        time.startAnew();
+        time.restart();
 
         assertThat(time.millis()).isEqualTo(NOON + 2 * DAY);
     }

@@ -104,7 +104,7 @@ final class RatisMember implements AutoCloseable {
         RaftOptions options = options(directory);
         DiskGuard guard = DiskGuard.open(options, failing(), new IdentityLink(MemberTls.NONE), NO_FREE_BYTES_NEEDED);
         try {
-            guard.proveLog(durable);
+            guard.verifyLog(durable);
             return running(new RatisMember(guard, options.self(), "EXCEPTION"));
         } catch (IOException | RuntimeException e) {
             guard.close();

@@ -16,7 +16,7 @@ class ForcedAppendsTest {
     void entriesAreAcknowledgedWhenTheyAreOnTheDisk() {
         var disk = new AtomicLong(4);
         // One entry more at each look.
-        var appends = new ForcedAppends(disk::incrementAndGet, LOOKS_MAX);
+        var appends = new FlushedAppends(disk::incrementAndGet, LOOKS_MAX);
 
         assertThat(appends.afterFlush(ANSWER)).isEqualTo(ANSWER);
         assertThat(disk).hasValue(ANSWER.getMatchIndex());
@@ -24,7 +24,7 @@ class ForcedAppendsTest {
 
     @Test
     void onADiskThatHangsTheLeaderHasToSendAgainWhatIsNotThere() {
-        var answer = new ForcedAppends(() -> 5, LOOKS_MAX).afterFlush(ANSWER);
+        var answer = new FlushedAppends(() -> 5, LOOKS_MAX).afterFlush(ANSWER);
 
         assertThat(answer.getResult()).isEqualTo(AppendResult.INCONSISTENCY);
         assertThat(answer.getNextIndex()).isEqualTo(6);
@@ -35,6 +35,7 @@ class ForcedAppendsTest {
     void anAnswerToAHeartbeatWaitsForNothing() {
         var heartbeat = ANSWER.toBuilder().setMatchIndex(-1).build();
 
-        assertThat(new ForcedAppends(() -> -1, LOOKS_MAX).afterFlush(heartbeat)).isEqualTo(heartbeat);
+        assertThat(new FlushedAppends(() -> -1, LOOKS_MAX).afterFlush(heartbeat))
+                .isEqualTo(heartbeat);
     }
 }

@@ -9,9 +9,9 @@ import io.statehouse.raft.LogException;
 import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.NotReady;
+import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.raft.settings.RaftSettings;
-import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.LogCodec;
 import io.statehouse.statemachine.command.LoggedBatch;
@@ -204,7 +204,7 @@ class GroupCommitTest {
 
     private CompletableFuture<Reply> proposeInline(String txnId) {
         return proposals.propose(
-                PendingCommand.of("", LogCommands.put(txnId, "k", "1")).answeredInline());
+                PendingCommand.of("", LogCommands.put(txnId, "k", "1")).completedInline());
     }
 
     @Test
@@ -263,7 +263,7 @@ class GroupCommitTest {
     private GroupCommit groupCommit() {
         var self = new Member("n1", "127.0.0.1:1", "127.0.0.1:2");
         var random = new Random(1);
-        var surroundings = new Surroundings(
+        var surroundings = new RaftEnvironment(
                 Clock.systemUTC(), random, (code, reason, cause) -> {}, LogObserver.NONE, properties -> {});
         return new GroupCommit(
                 new GroupCommit.Wiring(

@@ -11,8 +11,8 @@ import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.LogRetention;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.disk.SnapshotDirectory;
+import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
-import io.statehouse.raft.settings.Surroundings;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.Command;
@@ -189,7 +189,7 @@ public final class LocalCluster implements AutoCloseable {
         var options = RaftOptions.of(member, known, root.resolve(member.id()), first);
         var log = RatisLog.open(
                 change.apply(options),
-                new Surroundings(
+                new RaftEnvironment(
                         clocks.apply(member.id()),
                         new SecureRandom(),
                         (code, reason, cause) -> halts.add(member.id() + " " + code + " " + reason),

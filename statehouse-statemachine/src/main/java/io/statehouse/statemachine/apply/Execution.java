@@ -179,8 +179,8 @@ final class Execution {
                 yield new Reply.Done();
             }
             case ResetLogTime reset -> reset();
-            case BulkCommit bulk -> answer(bulk);
-            case ClientCommand asked -> answer(asked);
+            case BulkCommit bulk -> replyTo(bulk);
+            case ClientCommand requested -> replyTo(requested);
         };
     }
 
@@ -307,25 +307,25 @@ final class Execution {
         return new Reply.Done();
     }
 
-    private Reply answer(BulkCommit bulk) {
+    private Reply replyTo(BulkCommit bulk) {
         CommitTransaction commit = PartUploads.transaction(bulk, unit);
         if (commit == null) {
             return bulk.partsMissing();
         }
-        Reply reply = answer(commit);
-        if (!isOfThisTryOnly(reply)) {
+        Reply reply = replyTo(commit);
+        if (!isOfThisAttemptOnly(reply)) {
             parts.decided(bulk, unit);
         }
         return reply;
     }
 
-    private Reply answer(ClientCommand command) {
+    private Reply replyTo(ClientCommand command) {
         Reply unusable = rules.firstBroken(command.txnId());
         if (unusable != null) {
             return unusable;
         }
-        Fingerprint asked = Fingerprints.of(command);
-        Reply known = ledger.answer(command, asked, applied, unit);
+        Fingerprint requested = Fingerprints.of(command);
+        Reply known = ledger.answer(command, requested, applied, unit);
         if (known != null) {
             return known;
         }
@@ -335,7 +335,7 @@ final class Execution {
             case ResolveTransaction resolve -> new Reply.Aborted();
             case SettingCommand setting -> set(setting);
         };
-        if (isOfThisTryOnly(reply)) {
+        if (isOfThisAttemptOnly(reply)) {
             // Others in the entry left no room, or parts are to be sent: nothing that should be answered again to who
             // asks again.
             return reply;
@@ -344,7 +344,7 @@ final class Execution {
             parts.decided(commit, unit);
         }
         boolean isForGood = reply instanceof Reply.Aborted && applied.featureLevel() >= FeatureLevel.ABORTED_FOR_GOOD;
-        KeptReply kept = new KeptReply(asked, applied.logWallMillis(), reply, isForGood);
+        KeptReply kept = new KeptReply(requested, applied.logWallMillis(), reply, isForGood);
         applied = applied.with(ledger.keep(command.txnId(), kept, applied.forgetting(), unit));
         return reply;
     }
@@ -405,7 +405,7 @@ final class Execution {
         return change.reply();
     }
 
-    private static boolean isOfThisTryOnly(Reply reply) {
+    private static boolean isOfThisAttemptOnly(Reply reply) {
         return reply instanceof Reply.PartsMissing
                 || (reply instanceof Reply.LimitExceeded limit
                         && (limit.limit().equals(Limits.ENTRY_EDIT_WORK)

@@ -29,9 +29,9 @@ public final class CommitRecall {
     }
 
     /** The first answer again; null when nothing was ever committed under the id. */
-    static @Nullable Reply answer(Command command, Rows rows) {
+    static @Nullable Reply recall(Command command, Rows rows) {
         CommittedTransaction made = find(command.txnId(), rows);
-        return made == null ? null : answer(command, made);
+        return made == null ? null : recall(command, made);
     }
 
     /** The newest commit under an id; under one with an owner, the newest of this owner. */
@@ -49,7 +49,7 @@ public final class CommitRecall {
     }
 
     /** The fingerprint of the first request is forgotten, so only the keys tell another request under the same id. */
-    private static Reply answer(Command command, CommittedTransaction made) {
+    private static Reply recall(Command command, CommittedTransaction made) {
         List<KeyEvent> changes = command instanceof ResolveTransaction ? changes(made.events()) : null;
         if (command instanceof CommitTransaction commit) {
             changes = changes(commit.operations(), made.events());

@@ -256,7 +256,7 @@ public final class ReplyLedger {
         }
         boolean isJustMade = Math.abs(madeAt - now.logWallMillis()) <= JUST_MADE_MAX_MILLIS;
         boolean isBeforeReset = madeAt <= resetMillis + JUST_MADE_MAX_MILLIS;
-        Reply first = isJustMade && !isBeforeReset ? null : CommitRecall.answer(command, rows);
+        Reply first = isJustMade && !isBeforeReset ? null : CommitRecall.recall(command, rows);
         if (first == null) {
             return null;
         }

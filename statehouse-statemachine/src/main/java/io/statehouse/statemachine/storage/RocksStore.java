@@ -228,7 +228,7 @@ public final class RocksStore implements Store {
     @Override
     public StoreFigures figures() {
         try {
-            return new RocksFigures(database(), tables).read();
+            return new RocksStatistics(database(), tables).read();
         } catch (RocksDBException e) {
             throw failed("cannot read the statistics of the database", e);
         }

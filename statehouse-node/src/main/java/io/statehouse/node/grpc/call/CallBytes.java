@@ -5,8 +5,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
-import io.statehouse.node.limit.Shares;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class CallBytes extends ServerStreamTracer {
 
     // Guarded by this, as all below.
     private @Nullable String account;
-    private Shares requests;
+    private FairShareLimiter requests;
     private Consumer<ServiceException> refusing = refusal -> {};
     /** Requests are not worked on any more. */
     private boolean hasResponded;
@@ -198,7 +198,7 @@ public final class CallBytes extends ServerStreamTracer {
         isOver = true;
     }
 
-    private void release(Shares of, long bytes) {
+    private void release(FairShareLimiter of, long bytes) {
         if (account != null && bytes > 0) {
             of.release(account, bytes);
         }

@@ -9,7 +9,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.limit.CallThreads;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.MemberServiceGrpc;
@@ -39,7 +39,7 @@ public record CallExecutors(AccessPolicy policy, CallThreads threads) implements
             return policy.account(arrival(call, headers, Trace.NONE));
         } catch (RuntimeException e) {
             // The state cannot be asked, which the caller hears when the call is admitted.
-            return Shares.host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            return FairShareLimiter.host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         }
     }
 

@@ -22,8 +22,8 @@ import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
-import io.statehouse.node.limit.Shares;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.node.tracing.Tracing;
@@ -197,7 +197,7 @@ public final class Calls implements ServerInterceptor {
         MethodDescriptor<?, ?> method = call.getMethodDescriptor();
         ProtoAccessRules.Rule rule = ProtoAccessRules.of(method.getFullMethodName());
         Role role = rule.role();
-        Shares places = CallExecutors.isAdmin(method)
+        FairShareLimiter places = CallExecutors.isAdmin(method)
                 ? shares.adminCalls()
                 : method.getType() == MethodType.SERVER_STREAMING ? shares.feeds() : shares.calls();
         boolean changesNothing = rule.isRead() && (role == null || role == Role.READER);

@@ -7,8 +7,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.statehouse.node.caller.Trace;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
-import io.statehouse.node.limit.Shares;
 
 /** Bounds the calls of grpc.health.v1, which are asked for no token: a host is charged for them. */
 public record HealthCalls(NodeLimiters shares, PendingRequests awaited) implements ServerInterceptor {
@@ -16,7 +16,7 @@ public record HealthCalls(NodeLimiters shares, PendingRequests awaited) implemen
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         boolean isWatch = call.getMethodDescriptor().getType() == MethodType.SERVER_STREAMING;
-        String host = Shares.host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        String host = FairShareLimiter.host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         ServedCall<Q, R> served = new ServedCall<>(call, Trace.NONE, new ServedCall.Count() {});
         served.charge(
                 new ServedCall.Charge(host, isWatch ? shares.healthWatches() : shares.adminCalls(), true, awaited));

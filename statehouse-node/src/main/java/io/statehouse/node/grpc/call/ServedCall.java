@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.error.ServiceException;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +79,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
      */
     record Charge(
             String account,
-            Shares places,
+            FairShareLimiter places,
             boolean mayRefuseResponses,
             @Nullable PendingRequests awaited) {}
 

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.grpc.call.StatusMapper;
-import io.statehouse.node.limit.Shares;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.proto.v1.StatehouseError;
 import java.time.Duration;
@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestBytes what requests take there until they are answered
  */
-public record OpenStreams(NodeLimits limits, Shares requestBytes, NodeMetrics metrics, Set<CallStream<?, ?>> open) {
+public record OpenStreams(
+        NodeLimits limits, FairShareLimiter requestBytes, NodeMetrics metrics, Set<CallStream<?, ?>> open) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    public OpenStreams(NodeLimits limits, Shares requestBytes, NodeMetrics metrics) {
+    public OpenStreams(NodeLimits limits, FairShareLimiter requestBytes, NodeMetrics metrics) {
         this(limits, requestBytes, metrics, ConcurrentHashMap.newKeySet());
     }
 

@@ -10,8 +10,8 @@ import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.grpc.mapping.StateReads;
 import io.statehouse.node.limit.DiskGauge;
+import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.LimitGuard;
-import io.statehouse.node.limit.Shares;
 import io.statehouse.node.limit.WaitDeadlines;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.service.PeerCalls;
@@ -65,7 +65,7 @@ class GatheredReadsTest {
     private final WaitDeadlines deadlines = new WaitDeadlines(new SplittableRandom(1));
     private final NodeMetrics metrics = new NodeMetrics();
     private final Taker taker = new Taker();
-    private final Shares held = new Shares("requestBytesUnderWayMax", HELD_MAX);
+    private final FairShareLimiter held = new FairShareLimiter("requestBytesUnderWayMax", HELD_MAX);
     private final ReplicatedLog solo = SoloLog.open(
             new Member("n1", "", ""),
             StateMachine.open(proxy(Store.class, new TreeStore(), this::onStore), Limits.DEFAULT),

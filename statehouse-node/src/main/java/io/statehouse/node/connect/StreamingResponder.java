@@ -10,7 +10,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Any number of messages, and the end of the call. What the connection does not take waits here, so senders look whether it is ready. */
-final class StreamedAnswer extends Answer {
+final class StreamingResponder extends HttpResponder {
     /** As much as gRPC lets wait. */
     private static final int READY_BYTES = 32 << 10;
 
@@ -24,7 +24,7 @@ final class StreamedAnswer extends Answer {
     private boolean isWriting;
     private int untaken;
 
-    StreamedAnswer(Exchange exchange, Framing framing) {
+    StreamingResponder(Exchange exchange, Framing framing) {
         super(exchange);
         this.framing = framing;
     }

@@ -13,5 +13,5 @@ import org.apache.ratis.conf.RaftProperties;
  * @param observer hears what the log does
  * @param change may alter what {@link RaftSettings} chose, before it is checked; tests show so what a setting does
  */
-public record Surroundings(
+public record RaftEnvironment(
         Clock clock, RandomGenerator random, Halt halt, LogObserver observer, Consumer<RaftProperties> change) {}

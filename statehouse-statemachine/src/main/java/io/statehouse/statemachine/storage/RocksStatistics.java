@@ -7,7 +7,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Reads the metrics of a store from RocksDB's properties. */
-record RocksFigures(RocksDB database, Map<Table, ColumnFamilyHandle> tables) {
+record RocksStatistics(RocksDB database, Map<Table, ColumnFamilyHandle> tables) {
     private static final String LIVE_FILE_BYTES = "rocksdb.live-sst-files-size";
 
     StoreFigures read() throws RocksDBException {

@@ -14,9 +14,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * and those that a leader sends again because it began anew with this follower. Both may still be on their way to the disk, and
  * the leader would count them for a majority.
  */
-final class ForcedAppends {
+final class FlushedAppends {
     /** About a second. After so many looks at the log the leader has to send again what the disk does not have. */
-    static final int LOOKS_MAX = 500;
+    static final int POLLS_MAX = 500;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
@@ -24,7 +24,7 @@ final class ForcedAppends {
     private final int pollsMax;
 
     /** @param flushIndex up to where this member's log is on its disk */
-    ForcedAppends(LongSupplier flushIndex, int pollsMax) {
+    FlushedAppends(LongSupplier flushIndex, int pollsMax) {
         this.flushIndex = flushIndex;
         this.pollsMax = pollsMax;
     }

@@ -13,11 +13,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /** Corrects what Ratis answers to leaders and candidates, before it is sent. */
-final class CorrectedAnswers implements ServerInterceptor {
+final class CorrectedResponses implements ServerInterceptor {
     private final DeposedLeaders deposed;
-    private final ForcedAppends flushed;
+    private final FlushedAppends flushed;
 
-    CorrectedAnswers(DeposedLeaders deposed, ForcedAppends flushed) {
+    CorrectedResponses(DeposedLeaders deposed, FlushedAppends flushed) {
         this.deposed = deposed;
         this.flushed = flushed;
     }

@@ -11,13 +11,13 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
 /** One message, or an error with a status of HTTP that says the same. */
-final class UnaryAnswer extends Answer {
+final class UnaryResponder extends HttpResponder {
     private final MessageForm form;
     private final boolean isGzipTaken;
     private Metadata headers = new Metadata();
     private byte @Nullable [] body;
 
-    UnaryAnswer(Exchange exchange, MessageForm form, boolean isGzipTaken) {
+    UnaryResponder(Exchange exchange, MessageForm form, boolean isGzipTaken) {
         super(exchange);
         this.form = form;
         this.isGzipTaken = isGzipTaken;

@@ -17,10 +17,10 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /** Reads the metrics of Ratis for one member. */
-final class RatisFigures {
+final class RatisStatistics {
     private static final double SECONDS_PER_NANO = 1.0 / TimeUnit.SECONDS.toNanos(1);
 
-    private RatisFigures() {}
+    private RatisStatistics() {}
 
     static LogFigures of(RaftServer.Division division, Replica replica) {
         var log = division.getRaftLog();
@@ -34,7 +34,7 @@ final class RatisFigures {
         return new LogFigures(
                 Math.max(0, log.getNextIndex() - log.getStartIndex()),
                 flushes.map(Timer::getCount).orElse(0L),
-                flushes.map(RatisFigures::spread).orElse(LogFigures.Spread.NONE),
+                flushes.map(RatisStatistics::spread).orElse(LogFigures.Spread.NONE),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_COUNT_METRIC),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_TIMEOUT_COUNT_METRIC),
                 replica.query(StateMachine::storeFigures));

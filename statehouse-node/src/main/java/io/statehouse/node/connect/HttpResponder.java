@@ -6,11 +6,11 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the messages of a call and its end into the response. */
-abstract class Answer {
+abstract class HttpResponder {
     final Exchange exchange;
     Listener listener = new Listener() {};
 
-    Answer(Exchange exchange) {
+    HttpResponder(Exchange exchange) {
         this.exchange = exchange;
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So a caller alone gets three quarters of the limit, and however much some callers hold, something is left for the next.
  */
-public final class Shares {
+public final class FairShareLimiter {
     /** How many times what is free a caller may hold. */
     public static final int TIMES_FREE = 3;
 
@@ -31,11 +31,11 @@ public final class Shares {
     private final LimitLog log;
 
     /** @param limit its name in refusals and in the log */
-    public Shares(String limit, long max) {
+    public FairShareLimiter(String limit, long max) {
         this(limit, max, max);
     }
 
-    private Shares(String limit, long configuredMax, long max) {
+    private FairShareLimiter(String limit, long configuredMax, long max) {
         this.limit = limit;
         this.configuredMax = configuredMax;
         this.max = max;
@@ -43,8 +43,9 @@ public final class Shares {
     }
 
     /** A limit of which a caller alone gets all that a setting says; what is kept for others comes on top. */
-    public static Shares beyond(String limit, long setting) {
-        return new Shares(limit, setting, setting < TIMES_FREE ? setting : setting + (setting + 2) / TIMES_FREE);
+    public static FairShareLimiter beyond(String limit, long setting) {
+        return new FairShareLimiter(
+                limit, setting, setting < TIMES_FREE ? setting : setting + (setting + 2) / TIMES_FREE);
     }
 
     /**
