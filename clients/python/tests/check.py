@@ -16,7 +16,7 @@ CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
 TESTING = Path("integrations/testing")
 SOAK = Path("cluster-tests/soak")
-SCRIPTS = ["scripts/set-version", "compatibility/record", str(SOAK)]
+SCRIPTS = ["scripts/set-version", "compatibility/record", "packaging", str(SOAK)]
 BROWSER_SCRIPTS = "cluster-tests/src/test/python"
 NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
@@ -98,9 +98,9 @@ class Checks:
         config = ("--quiet", f"--config={CLIENT}/pyproject.toml")
         self.run("format of the scripts", "ruff", "format", "--check", *config, *SCRIPTS, BROWSER_SCRIPTS)
         self.run("lint of the scripts", "ruff", "check", *config, *SCRIPTS, BROWSER_SCRIPTS)
-        # python_adapters.py imports every framework, and only Python 3.12 has them all.
+        # python_adapters.py imports every framework, and only Python 3.12 has them all. hatchling is not installed.
         mypy = ("mypy", "--strict", "--scripts-are-modules", f"--cache-dir={sys.prefix}/mypy-scripts")
-        self.run("types of the scripts", *mypy, "--exclude=python_adapters", *SCRIPTS)
+        self.run("types of the scripts", *mypy, "--exclude=python_adapters|hatch_build", *SCRIPTS)
         # It asks Git for the files, and a source archive has no repository.
         if (ROOT / ".git").exists():
             self.run("versions", "python", "scripts/set-version", "--check")

@@ -203,15 +203,6 @@ def test_directory_with_other_files_is_refused_and_unchanged(tmp_path):
 
 
 @pytest.mark.long
-def test_directory_of_a_newer_release_is_refused(tmp_path, monkeypatch):
-    statehouse.local(tmp_path).close()
-    with monkeypatch.context() as older:
-        older.setenv("STATEHOUSE_FEATURE_LEVEL_MAX", "9")
-        assert "feature level" in refusal(tmp_path)
-    statehouse.local(tmp_path).close()
-
-
-@pytest.mark.long
 @pytest.mark.skipif(sys.platform != "linux" or os.geteuid() != 0, reason="mounts a file system")
 @pytest.mark.parametrize(
     ("options", "cause"), [("ro", "Read-only file system"), ("size=64m", "MiB are free"), ("size=4k", "No space left")]

@@ -12,7 +12,7 @@ import venv
 from pathlib import Path
 
 import pytest
-from nodes import ROOT, free_port
+from nodes import ROOT, distribution, free_port
 from test_local import announced, processes, until
 
 import statehouse
@@ -91,6 +91,18 @@ def test_python_packages(installer, packages, project):
 
     (project / "example.py").write_text(readme_example("python") + "input()\n")
     check_example(project, environment(project, programs), ["python", "-u", "example.py"], "buyer", "order")
+
+
+def test_server_wheel_is_built_from_a_git_url(project):
+    install = [Path(sys.prefix, "bin/uv"), "pip", "install", "--quiet", "--python", sys.executable, "--no-cache"]
+    source = f"git+file://{ROOT}#subdirectory=packaging/python"
+    # The clone packages this checkout's jars instead of running Maven again.
+    variables = {**os.environ, "STATEHOUSE_DIST": str(distribution()), "UV_SYSTEM_CERTS": "1"}
+    subprocess.run([*install, "--target", project, source], env=variables, check=True)
+
+    version = [sys.executable, "-m", "statehouse_server", "statehousectl", "--version"]
+    output = subprocess.check_output(version, cwd=project, env=environment(project, project / "tools"), text=True)
+    assert statehouse.__version__ in output
 
 
 def test_npm_packages(packages, project):

@@ -3,6 +3,7 @@ package io.statehouse.node;
 import io.statehouse.node.config.Flags;
 import io.statehouse.node.config.LocalSettings;
 import io.statehouse.node.config.NodeConfig;
+import io.statehouse.node.error.Refusals;
 import io.statehouse.node.local.Announcement;
 import io.statehouse.node.local.LocalDirectory;
 import io.statehouse.node.local.LocalPorts;
@@ -200,7 +201,9 @@ final class LocalMode {
                 throw refusal;
             }
             LoggerFactory.getLogger(LocalMode.class).warn("cannot start", e);
-            throw new StartRefusedException(ExitCode.STORAGE_FAILED, "cannot start: " + e, e);
+            String reason = e.getMessage() + (e.getCause() == null ? "" : ": " + Refusals.line(e));
+            throw new StartRefusedException(
+                    ExitCode.STORAGE_FAILED, "cannot start in " + local.config().dataDirectory() + ": " + reason, e);
         }
     }
 

@@ -45,8 +45,11 @@ class LicensesTest {
 
     @Test
     void everyPythonAndNpmPackageIncludesLicenseAndNotice() throws IOException {
-        var manifests = Stream.concat(
-                        children(root.resolve("clients")).stream(), children(root.resolve("integrations")).stream())
+        var manifests = Stream.of(
+                        children(root.resolve("clients")),
+                        children(root.resolve("integrations")),
+                        children(root.resolve("packaging")))
+                .flatMap(List::stream)
                 .flatMap(folder -> Stream.of(folder.resolve("pyproject.toml"), folder.resolve("package.json")))
                 .filter(Files::exists);
 
