@@ -88,7 +88,7 @@ def test_call_sends_the_shared_parameters_and_returns_the_shared_outcome(case, m
         sent.append((request["method"], json.loads(request["params"], parse_float=Decimal)))
         return SimpleNamespace(result=_json.encode(case["exchanges"][len(sent) - 1]["result"], "result"))
 
-    monkeypatch.setattr(Calls, "ask", respond)
+    monkeypatch.setattr(Calls, "send", respond)
     with Client("127.0.0.1:1") as db:
         outcome = CALLS[case["call"]](db, **case.get("arguments", {}))
 

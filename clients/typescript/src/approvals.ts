@@ -1,8 +1,9 @@
 /** Approvals of actions with exact arguments: an agent requests one, a person decides, and one transaction uses it. */
 
-import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
+import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { exists, type Operation, remove } from "./changes.js";
 import { commit } from "./commit.js";
+import type * as contract from "./contract.js";
 import { newId } from "./ids.js";
 import type { Json } from "./json.js";
 import { transaction } from "./requests.js";
@@ -31,14 +32,6 @@ export interface Approval {
   readonly session?: string | undefined;
 }
 
-interface WireForm extends Omit<Approval, "expires" | "decision" | "timeline" | "session"> {
-  readonly timeline?: string | null;
-  readonly session?: string | null;
-  readonly expires_at: string;
-  readonly decision: { readonly by: string; readonly token?: string; readonly reason?: string; readonly at: string } | null;
-}
-
-const DECISIONS = "@decisions";
 const POLL_MS = 1000;
 
 /**
@@ -67,7 +60,9 @@ export class Approvals {
     o: { reason?: string | undefined; ttlMs?: number | undefined; session?: string | undefined } & RepeatableOptions = {},
   ): Promise<Approval> {
     const params = { requester: this.requester, reason: o.reason ?? "", ttl_ms: Math.ceil(o.ttlMs ?? 86_400_000) };
-    return this.execute("approval.request", { id, action, arguments: args ?? null, session: o.session, ...params }, o);
+    return this.calls
+      .write("approval.request", { id, action, arguments: args ?? null, session: o.session, ...params }, o)
+      .then(approval);
   }
 
   /** Returns the approval, waiting up to `waitMs` for a decision if it is pending. */
@@ -75,7 +70,7 @@ export class Approvals {
     const end = performance.now() + (o.waitMs ?? 0);
     while (true) {
       const left = Math.max(0, end - performance.now());
-      const result = await this.query("approval.get", { id, wait_ms: Math.floor(Math.min(left, POLL_MS)) }, o);
+      const result = approval(await this.calls.read("approval.get", { id, wait_ms: Math.floor(Math.min(left, POLL_MS)) }, o));
       if (result.status !== "pending" || left === 0) {
         return result;
       }
@@ -94,12 +89,12 @@ export class Approvals {
 
   private decide(
     shown: Approval,
-    decision: string,
+    decision: contract.Verdict,
     by: string,
     o: { reason?: string | undefined } & RepeatableOptions,
   ): Promise<Approval> {
     const { id, digest } = shown;
-    return this.execute("approval.decide", { id, digest, decision, by, reason: o.reason ?? "" }, o);
+    return this.calls.write("approval.decide", { id, digest, decision, by, reason: o.reason ?? "" }, o).then(approval);
   }
 
   /** Atomically consumes an approval and commits `operations`. The action and arguments must match exactly. */
@@ -110,16 +105,15 @@ export class Approvals {
     operations: readonly Operation[],
     o: CallOptions = {},
   ): Promise<Commit> {
-    const { digest } = await this.query("approval.check", { id, action, arguments: args ?? null }, o);
-    const grant = `grant/${id}/${digest}`;
+    const { grant } = await this.calls.read("approval.check", { id, action, arguments: args ?? null }, o);
     const { namespace, actor } = this.calls.options;
-    const terms = { require: [exists(DECISIONS, grant)], actor };
-    return commit(this.calls, newId(), transaction(namespace, [...operations, remove(DECISIONS, grant)], terms), o);
+    const terms = { require: [exists(grant.agent_id, grant.key)], actor };
+    return commit(this.calls, newId(), transaction(namespace, [...operations, remove(grant.agent_id, grant.key)], terms), o);
   }
 
   /** Consumes an approval for an action outside the store. The action and arguments must match exactly. */
   use(id: string, action: string, args: unknown, o: RepeatableOptions = {}): Promise<Approval> {
-    return this.execute("approval.use", { id, action, arguments: args ?? null }, o);
+    return this.calls.write("approval.use", { id, action, arguments: args ?? null }, o).then(approval);
   }
 
   /** Lists the approvals that are awaiting a decision. */
@@ -127,23 +121,15 @@ export class Approvals {
     const found: Approval[] = [];
     let after: string | null = "";
     while (after !== null) {
-      const page: { approvals: WireForm[]; next: string | null } = await this.calls.query("approval.list", { after }, o);
+      const page: contract.ApprovalPage = await this.calls.read("approval.list", { after }, o);
       found.push(...page.approvals.map(approval));
       after = page.next;
     }
     return found;
   }
-
-  private async query(method: string, params: Params, o: CallOptions): Promise<Approval> {
-    return approval(await this.calls.query(method, params, o));
-  }
-
-  private async execute(method: string, params: Params, o: RepeatableOptions): Promise<Approval> {
-    return approval(await this.calls.execute(method, params, o));
-  }
 }
 
-function approval({ expires_at, decision, ...result }: WireForm): Approval {
+function approval({ expires_at, decision, ...result }: contract.ApprovalInfo): Approval {
   return {
     id: result.id,
     status: result.status,

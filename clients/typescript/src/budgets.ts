@@ -1,6 +1,7 @@
 /** Spending limits for agents: reserve budget before a call, then settle with the actual usage. */
 
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
+import type * as contract from "./contract.js";
 import type { Json } from "./json.js";
 import { exact, type Money } from "./sessions.js";
 
@@ -45,8 +46,6 @@ export interface Spender {
 /** So many digits behind the point are counted. */
 const DIGITS_MAX = 18;
 
-type WireForm = Readonly<Record<string, string | number>> | null | undefined;
-
 /** Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`. */
 export class Budgets {
   constructor(private readonly calls: Calls) {}
@@ -56,14 +55,14 @@ export class Budgets {
     budget: string,
     limits: Spending & { period?: "total" | "day" | "month" | undefined } & RepeatableOptions,
   ): Promise<void> {
-    await this.calls.execute("budget.set", { budget, period: limits.period ?? "total", ...amounts(limits) }, limits);
+    await this.calls.write("budget.set", { budget, period: limits.period ?? "total", ...amounts(limits) }, limits);
   }
 
   /**
    * Returns the spent, reserved and remaining amounts of a budget for each configured period. Fractions are strings.
    */
   get(budget: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>[]> {
-    return this.calls.query("budget.get", { budget }, o, true);
+    return this.calls.read("budget.get", { budget }, o, true);
   }
 
   /**
@@ -75,7 +74,7 @@ export class Budgets {
     by: readonly string[],
     o: { since?: string | undefined; until?: string | undefined } & CallOptions = {},
   ): Promise<Readonly<Record<string, Json>>[]> {
-    return this.calls.query("budget.usage", { by, from: o.since, to: o.until }, o, true);
+    return this.calls.read("budget.usage", { by, from: o.since, to: o.until }, o, true);
   }
 
   /**
@@ -86,42 +85,40 @@ export class Budgets {
    */
   async reserve(most: Spending & Spender & { ttlMs?: number | undefined } & RepeatableOptions): Promise<Reservation> {
     const { agent, session, labels = [], model, tool } = most;
-    const params = { agent, session, labels, model, tool, ...amounts(most), ttl_ms: Math.ceil(most.ttlMs ?? 600_000) };
+    const params: contract.Reserve = {
+      agent,
+      session,
+      labels,
+      model,
+      tool,
+      ...amounts(most),
+      ttl_ms: Math.ceil(most.ttlMs ?? 600_000),
+    };
     const how = { decimals: true };
-    const result = await this.calls.execute<{ id: string; reserved: WireForm; expires_at: string }>(
-      "budget.reserve",
-      params,
-      most,
-      how,
-    );
+    const result = await this.calls.write("budget.reserve", params, most, how);
     return { id: result.id, reserved: texts(result.reserved), expires: new Date(result.expires_at) };
   }
 
   /** Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved. */
   async settle(reservation: Reservation, spent: Spending & RepeatableOptions = {}): Promise<Settlement> {
-    const params = { id: reservation.id, ...amounts(spent) };
+    const params: contract.SettleReservation = { id: reservation.id, ...amounts(spent) };
     const how = { decimals: true };
-    const result = await this.calls.execute<{ spent: WireForm; over: WireForm; late: boolean }>(
-      "budget.settle",
-      params,
-      spent,
-      how,
-    );
+    const result = await this.calls.write("budget.settle", params, spent, how);
     return { spent: texts(result.spent), over: texts(result.over), isLate: result.late };
   }
 
   /** Releases a reservation without charging anything. */
   async release(reservation: Reservation, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("budget.release", { id: reservation.id }, o);
+    await this.calls.write("budget.release", { id: reservation.id }, o);
   }
 }
 
-function amounts({ tokens, money, calls }: Spending): object {
-  // A product such as 123 * 1.5e-7 has more digits than are counted, and they say nothing.
+function amounts({ tokens, money, calls }: Spending): Pick<contract.Reserve, "tokens" | "money" | "calls"> {
+  // A product such as 123 * 1.5e-7 has rounding noise beyond the digits that the server accepts.
   const counted = typeof money === "number" ? Number(money.toFixed(DIGITS_MAX)) : money;
   return { tokens, money: exact(counted), calls };
 }
 
-function texts(result: WireForm): Amounts {
+function texts(result: contract.Quantities | null): Amounts {
   return Object.fromEntries(Object.entries(result ?? {}).map(([unit, amount]) => [unit, String(amount)]));
 }

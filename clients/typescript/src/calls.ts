@@ -2,6 +2,7 @@
 
 import { onAbort } from "./aborts.js";
 import { Attempts } from "./attempts.js";
+import type { Reads, Writes } from "./contract.js";
 import { OutcomeUnknown, Refused, StatehouseError } from "./errors.js";
 import { FailedAttempt, stream, unary } from "./http.js";
 import { newId } from "./ids.js";
@@ -220,6 +221,21 @@ export class Calls {
     const { options } = this;
     const messages = stream(options, address, method, encode(request, method), options.timeoutMs, signal);
     return messages as AsyncGenerator<Methods[M][1], void, undefined>;
+  }
+
+  /** Calls a read-only method of the typed contract. With `decimals`, fractions arrive as exact strings. */
+  read<M extends keyof Reads>(method: M, params: Reads[M][0], o: CallOptions = {}, decimals = false): Promise<Reads[M][1]> {
+    return this.query(method, params, o, decimals);
+  }
+
+  /** Calls a method of the typed contract that may write; see `execute`. */
+  write<M extends keyof Writes>(
+    method: M,
+    params: Writes[M][0],
+    o: RepeatableOptions = {},
+    how: How = {},
+  ): Promise<Writes[M][1]> {
+    return this.execute(method, params, o, how);
   }
 
   /** Calls a read-only method of the agent layer. */

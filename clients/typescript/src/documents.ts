@@ -1,6 +1,7 @@
 /** State documents: one versioned JSON object per agent, per guild (a group of agents), and per namespace. */
 
-import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
+import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
+import type * as contract from "./contract.js";
 import type { Json } from "./json.js";
 import { fences } from "./leases.js";
 import type { Lease, PatchStep } from "./values.js";
@@ -32,13 +33,6 @@ export interface DocumentChange extends RepeatableOptions {
   fence?: Lease | undefined;
 }
 
-interface WireForm {
-  readonly state: Json;
-  readonly version: number;
-  readonly timestamp: number;
-  readonly is_latest?: boolean;
-}
-
 /** Gives access to state documents, and pauses, checkpoints and restores guilds (groups of agents). */
 export class Documents {
   constructor(private readonly calls: Calls) {}
@@ -60,22 +54,22 @@ export class Documents {
 
   /** Rejects all changes to a guild's documents until `resume` is called. */
   async pause(guild: string, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("guild.pause", { guild_id: guild }, o);
+    await this.calls.write("guild.pause", { guild_id: guild }, o);
   }
 
   /** Allows changes to a paused guild's documents again. */
   async resume(guild: string, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("guild.resume", { guild_id: guild }, o);
+    await this.calls.write("guild.resume", { guild_id: guild }, o);
   }
 
   /** Creates a named checkpoint of a guild's documents. */
   async checkpoint(guild: string, name: string, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("guild.checkpoint", { guild_id: guild, name }, o);
+    await this.calls.write("guild.checkpoint", { guild_id: guild, name }, o);
   }
 
   /** Restores all of a guild's documents to a checkpoint. The intervening versions remain in the history. */
   async restore(guild: string, name: string, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("guild.restore", { guild_id: guild, name }, o);
+    await this.calls.write("guild.restore", { guild_id: guild, name }, o);
   }
 }
 
@@ -83,13 +77,18 @@ export class Documents {
 export class DocumentAccess {
   constructor(
     private readonly calls: Calls,
-    private readonly owner: Params,
+    private readonly owner: contract.DocumentRef,
   ) {}
 
   /** Returns the document, or its part at `path`. `version` or `at` selects a historical state. */
   async get(o: DocumentMoment = {}): Promise<StateDocument> {
-    const params = { ...this.owner, state_path: o.path, version: o.version, timestamp: o.at?.getTime() };
-    return documentOf(await this.calls.query("state.fetch", params, o));
+    const params: contract.FetchDocument = {
+      ...this.owner,
+      state_path: o.path,
+      version: o.version,
+      timestamp: o.at?.getTime(),
+    };
+    return documentOf(await this.calls.read("state.fetch", params, o));
   }
 
   /** Applies a JSON Merge Patch (RFC 7396): given fields are replaced, and null removes a field. */
@@ -102,23 +101,26 @@ export class DocumentAccess {
     return this.update({ update_format: "json-patch", state_update: { operations: steps } }, o);
   }
 
-  private async update(change: Params, o: DocumentChange): Promise<StateDocument> {
-    const terms = { update_path: o.path, update_version: o.ifVersion, fences: fences(o.fence) };
-    return documentOf(await this.calls.execute("state.update", { ...this.owner, ...change, ...terms }, o));
+  private async update(
+    change: Pick<contract.UpdateDocument, "update_format" | "state_update">,
+    o: DocumentChange,
+  ): Promise<StateDocument> {
+    const terms = { update_path: o.path, update_version: o.ifVersion, fences: o.fence && fences(o.fence) };
+    return documentOf(await this.calls.write("state.update", { ...this.owner, ...change, ...terms }, o));
   }
 
   /** Replaces the whole document and sets its version. */
   async load(value: Readonly<Record<string, unknown>>, version = 0, o: RepeatableOptions = {}): Promise<StateDocument> {
-    return documentOf(await this.calls.execute("state.load", { ...this.owner, state: value, version }, o));
+    return documentOf(await this.calls.write("state.load", { ...this.owner, state: value, version }, o));
   }
 
   /** Deletes the document. Its versions remain in the history. */
   async remove(o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("state.remove", this.owner, o);
+    await this.calls.write("state.remove", this.owner, o);
   }
 }
 
-function documentOf(result: WireForm): StateDocument {
+function documentOf(result: contract.DocumentInfo & Partial<contract.FetchedDocument>): StateDocument {
   return {
     value: result.state,
     version: result.version,

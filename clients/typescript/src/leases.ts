@@ -2,6 +2,7 @@
 
 import { unlessAborted } from "./aborts.js";
 import type { Calls, RepeatableOptions } from "./calls.js";
+import type * as contract from "./contract.js";
 import { StatehouseError } from "./errors.js";
 import { waitTime } from "./options.js";
 import type { Lease } from "./values.js";
@@ -10,12 +11,6 @@ import type { Lease } from "./values.js";
 export interface LeaseOptions extends RepeatableOptions {
   /** The time until the lease expires unless it is renewed. Default: 30,000. */
   ttlMs?: number | undefined;
-}
-
-/** A resource and its fencing token, as the agent layer takes them. */
-export interface Fence {
-  readonly resource: string;
-  readonly token: number;
 }
 
 const TTL_MS = 30_000;
@@ -60,38 +55,38 @@ export class Leases {
     isTaken: boolean,
   ): Promise<Lease | undefined> {
     signal?.throwIfAborted();
-    const params = {
+    const params: contract.AcquireLease = {
       resources: [resources].flat(),
       holder: this.holder,
       ttl_ms: Math.ceil(o.ttlMs ?? TTL_MS),
       wait_ms: waitMs,
       take_over: isTaken,
     };
-    // Without the signal: a node may grant what is not waited for any more, and then nobody would hold it.
+    // Sent without the signal: a node may grant the lease after an abort, and it must then be released.
     const granted = this.calls
-      .execute<{ granted: boolean; leases: Fence[] }>("lease.acquire", params, o, { serverWaitMs: waitMs, left: signal })
+      .write("lease.acquire", params, o, { serverWaitMs: waitMs, left: signal })
       .then((result) => (result.granted ? leaseOf(this.holder, result.leases) : undefined));
     return unlessAborted(signal, granted, (lease) => lease && this.release(lease));
   }
 
   /** Extends a lease to `ttlMs` from now. Throws `Fenced` if it is no longer held. */
   async renew(lease: Lease, o: LeaseOptions = {}): Promise<void> {
-    const params = { fences: fences(lease), holder: lease.holder, ttl_ms: Math.ceil(o.ttlMs ?? TTL_MS) };
-    await this.calls.execute("lease.renew", params, o);
+    const params: contract.RenewLease = { fences: fences(lease), holder: lease.holder, ttl_ms: Math.ceil(o.ttlMs ?? TTL_MS) };
+    await this.calls.write("lease.renew", params, o);
   }
 
   /** Releases a lease. Throws `Fenced` if it is no longer held. */
   async release(lease: Lease, o: RepeatableOptions = {}): Promise<void> {
-    await this.calls.execute("lease.release", { fences: fences(lease) }, o);
+    await this.calls.write("lease.release", { fences: fences(lease) }, o);
   }
 }
 
 /** A lease that was granted. */
-export function leaseOf(holder: string, granted: readonly Fence[]): Lease {
+export function leaseOf(holder: string, granted: readonly contract.Fence[]): Lease {
   return { holder, tokens: Object.fromEntries(granted.map(({ resource, token }) => [resource, token])) };
 }
 
 /** Converts a lease to the `fences` parameter of the agent layer. */
-export function fences(lease: Lease | undefined): Fence[] | undefined {
-  return lease && Object.entries(lease.tokens).map(([resource, token]) => ({ resource, token }));
+export function fences(lease: Lease): contract.Fence[] {
+  return Object.entries(lease.tokens).map(([resource, token]) => ({ resource, token }));
 }

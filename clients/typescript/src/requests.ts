@@ -1,6 +1,7 @@
 /** Converts arguments to request messages. */
 
 import { type Condition, exists, type Operation, versionIs } from "./changes.js";
+import { LEASE_HELD, LEASE_TOKEN, LEASES } from "./contract.js";
 import { encode } from "./json.js";
 import type { Lease, Read } from "./values.js";
 import type * as wire from "./wire.js";
@@ -41,7 +42,6 @@ const COMPARISONS: Readonly<Record<string, wire.Comparison>> = {
   ">": "COMPARISON_GREATER",
   ">=": "COMPARISON_GREATER_OR_EQUAL",
 };
-const LEASES = "@leases";
 
 /** Builds the read options of a request. */
 export function reading(at?: Moment, fresh: Fresh = "linearizable"): Ask<wire.ReadOptions> {
@@ -117,8 +117,8 @@ export function transaction(namespace: string, operations: readonly Operation[],
 /** The lease is still held: two ordinary conditions on each of its keys. */
 function held(lease: Lease | undefined): Condition[] {
   return Object.entries(lease?.tokens ?? {}).flatMap(([resource, token]) => [
-    versionIs(LEASES, `token/${resource}`, token),
-    exists(LEASES, `held/${resource}`),
+    versionIs(LEASES, LEASE_TOKEN + resource, token),
+    exists(LEASES, LEASE_HELD + resource),
   ]);
 }
 

@@ -1,16 +1,16 @@
 /** Sessions: append-only logs of typed events, with token and cost accounting. */
 
 import { untilAborted } from "./aborts.js";
-import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
+import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { uploadPayload } from "./commit.js";
+import type * as contract from "./contract.js";
 import { newId } from "./ids.js";
 import { decode, encode, type Json, JsonText } from "./json.js";
 import { fetchValue } from "./large.js";
-import { type Fence, fences, type LeaseOptions, leaseOf } from "./leases.js";
+import { fences, type LeaseOptions, leaseOf } from "./leases.js";
 import { waitTime } from "./options.js";
 import { utf8Length } from "./plan.js";
 import type { Lease } from "./values.js";
-import type { ValueParts } from "./wire.js";
 
 /** An exact amount of money: a decimal string such as "0.018", or the equivalent number. */
 export type Money = string | number;
@@ -98,46 +98,6 @@ export interface EventsOptions extends CallOptions {
   until?: Date | undefined;
 }
 
-interface WireSession {
-  readonly id: string;
-  readonly name?: string;
-  readonly created_at: string;
-  readonly updated_at: string;
-  readonly event_count: number;
-  readonly labels?: Record<string, string>;
-  readonly writers: string;
-}
-
-interface WireEvent {
-  readonly session_id: string;
-  readonly sequence_number: number;
-  readonly type: string;
-  readonly payload: Json;
-  readonly payload_parts?: ValueParts;
-  readonly timestamp: string;
-  readonly metadata: {
-    readonly tokens_in?: number;
-    readonly tokens_out?: number;
-    readonly cost_usd?: number;
-    readonly model?: string;
-    readonly tool_name?: string;
-    readonly worker_id?: string;
-    readonly duration_ms?: number;
-    readonly extra?: Record<string, string>;
-  };
-}
-
-interface WireState {
-  readonly session_id: string;
-  readonly version: number;
-  readonly data: Record<string, Json>;
-  readonly data_parts?: Record<string, ValueParts>;
-  readonly last_event_at: string | null;
-  readonly tokens: { readonly in: number; readonly out: number; readonly cost_usd: number };
-  readonly tool_calls: number;
-  readonly errors: number;
-}
-
 const PAGE = 1000;
 /** An event must fit a value of 1 MiB together with what the node adds. */
 const INLINE_BYTES_MAX = (1 << 20) - 64;
@@ -149,22 +109,22 @@ export class Sessions {
   /** Creates a session. */
   async create(o: NewSession = {}): Promise<SessionInfo> {
     const id = o.id ?? newId();
-    const params = { id, name: o.name ?? "", labels: o.labels ?? {}, writers: o.writers ?? "append" };
-    // Two callers may give the same id, and the second is to be refused. One that is made up here is that of the call too.
+    const params: contract.CreateSession = { id, name: o.name ?? "", labels: o.labels ?? {}, writers: o.writers ?? "append" };
+    // A generated session id doubles as the transaction id. A given one must not: a second caller with it has to be refused.
     const how = { id: o.id === undefined ? id : undefined };
-    return session(await this.calls.execute("events.create_session", params, { signal: o.signal }, how));
+    return session(await this.calls.write("events.create_session", params, { signal: o.signal }, how));
   }
 
   /** Returns the metadata of a session, without its events. */
   async get(id: string, o: CallOptions = {}): Promise<SessionInfo> {
-    return session(await this.calls.query("events.get_session", { id }, o));
+    return session(await this.calls.read("events.get_session", { id }, o));
   }
 
   /** Acquires the session's writer lease. Pass it to `append` as `fence`. */
   async openWriter(id: string, writer: string, o: LeaseOptions & { waitMs?: number | undefined } = {}): Promise<Lease> {
     const waitMs = waitTime(o.waitMs ?? 0);
-    const params = { id, writer, ttl_ms: Math.ceil(o.ttlMs ?? 30_000), wait_ms: waitMs };
-    const result = await this.calls.execute<{ leases: Fence[] }>("events.open_writer", params, o, { serverWaitMs: waitMs });
+    const params: contract.OpenWriter = { id, writer, ttl_ms: Math.ceil(o.ttlMs ?? 30_000), wait_ms: waitMs };
+    const result = await this.calls.write("events.open_writer", params, o, { serverWaitMs: waitMs });
     return leaseOf(writer, result.leases);
   }
 
@@ -175,7 +135,7 @@ export class Sessions {
    * The payload limit is 64 MiB.
    */
   async append(sessionId: string, type: string, payload: unknown = null, o: AppendOptions = {}): Promise<SessionEvent> {
-    const params = {
+    const params: contract.AppendEvent = {
       session_id: sessionId,
       type,
       payload,
@@ -190,26 +150,35 @@ export class Sessions {
         extra: o.extra,
       },
       expected_sequence: o.expected,
-      fences: fences(o.fence),
+      fences: o.fence && fences(o.fence),
     };
     if (utf8Length(encode(params, "events.append").text) <= INLINE_BYTES_MAX) {
-      return event(await this.calls.execute("events.append", params, o));
+      return event(await this.calls.write("events.append", params, o));
     }
     const id = o.id ?? newId();
     const { text } = encode(payload, "payload");
     const parts = await uploadPayload(this.calls, id, new TextEncoder().encode(text), o);
-    const referring = { ...params, payload: undefined, payload_parts: parts };
-    const result = await this.calls.execute<WireEvent>("events.append", referring, { ...o, id });
+    const referring: contract.AppendEvent = {
+      ...params,
+      payload: undefined,
+      payload_parts: { bytes: Number(parts.bytes), sha256: parts.sha256 },
+    };
+    const result = await this.calls.write("events.append", referring, { ...o, id });
     return event({ ...result, payload: decode(text) as Json });
   }
 
   /** Yields the events of a session in order. */
   async *events(sessionId: string, o: EventsOptions = {}): AsyncGenerator<SessionEvent, void, undefined> {
-    const params = { id: sessionId, limit: PAGE, types: o.types ?? [], from_time: o.since, to_time: o.until };
+    const params: contract.ReadEvents = {
+      id: sessionId,
+      limit: PAGE,
+      types: o.types ?? [],
+      from_time: timeText(o.since),
+      to_time: timeText(o.until),
+    };
     let following: number | null | undefined = o.from ?? 1;
     while (typeof following === "number") {
-      const request: object = { ...params, from_seq: following };
-      const page: { events: WireEvent[]; next_seq?: number | null } = await this.calls.query("events.read", { ...request }, o);
+      const page: contract.EventsPage = await this.calls.read("events.read", { ...params, from_seq: following }, o);
       const events: SessionEvent[] = [];
       for (const one of page.events) {
         events.push(event(one.payload_parts ? { ...one, payload: await this.fetch(one.payload_parts, o) } : one));
@@ -221,7 +190,7 @@ export class Sessions {
 
   /** Returns the session's totals and the latest payload of each event type. */
   async state(sessionId: string, o: CallOptions = {}): Promise<SessionState> {
-    const result = await this.calls.query<WireState>("events.state", { id: sessionId }, o);
+    const result = await this.calls.read("events.state", { id: sessionId }, o);
     for (const [type, parts] of Object.entries(result.data_parts ?? {})) {
       result.data[type] = await this.fetch(parts, o);
     }
@@ -245,7 +214,7 @@ export class Sessions {
     sessionId: string,
     o: { by?: "all" | "model" | "tool" | "worker" | undefined; at?: Date | undefined } & CallOptions = {},
   ): Promise<Readonly<Record<string, Json>>> {
-    return this.calls.query("events.totals", { id: sessionId, by: o.by ?? "all", at: o.at }, o, true);
+    return this.calls.read("events.totals", { id: sessionId, by: o.by ?? "all", at: timeText(o.at) }, o, true);
   }
 
   /** Returns the sessions that have these labels and were created in a span of time, newest first. */
@@ -258,14 +227,14 @@ export class Sessions {
       until?: Date | undefined;
     } & CallOptions = {},
   ): Promise<SessionInfo[]> {
-    const params = {
+    const params: contract.ListSessions = {
       labels: o.labels ?? {},
       limit: o.limit ?? 100,
       offset: o.offset ?? 0,
-      from_time: o.since,
-      to_time: o.until,
+      from_time: timeText(o.since),
+      to_time: timeText(o.until),
     };
-    return (await this.calls.query<WireSession[]>("events.list_sessions", params, o)).map(session);
+    return (await this.calls.read("events.list_sessions", params, o)).map(session);
   }
 
   /**
@@ -275,10 +244,10 @@ export class Sessions {
    * repeat it.
    */
   async delete(sessionId: string, o: RepeatableOptions & { purge?: boolean | undefined } = {}): Promise<void> {
-    const params = { id: sessionId, purge: o.purge || undefined };
-    let result = await this.calls.execute<{ purged: boolean }>("events.delete_session", params, o);
-    while (o.purge && !result.purged) {
-      result = await this.calls.execute("events.delete_session", params, { signal: o.signal });
+    const params: contract.DeleteSession = { id: sessionId, purge: o.purge || undefined };
+    let result = await this.calls.write("events.delete_session", params, o);
+    while (result?.purged === false) {
+      result = await this.calls.write("events.delete_session", params, { signal: o.signal });
     }
   }
 
@@ -291,16 +260,21 @@ export class Sessions {
     const ids: string[] = [];
     let from: number | null = 1;
     while (from !== null) {
-      const params: Params = { older_than_ms: Math.ceil(olderThanMs), from, dry_run: o.dryRun };
-      const page = await this.calls.execute<{ ids: string[]; next: number | null }>("events.prune_sessions", params, o);
+      const params: contract.PruneSessions = { older_than_ms: Math.ceil(olderThanMs), from, dry_run: o.dryRun };
+      const page = await this.calls.write("events.prune_sessions", params, o);
       ids.push(...page.ids);
       from = page.next;
     }
     return ids;
   }
 
-  private async fetch(parts: ValueParts, o: CallOptions): Promise<Json> {
-    return (await fetchValue(this.calls, this.calls.options.namespace, parts, o)) as Json;
+  private async fetch(parts: contract.PayloadParts, o: CallOptions): Promise<Json> {
+    return (await fetchValue(
+      this.calls,
+      this.calls.options.namespace,
+      { bytes: String(parts.bytes), sha256: [...parts.sha256] },
+      o,
+    )) as Json;
   }
 }
 
@@ -315,7 +289,12 @@ export function exact(amount: Money | undefined): JsonText | undefined {
   return new JsonText(String(amount));
 }
 
-function session(result: WireSession): SessionInfo {
+/** Formats a time as JSON does, which rejects an invalid `Date`. */
+function timeText(time: Date | undefined): string | undefined {
+  return time && (decode(encode(time, "the time").text) as string);
+}
+
+function session(result: contract.SessionInfo): SessionInfo {
   return {
     id: result.id,
     name: result.name ?? "",
@@ -327,7 +306,7 @@ function session(result: WireSession): SessionInfo {
   };
 }
 
-function event(result: WireEvent): SessionEvent {
+function event(result: contract.EventInfo): SessionEvent {
   const about = result.metadata;
   return {
     sessionId: result.session_id,

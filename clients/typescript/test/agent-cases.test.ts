@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { AmbiguousEffect, type Approval, Statehouse, EffectUnderWay, EffectUnknown } from "../src/index.js";
+import { AmbiguousEffect, type Approval, EffectUnderWay, EffectUnknown, Statehouse } from "../src/index.js";
 import { PACKAGE } from "./nodes.js";
 
 interface Case {
@@ -45,9 +45,11 @@ const CALLS: Record<string, (db: Statehouse, given: Case["arguments"]) => Promis
   },
   once,
   reconcile: (db) => db.tools("w").reconcile("k", { output: { id: 1 } }),
-  request_approval: async (db) => decided(await db.approvals("w").request("ok", "buy", { n: 1 }, { reason: "low", ttlMs: 5000 })),
+  request_approval: async (db) =>
+    decided(await db.approvals("w").request("ok", "buy", { n: 1 }, { reason: "low", ttlMs: 5000 })),
   pending_approvals: async (db) => (await db.approvals("w").pending()).map((one) => one.id),
-  get_and_refuse: async (db) => decided(await db.approvals("w").refuse(await db.approvals("w").get("ok"), "ada", { reason: "no" })),
+  get_and_refuse: async (db) =>
+    decided(await db.approvals("w").refuse(await db.approvals("w").get("ok"), "ada", { reason: "no" })),
   reserve_and_settle: async (db) => {
     const held = await db.budgets.reserve({ agent: "ada", money: "0.25", ttlMs: 5000 });
     const settled = await db.budgets.settle(held, { money: "0.3" });
@@ -58,7 +60,12 @@ const CALLS: Record<string, (db: Statehouse, given: Case["arguments"]) => Promis
     return { name, labels, created_ms: created.getTime() };
   },
   append: async (db) => {
-    const event = await db.sessions.append("s", "llm_response", { text: "hi" }, { tokensIn: 7, tokensOut: 3, model: "m", expected: 0 });
+    const event = await db.sessions.append(
+      "s",
+      "llm_response",
+      { text: "hi" },
+      { tokensIn: 7, tokensOut: 3, model: "m", expected: 0 },
+    );
     return { sequence: event.sequence, tokens_in: event.tokensIn };
   },
   events: async (db) => {

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any, Literal
 
-from . import _json
+from . import _contract, _json
 from .changes import (
     Add,
     Append,
@@ -47,8 +47,6 @@ _COMPARISONS = {
     ">": "GREATER",
     ">=": "GREATER_OR_EQUAL",
 }
-
-_LEASES = "@leases"
 
 
 def point(at: Moment) -> Fields:
@@ -113,8 +111,8 @@ def transaction(
     """Everything one commit carries; its operations are those of `operation`."""
     conditions = [_condition(namespace, condition) for condition in require]
     for resource, token in fence.tokens.items() if fence else ():
-        conditions.append(_condition(namespace, VersionIs(_LEASES, f"token/{resource}", token)))
-        conditions.append(_condition(namespace, Exists(_LEASES, f"held/{resource}")))
+        conditions.append(_condition(namespace, VersionIs(_contract.LEASES, _contract.LEASE_TOKEN + resource, token)))
+        conditions.append(_condition(namespace, Exists(_contract.LEASES, _contract.LEASE_HELD + resource)))
     return {
         "operations": operations,
         "conditions": conditions,

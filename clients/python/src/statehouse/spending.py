@@ -6,6 +6,8 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any, Literal
 
+from . import _contract
+
 Amounts = Mapping[str, Decimal]
 """Exact amounts by unit: tokens, money and calls."""
 
@@ -39,7 +41,7 @@ class Approval:
     @property
     def grant(self) -> tuple[str, str]:
         """The agent and key that have a value for as long as the approval is usable."""
-        return "@decisions", f"grant/{self.id}/{self.digest}"
+        return _contract.DECISIONS, f"{_contract.GRANT}{self.id}/{self.digest}"
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from .. import _json, _parts, _responses, _wire
+from .._contract import PayloadParts
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
@@ -65,7 +66,7 @@ async def _upload(calls: AsyncCalls, id: str, parts: _parts.Parts) -> None:
     await each(send, parts)
 
 
-async def upload_payload(calls: AsyncCalls, id: str, text: bytes) -> Fields:
+async def upload_payload(calls: AsyncCalls, id: str, text: bytes) -> PayloadParts:
     """Uploads the payload of a session event for the call with this id, and returns its `payload_parts`."""
     _parts.require_value(len(text))
     parts: _parts.Parts = {}
@@ -74,7 +75,7 @@ async def upload_payload(calls: AsyncCalls, id: str, text: bytes) -> Fields:
     return {"bytes": len(text), "sha256": [b64encode(one).decode() for one in hashes]}
 
 
-async def payload(calls: AsyncCalls, reference: Fields) -> Any:
+async def payload(calls: AsyncCalls, reference: PayloadParts) -> Any:
     """Fetches the payload of a session event by its `payload_parts`."""
     return _json.decode(await _text(calls, calls.options.namespace, map(b64decode, reference["sha256"])))
 

@@ -5,11 +5,12 @@ import time
 from collections.abc import Callable, Iterable
 from copy import copy
 from dataclasses import replace
-from typing import Any
+from typing import Any, cast
 
 from .. import _ambient, _json, _placing, _responses, _verdict, _wire
 from .._attempts import Attempts, Call, Nodes, Raise, Send, Wait
 from .._ids import new_id
+from .._methods import Request, Result
 from .._placing import MAIN
 from .._requests import Fields
 from .._wire import Method
@@ -185,14 +186,25 @@ class Calls:
         """A node has answered; it may know of others."""
         self._members.learn(address)
 
+    def read(self, request: Request[Result], exact: bool = False) -> Result:
+        """Calls a read-only method of the typed contract. With `exact`, fractions are `Decimal`."""
+        text = self.query(request.method, request.params)
+        return cast(Result, _json.decode_exact(text) if exact else _json.decode(text))
+
+    def write(
+        self, request: Request[Result], id: str | None = None, server_wait: float = 0.0, exact: bool = False
+    ) -> Result:
+        """Calls a method of the typed contract that may write; see `execute`."""
+        return cast(Result, self.execute(request.method, request.params, id, server_wait, exact))
+
     def query(self, method: str, params: Fields) -> bytes:
-        """Asks a method of the agent layer that changes nothing; answers JSON."""
+        """Calls a read-only method of the agent layer and returns its JSON result."""
         return bytes((self.send(_wire.QUERY, self._named(method, params))).result)
 
     def execute(
         self, method: str, params: Fields, id: str | None = None, server_wait: float = 0.0, exact: bool = False
     ) -> Any:
-        """Calls a method of the agent layer, once however often it has to be sent; `exact` answers decimals."""
+        """Calls a method of the agent layer under one id, so that retries never apply it twice."""
         end = time.monotonic() + self.options.timeout
         request = self._named(method, params) | {"txn_id": id or new_id()}
         try:

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from .. import _json, _parts, _responses, _wire
+from .._contract import PayloadParts
 from .._requests import Fields
 from ..exceptions import Compacted, Refused
 from ..values import Commit
@@ -66,7 +67,7 @@ def _upload(calls: Calls, id: str, parts: _parts.Parts) -> None:
     each(send, parts)
 
 
-def upload_payload(calls: Calls, id: str, text: bytes) -> Fields:
+def upload_payload(calls: Calls, id: str, text: bytes) -> PayloadParts:
     """Uploads the payload of a session event for the call with this id, and returns its `payload_parts`."""
     _parts.require_value(len(text))
     parts: _parts.Parts = {}
@@ -75,7 +76,7 @@ def upload_payload(calls: Calls, id: str, text: bytes) -> Fields:
     return {"bytes": len(text), "sha256": [b64encode(one).decode() for one in hashes]}
 
 
-def payload(calls: Calls, reference: Fields) -> Any:
+def payload(calls: Calls, reference: PayloadParts) -> Any:
     """Fetches the payload of a session event by its `payload_parts`."""
     return _json.decode(_text(calls, calls.options.namespace, map(b64decode, reference["sha256"])))
 

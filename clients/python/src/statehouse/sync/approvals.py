@@ -5,8 +5,7 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from .. import _json, spending
-from .._requests import Fields
+from .. import _contract, spending
 from ..changes import Delete, Exists, Operation
 from ..spending import Approval
 from ..values import Commit
@@ -44,18 +43,24 @@ class Approvals:
         decided or used. The request records the client's timeline and `session`, the id of the session or thread that
         needs it.
         """
-        params: Fields = {"requester": self._requester, "reason": reason, "ttl_ms": int(ttl * 1000)}
-        if session:
-            params["session"] = session
-        return self._execute("approval.request", _action(approval, action, arguments) | params, id)
+        params: _contract.RequestApproval = {
+            "id": approval,
+            "action": action,
+            "arguments": arguments,
+            "requester": self._requester,
+            "reason": reason,
+            "ttl_ms": int(ttl * 1000),
+            "session": session or None,
+        }
+        return spending.approval(self._calls.write(_contract.APPROVAL_REQUEST(params), id))
 
     def get(self, approval: str, *, wait: float = 0.0) -> Approval:
         """Returns the approval, waiting up to `wait` seconds for a decision if it is pending."""
         end = time.monotonic() + wait
         while True:
             left = max(0.0, end - time.monotonic())
-            params: Fields = {"id": approval, "wait_ms": int(min(left, _POLL_SECONDS) * 1000)}
-            result = self._query("approval.get", params)
+            params: _contract.GetApproval = {"id": approval, "wait_ms": int(min(left, _POLL_SECONDS) * 1000)}
+            result = spending.approval(self._calls.read(_contract.APPROVAL_GET(params)))
             if result.status != "pending" or left == 0.0:
                 return result
 
@@ -67,35 +72,36 @@ class Approvals:
         """Refuses a pending request, or withdraws an unused approval. Requires the operator role."""
         return self._decide(shown, "refused", by, reason, id)
 
-    def _decide(self, shown: Approval, decision: str, by: str, reason: str, id: str | None) -> Approval:
-        decided: Fields = {"id": shown.id, "digest": shown.digest, "decision": decision, "by": by, "reason": reason}
-        return self._execute("approval.decide", decided, id)
+    def _decide(self, shown: Approval, decision: _contract.Verdict, by: str, reason: str, id: str | None) -> Approval:
+        decided: _contract.DecideApproval = {
+            "id": shown.id,
+            "digest": shown.digest,
+            "decision": decision,
+            "by": by,
+            "reason": reason,
+        }
+        return spending.approval(self._calls.write(_contract.APPROVAL_DECIDE(decided), id))
 
     def commit(self, approval: str, action: str, arguments: Any, *operations: Operation) -> Commit:
         """Atomically consumes an approval and commits `operations`. The action and arguments must match exactly."""
-        agent, key = (self._query("approval.check", _action(approval, action, arguments))).grant
+        grant = (self._calls.read(_contract.APPROVAL_CHECK(_action(approval, action, arguments))))["grant"]
+        agent, key = grant["agent_id"], grant["key"]
         return self._commit(*operations, Delete(agent, key), require=[Exists(agent, key)])
 
     def use(self, approval: str, action: str, arguments: Any, *, id: str | None = None) -> Approval:
         """Consumes an approval for an action outside the store. The action and arguments must match exactly."""
-        return self._execute("approval.use", _action(approval, action, arguments), id)
+        return spending.approval(self._calls.write(_contract.APPROVAL_USE(_action(approval, action, arguments)), id))
 
     def pending(self) -> list[Approval]:
         """Lists the approvals that are awaiting a decision."""
         found: list[Approval] = []
         after: str | None = ""
         while after is not None:
-            page = _json.decode(self._calls.query("approval.list", {"after": after}))
+            page = self._calls.read(_contract.APPROVAL_LIST({"after": after}))
             found += [spending.approval(one) for one in page["approvals"]]
             after = page["next"]
         return found
 
-    def _query(self, method: str, params: Fields) -> Approval:
-        return spending.approval(_json.decode(self._calls.query(method, params)))
 
-    def _execute(self, method: str, params: Fields, id: str | None) -> Approval:
-        return spending.approval(self._calls.execute(method, params, id))
-
-
-def _action(approval: str, action: str, arguments: Any) -> Fields:
+def _action(approval: str, action: str, arguments: Any) -> _contract.UseApproval:
     return {"id": approval, "action": action, "arguments": arguments}

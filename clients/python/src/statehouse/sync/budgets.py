@@ -5,8 +5,7 @@ from collections.abc import Iterable
 from decimal import Decimal
 from typing import Any, Literal
 
-from .. import _json, spending
-from .._requests import Fields
+from .. import _contract, spending
 from ..spending import Reservation, Settlement
 from ._calls import Calls
 
@@ -31,20 +30,26 @@ class Budgets:
         id: str | None = None,
     ) -> None:
         """Replaces the limits of a budget. Omitted units are tracked but unlimited. Requires the operator role."""
-        limits: Fields = {"tokens": tokens, "money": money, "calls": calls}
-        self._calls.execute("budget.set", {"budget": budget, "period": period} | limits, id)
+        params: _contract.SetBudget = {
+            "budget": budget,
+            "period": period,
+            "tokens": tokens,
+            "money": money,
+            "calls": calls,
+        }
+        self._calls.write(_contract.BUDGET_SET(params), id)
 
     def get(self, budget: str) -> list[dict[str, Any]]:
         """Returns the spent, reserved and remaining amounts of a budget for each configured period."""
-        return list(_json.decode_exact(self._calls.query("budget.get", {"budget": budget})))
+        return [dict(period) for period in self._calls.read(_contract.BUDGET_GET({"budget": budget}), exact=True)]
 
     def usage(self, *by: str, since: str | None = None, until: str | None = None) -> list[dict[str, Any]]:
         """Returns the charges of all sessions, grouped by any of "day", "agent", "model" and "tool".
 
         `since` and `until` are dates such as "2026-10-07".
         """
-        params: Fields = {"by": list(by), "from": since, "to": until}
-        return list(_json.decode_exact(self._calls.query("budget.usage", params)))
+        params: _contract.GetUsage = {"by": list(by), "from": since, "to": until}
+        return [dict(row) for row in self._calls.read(_contract.BUDGET_USAGE(params), exact=True)]
 
     def reserve(
         self,
@@ -65,9 +70,18 @@ class Budgets:
         Raises `Refused` with the code QUOTA_EXCEEDED if any budget is insufficient. A reservation that is neither
         settled nor released expires after `ttl` seconds.
         """
-        who: Fields = {"agent": agent, "session": session, "labels": list(labels), "model": model, "tool": tool}
-        most: Fields = {"tokens": tokens, "money": money, "calls": calls, "ttl_ms": int(ttl * 1000)}
-        return spending.reservation(self._calls.execute("budget.reserve", who | most, id, exact=True))
+        params: _contract.Reserve = {
+            "agent": agent,
+            "session": session,
+            "labels": list(labels),
+            "model": model,
+            "tool": tool,
+            "tokens": tokens,
+            "money": money,
+            "calls": calls,
+            "ttl_ms": int(ttl * 1000),
+        }
+        return spending.reservation(self._calls.write(_contract.BUDGET_RESERVE(params), id, exact=True))
 
     def settle(
         self,
@@ -79,10 +93,10 @@ class Budgets:
         id: str | None = None,
     ) -> Settlement:
         """Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved."""
-        spent: Fields = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
-        result = self._calls.execute("budget.settle", spent, id, exact=True)
+        spent: _contract.SettleReservation = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
+        result = self._calls.write(_contract.BUDGET_SETTLE(spent), id, exact=True)
         return Settlement(spending.amounts(result["spent"]), spending.amounts(result["over"]), result["late"])
 
     def release(self, reservation: Reservation, *, id: str | None = None) -> None:
         """Releases a reservation without charging anything."""
-        self._calls.execute("budget.release", {"id": reservation.id}, id)
+        self._calls.write(_contract.BUDGET_RELEASE({"id": reservation.id}), id)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 
-from .._requests import Fields
+from .. import _contract
 from ..exceptions import Fenced, Refused, StatehouseError
 from ..options import WAIT_MAX
 from ..values import Lease
@@ -57,7 +57,7 @@ class Leases:
             try:
                 self.release(lease)
             except StatehouseError:
-                # Another has taken it over, or it ends by its time.
+                # The lease was taken over, or will expire.
                 pass
 
     def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
@@ -71,26 +71,26 @@ class Leases:
         self, resources: tuple[str, ...], ttl: float, wait: float, is_taken: bool, id: str | None
     ) -> Lease | None:
         wait = min(wait, WAIT_MAX)
-        params: Fields = {
+        params: _contract.AcquireLease = {
             "resources": list(resources),
             "holder": self._holder,
             "ttl_ms": int(ttl * 1000),
             "wait_ms": int(wait * 1000),
             "take_over": is_taken,
         }
-        response = self._calls.execute("lease.acquire", params, id, server_wait=wait)
+        response = self._calls.write(_contract.LEASE_ACQUIRE(params), id, server_wait=wait)
         if not response["granted"]:
             return None
         return Lease(self._holder, {one["resource"]: one["token"] for one in response["leases"]})
 
     def renew(self, lease: Lease, ttl: float = 30.0, *, id: str | None = None) -> None:
         """Extends a lease to `ttl` seconds from now. Raises `Fenced` if it is no longer held."""
-        params = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
-        self._calls.execute("lease.renew", params, id)
+        params: _contract.RenewLease = {"fences": fences(lease), "holder": lease.holder, "ttl_ms": int(ttl * 1000)}
+        self._calls.write(_contract.LEASE_RENEW(params), id)
 
     def release(self, lease: Lease, *, id: str | None = None) -> None:
         """Releases a lease. Raises `Fenced` if it is no longer held."""
-        self._calls.execute("lease.release", {"fences": fences(lease)}, id)
+        self._calls.write(_contract.LEASE_RELEASE({"fences": fences(lease)}), id)
 
 
 def sign(renew: Callable[[], object]) -> Callable[[], bool]:
@@ -109,6 +109,6 @@ def sign(renew: Callable[[], object]) -> Callable[[], bool]:
     return renewed
 
 
-def fences(lease: Lease | None) -> list[Fields] | None:
+def fences(lease: Lease) -> list[_contract.Fence]:
     """Converts a lease to the `fences` parameter of the agent layer."""
-    return [{"resource": name, "token": token} for name, token in lease.tokens.items()] if lease else None
+    return [{"resource": name, "token": token} for name, token in lease.tokens.items()]

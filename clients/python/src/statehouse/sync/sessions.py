@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any, Literal
 
-from .. import _json, _requests
+from .. import _contract, _json, _requests
 from .._ids import new_id
 from .._requests import Fields
 from ..exceptions import StatehouseError
@@ -44,20 +44,25 @@ class Sessions:
         take over and fence the first. With the last two, a writer calls `open_writer` and passes its lease with each
         event.
         """
-        params = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
-        return _session(self._calls.execute("events.create_session", params, id))
+        params: _contract.CreateSession = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
+        return _session(self._calls.write(_contract.EVENTS_CREATE_SESSION(params), id))
 
     def get(self, session_id: str) -> SessionInfo:
         """Returns the metadata of a session, without its events."""
-        return _session(_json.decode(self._calls.query("events.get_session", {"id": session_id})))
+        return _session(self._calls.read(_contract.EVENTS_GET_SESSION({"id": session_id})))
 
     def open_writer(
         self, session_id: str, writer: str, *, ttl: float = 30.0, wait: float = 0.0, id: str | None = None
     ) -> Lease:
         """Acquires the session's writer lease. Pass it to `append` as `fence`."""
         wait = min(wait, WAIT_MAX)
-        params = {"id": session_id, "writer": writer, "ttl_ms": int(ttl * 1000), "wait_ms": int(wait * 1000)}
-        response = self._calls.execute("events.open_writer", params, id, server_wait=wait)
+        params: _contract.OpenWriter = {
+            "id": session_id,
+            "writer": writer,
+            "ttl_ms": int(ttl * 1000),
+            "wait_ms": int(wait * 1000),
+        }
+        response = self._calls.write(_contract.EVENTS_OPEN_WRITER(params), id, server_wait=wait)
         return Lease(writer, {one["resource"]: one["token"] for one in response["leases"]})
 
     def append(
@@ -94,20 +99,20 @@ class Sessions:
             "duration_ms": math.ceil(duration_ms),
             "extra": dict(extra),
         }
-        params: Fields = {
+        params: _contract.AppendEvent = {
             "session_id": session_id,
             "type": type,
             "payload": payload,
             "metadata": {name: value for name, value in metadata.items() if value},
             "expected_sequence": expected,
-            "fences": fences(fence),
+            "fences": fences(fence) if fence else None,
         }
         if len(_json.encode(params, "events.append")) <= _INLINE_BYTES_MAX:
-            return _event(self._calls.execute("events.append", params, id))
+            return _event(self._calls.write(_contract.EVENTS_APPEND(params), id))
         chosen, text = id or new_id(), _json.encode(payload, "payload")
-        params |= {"payload": None, "payload_parts": _large.upload_payload(self._calls, chosen, text)}
-        result = self._calls.execute("events.append", params, chosen)
-        return _event(result | {"payload": _json.decode(text)})
+        params["payload"], params["payload_parts"] = None, _large.upload_payload(self._calls, chosen, text)
+        result = self._calls.write(_contract.EVENTS_APPEND(params), chosen)
+        return _event({**result, "payload": _json.decode(text)})
 
     def events(
         self,
@@ -119,7 +124,7 @@ class Sessions:
         until: datetime | None = None,
     ) -> Iterator[SessionEvent]:
         """Yields events from sequence number `start`, optionally filtered by type and by an inclusive time range."""
-        params: Fields = {
+        params: _contract.ReadEvents = {
             "id": session_id,
             "limit": _PAGE,
             "types": list(types),
@@ -128,7 +133,7 @@ class Sessions:
         }
         following: int | None = start
         while following is not None:
-            page = _json.decode(self._calls.query("events.read", params | {"from_seq": following}))
+            page = self._calls.read(_contract.EVENTS_READ({**params, "from_seq": following}))
             for one in page["events"]:
                 if "payload_parts" in one:
                     one["payload"] = _large.payload(self._calls, one["payload_parts"])
@@ -137,8 +142,9 @@ class Sessions:
 
     def state(self, session_id: str) -> SessionState:
         """Returns the session's totals and the latest payload of each event type."""
-        text = self._calls.query("events.state", {"id": session_id})
-        result = _json.decode(text)
+        text = self._calls.query(_contract.EVENTS_STATE.name, _contract.EVENTS_STATE({"id": session_id}).params)
+        # Payloads keep their floats, and the cost must be exact, so the text is decoded twice.
+        result: _contract.StateInfo = _json.decode(text)
         for type, reference in result.get("data_parts", {}).items():
             result["data"][type] = _large.payload(self._calls, reference)
         return SessionState(
@@ -157,8 +163,8 @@ class Sessions:
         self, session_id: str, by: Literal["all", "model", "tool", "worker"] = "all", *, at: datetime | None = None
     ) -> dict[str, Any]:
         """Returns a session's usage, overall or by model, tool or worker, up to the time `at`. Fractions are Decimal."""
-        params = {"id": session_id, "by": by, "at": _requests.text(at)}
-        return dict(_json.decode_exact(self._calls.query("events.totals", params)))
+        params: _contract.GetTotals = {"id": session_id, "by": by, "at": _requests.text(at)}
+        return dict(self._calls.read(_contract.EVENTS_TOTALS(params), exact=True))
 
     def list(
         self,
@@ -170,14 +176,14 @@ class Sessions:
         until: datetime | None = None,
     ) -> tuple[SessionInfo, ...]:
         """Returns the sessions that have these labels and were created in a span of time, newest first."""
-        params = {
+        params: _contract.ListSessions = {
             "labels": dict(labels),
             "limit": limit,
             "offset": offset,
             "from_time": _requests.text(since),
             "to_time": _requests.text(until),
         }
-        found = _json.decode(self._calls.query("events.list_sessions", params))
+        found = self._calls.read(_contract.EVENTS_LIST_SESSIONS(params))
         return tuple(_session(one) for one in found)
 
     def delete(self, session_id: str, *, purge: bool = False, id: str | None = None) -> None:
@@ -186,10 +192,10 @@ class Sessions:
         `purge` also deletes its events, so that retention can free them. A large session takes several commits; if the call
         fails, repeat it.
         """
-        params = {"id": session_id, "purge": purge or None}
-        result = self._calls.execute("events.delete_session", params, id)
-        while purge and not result["purged"]:
-            result = self._calls.execute("events.delete_session", params)
+        params: _contract.DeleteSession = {"id": session_id, "purge": purge or None}
+        result = self._calls.write(_contract.EVENTS_DELETE_SESSION(params), id)
+        while result is not None and not result["purged"]:
+            result = self._calls.write(_contract.EVENTS_DELETE_SESSION(params))
 
     def prune(self, older_than: timedelta | float, *, dry_run: bool = False) -> tuple[str, ...]:
         """Purges the sessions that have had no event for some time (a number is seconds), and returns their ids.
@@ -197,11 +203,11 @@ class Sessions:
         `dry_run` only returns the ids. If the call fails, repeat it.
         """
         seconds = older_than.total_seconds() if isinstance(older_than, timedelta) else older_than
-        params = {"older_than_ms": math.ceil(seconds * 1000), "dry_run": dry_run}
+        params: _contract.PruneSessions = {"older_than_ms": math.ceil(seconds * 1000), "dry_run": dry_run}
         ids = []
         following: int | None = 1
         while following is not None:
-            page = self._calls.execute("events.prune_sessions", params | {"from": following})
+            page = self._calls.write(_contract.EVENTS_PRUNE_SESSIONS({**params, "from": following}))
             ids += page["ids"]
             following = page["next"]
         return tuple(ids)
@@ -216,7 +222,7 @@ def _time(text: str) -> datetime:
         raise StatehouseError(f"the server sent '{text}', which is not a time") from None
 
 
-def _session(result: Fields) -> SessionInfo:
+def _session(result: _contract.SessionInfo) -> SessionInfo:
     return SessionInfo(
         result["id"],
         result.get("name", ""),
@@ -228,7 +234,7 @@ def _session(result: Fields) -> SessionInfo:
     )
 
 
-def _event(result: Fields) -> SessionEvent:
+def _event(result: _contract.EventInfo) -> SessionEvent:
     metadata = result["metadata"]
     return SessionEvent(
         result["session_id"],
