@@ -88,7 +88,8 @@ class Scenario:
                 raise Timeout("no response")
             return "called"
 
-        call = house.model_call(self.session, ModelRequest("m", [MESSAGES[name] for name in step["model"]], "Be kind."))
+        messages = [MESSAGES[name] for name in step["model"]]
+        call = house.model_call(self.session, ModelRequest("m", messages, step.get("instructions", "Be kind.")))
         reply = MESSAGES.get(step["reply"])
         try:
             return call.run(invoke, lambda _: ModelReply(reply, reply, "m", Usage(100, 10)), lambda _: "reused")

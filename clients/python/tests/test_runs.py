@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from statehouse import AsyncClient, Client, Put, Unavailable
+from statehouse import AsyncClient, Client, Put, QuotaExceeded, Unavailable
 from statehouse.runs import NOT_DONE, Guard, GuardError, Recorder, Recording, Usage, _journal, current_call
 from statehouse.runs.binding import ModelReply, ModelRequest, ToolResult, call_part, text_part
 
@@ -90,6 +90,15 @@ def test_on_error_raise_stops_the_run(db, outage):
     outage.set()
     with pytest.raises(Unavailable):
         model(recorder(db, on_error="raise"), [said("user", "hi")], None, during=pytest.fail)
+
+
+def test_a_token_budget_is_charged_the_actual_usage(db):
+    db.budgets.set("label:team=eu", tokens=600)
+    house = recorder(db, reserve_tokens=500, labels={"team": "eu"})
+    model(house, [said("user", "hi")], said("assistant", "hello"))
+    with pytest.raises(QuotaExceeded):
+        model(house, [said("user", "hi")], None, during=pytest.fail)
+    assert db.budgets.get("label:team=eu")[0]["spent"]["tokens"] == 110
 
 
 def test_secrets_reach_no_event_approval_or_result(db):

@@ -62,7 +62,7 @@ class Log:
         self.last_request: dict[Lane, str] = {}
         self.responses: Counter[str] = Counter()
         """The number of responses by request digest."""
-        self.open_turns: defaultdict[Lane, set[str]] = defaultdict(set)
+        self.open_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses since the lane's last one without tool calls."""
         self.pauses: dict[str, Lane] = {}
         """The tool calls that have paused and have no result."""
@@ -98,7 +98,7 @@ class Log:
         for call in dict.fromkeys(calls):
             self._plans[call].append(event.key)
         if calls:
-            self.open_turns[event.lane].add(event.key)
+            self.open_turns[event.lane].append(event.key)
         else:
             self.open_turns[event.lane].clear()
         if parent := event.lane[1]:
@@ -111,6 +111,20 @@ class Log:
     def plan(self, call: str) -> str | None:
         """Returns the key of the latest response that planned a tool call."""
         return self._plans[call][-1] if call in self._plans else None
+
+    def is_started(self, response: Event) -> bool:
+        """Whether one of a response's tool calls has been recorded."""
+        return any(f"{self.call_key(call)}/called" in self.events for call in response.call_digests)
+
+    def started_plan(self, lane: Lane, names: list[str]) -> Event | None:
+        """Returns a started response of the open turn to these messages under any setup: a prompt may include the time."""
+        for key in reversed(self.open_turns[lane]):
+            request = self.events.get(step_of(key))
+            pieces = request.payload["input"] if request else ()
+            length = sum(1 if isinstance(piece, str) else piece[1] - piece[0] for piece in pieces)
+            if length == len(names) and self.is_started(self.events[key]) and self.digests(step_of(key)) == names:
+                return self.events[key]
+        return None
 
     def error_key(self, step: str) -> str:
         """Returns the key for the next error of a model call or a tool call."""

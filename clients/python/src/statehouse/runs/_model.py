@@ -13,7 +13,7 @@ from typing import Any, TypeVar
 
 from .. import _ambient
 from .._ids import new_id
-from ..exceptions import QuotaExceeded
+from ..exceptions import NotFound, QuotaExceeded
 from ._digest import digest, to_json
 from ._journal import Write
 from ._log import Event, delta, new_event, user_input
@@ -97,7 +97,7 @@ class ModelCall:
             # Another worker may have recorded the user's message.
             if not journal.is_loaded or len(self._events(setup, names)) > 1:
                 journal.catch_up()
-            while (native := self._reusable()) is None:
+            while (native := self._reusable(names)) is None:
                 responses = journal.log.responses[self._digest]
                 self._record_request(self._events(setup, names), reads)
                 if journal.log.responses[self._digest] <= responses:
@@ -117,17 +117,16 @@ class ModelCall:
             self._journal.digests[original] = digest(self._settings.masked(message))
         return self._journal.digests[original]
 
-    def _reusable(self) -> Any:
+    def _reusable(self, names: list[str]) -> Any:
         """Returns the recorded response if its turn is unfinished: a new plan would have new call ids and evade guards."""
         journal, log = self._journal, self._journal.log
         request = f"llm/{self._digest}/{log.responses[self._digest] - 1}"
-        response = log.events.get(f"{request}/response")
+        response = log.events.get(f"{request}/response") or log.started_plan(self._lane, names)
         if response is None or response.payload["masked"]:
             return None
         # A middleware that asks again because it rejects the response must get a new one.
         is_unfinished = response.key in log.open_turns[self._lane] and (
-            response.key not in journal.returned
-            or any(f"{log.call_key(call)}/called" in log.events for call in response.call_digests)
+            response.key not in journal.returned or log.is_started(response)
         )
         is_resumed = (
             self._resumed is not None
@@ -172,19 +171,22 @@ class ModelCall:
         write = Write(events, unpause=[call for call, lane in journal.log.pauses.items() if lane == self._lane])
         if events:
             journal.attach_reads(write, events[-1], reads)
-        if reserve is None:
+        if not reserve:
             if events:
                 journal.append(write)
             return
         write.method = "budget.reserve"
         write.params = {"agent": self._lane[0], "session": journal.id, "model": self._request.model or None}
         write.params |= {"labels": [f"{name}={value}" for name, value in self._settings.journals.labels.items()]}
-        write.params |= {"money": reserve, "calls": 1}
+        write.params |= {**reserve, "calls": 1}
         try:
             self._reservation = journal.commit(write)["id"]
         except QuotaExceeded as refusal:
             journal.append(Write([*events, self._error(refusal)], reads=write.reads, unpause=write.unpause))
             raise
+        except NotFound as refusal:
+            remedy = f"set one, such as db.budgets.set('agent:{self._lane[0]}', 'day', money='10'), or omit reserve"
+            raise NotFound(f"reserve is set, but no budget applies; {remedy}", refusal.code, refusal.details) from None
 
     def _finish(self, reply: ModelReply) -> Any:
         journal, usage, model = self._journal, reply.usage, reply.model or self._request.model
@@ -199,8 +201,8 @@ class ModelCall:
         key = f"{self._key}/response"
         write = Write([new_event("llm_response", key, self._lane, fields, metadata, self._key)])
         if self._reservation:
-            # Without a cost, the whole reservation is charged.
-            spent = {"money": cost, "tokens": usage.input + usage.output, "model": model or None}
+            # An unknown amount is charged as it was reserved.
+            spent = {"money": cost, "tokens": usage.input + usage.output or None, "model": model or None}
             write.method, write.params = "budget.settle", {"id": self._reservation} | spent
         with journal.lock:
             journal.append(write)

@@ -24,7 +24,8 @@ class Settings:
 
     journals: Journals
     guards: Mapping[str, Guard]
-    reserve: Decimal | None
+    reserve: Mapping[str, Decimal | int]
+    """The amounts that a model call holds, by unit; empty if budgets do not apply."""
     price: Callable[[str, Usage], Decimal | None]
     mask: Callable[[Any], Any]
 

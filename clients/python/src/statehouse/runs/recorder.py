@@ -32,6 +32,7 @@ class RecorderOptions(TypedDict, total=False):
 
     guards: Mapping[str, Guard]
     reserve: Decimal | int | str | None
+    reserve_tokens: int | None
     labels: Mapping[str, str]
     price: Callable[[str, Usage], Decimal | None]
     mask: Callable[[Any], Any]
@@ -60,7 +61,8 @@ class Recorder:
         db: The client whose namespace holds the sessions, approvals, budgets and tool results.
         agent: The agent's name, which labels its sessions and selects the budget `agent:NAME`.
         guards: The guard for each tool name.
-        reserve: The USD that each model call holds from the budgets. Without it, budgets do not apply.
+        reserve: The USD that each model call holds from the budgets. Without it or `reserve_tokens`, budgets do not apply.
+        reserve_tokens: The tokens that each model call holds. A budget that limits tokens requires it.
         labels: Labels for new sessions. Each also selects the budget `label:NAME=VALUE`.
         price: Returns the cost in USD for a model and its usage, or None if that is unknown.
         mask: Removes secrets from a JSON value before it is stored.
@@ -74,6 +76,7 @@ class Recorder:
         *,
         guards: Mapping[str, Guard] = {},
         reserve: Decimal | int | str | None = None,
+        reserve_tokens: int | None = None,
         labels: Mapping[str, str] = {},
         price: Callable[[str, Usage], Decimal | None] = list_price,
         mask: Callable[[Any], Any] = mask_secrets,
@@ -83,6 +86,8 @@ class Recorder:
             raise ValueError(f"agent is {agent!r}; it must be a non-empty name")
         if on_error not in ("log", "raise"):
             raise ValueError(f"on_error is {on_error!r}; it must be 'log' or 'raise'")
+        if reserve_tokens is not None and not (isinstance(reserve_tokens, int) and reserve_tokens > 0):
+            raise ValueError(f"reserve_tokens is {reserve_tokens!r}; it must be a positive integer")
         for name, guard in guards.items():
             if not isinstance(name, str) or not isinstance(guard, Guard):
                 raise GuardError(f"guards has {name!r}: {guard!r}; it must map tool names to Guard instances")
@@ -92,7 +97,9 @@ class Recorder:
         self.guards: Mapping[str, Guard] = dict(guards)
         self._db = blocking_client(db)
         journals = Journals(self._db, agent, labels, on_error == "raise")
-        self._settings = Settings(journals, self.guards, _amount(reserve), price, mask)
+        held: dict[str, Decimal | int] = {} if reserve is None else {"money": _amount(reserve)}
+        held |= {} if reserve_tokens is None else {"tokens": reserve_tokens}
+        self._settings = Settings(journals, self.guards, held, price, mask)
 
     @overload
     def ready(self, *, follow: Literal[False] = False) -> list[str]: ...
@@ -218,9 +225,7 @@ class Recorder:
         return sorted({session_id for session_id, _ in new})
 
 
-def _amount(reserve: Decimal | int | str | None) -> Decimal | None:
-    if reserve is None:
-        return None
+def _amount(reserve: Decimal | int | str) -> Decimal:
     try:
         if (amount := Decimal(str(reserve))).is_finite() and amount > 0:
             return amount
