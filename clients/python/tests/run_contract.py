@@ -13,7 +13,7 @@ import pytest
 from nodes import GUARDED, Cluster, await_all_features
 from refunds import CRASH_POINTS, PAUSED, Declined, Shop, commits
 
-from statehouse import Client, QuotaExceeded, Unavailable
+from statehouse import Client, NotFound, QuotaExceeded, Unavailable
 from statehouse.runs import Diverged, Guard, GuardError, Recording
 
 TURN = ["user_message", "llm_request", "llm_response"]
@@ -22,6 +22,15 @@ ONE_PAYMENT = [*TURN, "tool_called", "tool_result", "llm_request", "llm_response
 
 def by_order(arguments):
     return arguments["order"]
+
+
+def causes(db, call_id):
+    """Follows the read sets back from the commit that recorded a tool call, as `statehousectl explain` does."""
+    commit = next(one for one in db.replay() if "tool_called" in repr(one) and f"'call_id': '{call_id}'" in repr(one))
+    reads = list(db.explain(commit.id).reads)
+    for read in reads:
+        reads += [cause for cause in db.explain(read.id).reads if cause not in reads]
+    return {(read.agent, read.key) for read in reads}
 
 
 def crash_options(shop):
@@ -116,8 +125,10 @@ class Contract:
         assert (shop.payments, shop.model_calls) == ([], 2)
 
     def test_budget_refuses_before_the_model_is_called(self, shop):
-        shop.db.budgets.set("agent:support", money="0.05")
         agent = self.agent(shop, reserve="0.05")
+        with pytest.raises(NotFound, match="no budget applies"):
+            agent.say("unlimited", "hi")
+        shop.db.budgets.set("agent:support", money="0.05")
         agent.say("s", "hi")
         with pytest.raises(QuotaExceeded):
             agent.say("s", "hi")
@@ -131,6 +142,7 @@ class Contract:
         agent.say("s4", "price A")
         call = list(shop.db.sessions.events("s1", types=["tool_called"]))[-1].payload["call_id"]
         assert [(one.key, one.value, one.tool) for one in agent.house.explain("s1", call)] == [("A", 41, "lookup")]
+        assert ("orders", "A") in causes(shop.db, call)
         assert agent.house.affected(shop.namespace, "orders", "A", version=1) == ["s1", "s3"]
         assert agent.house.affected(shop.namespace, "orders", "A") == ["s1", "s3", "s4"]
 
@@ -200,9 +212,10 @@ class Contract:
     @pytest.mark.long
     @pytest.mark.parametrize("point", CRASH_POINTS)
     def test_killed_worker_pays_once_across_a_leader_kill(self, secured_cluster, namespace, tmp_path, point):
-        with Client(secured_cluster.addresses, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"]) as admin:
-            token = admin.admin.create_token(namespace, f"writer:{namespace}", f"writer:{namespace}-threads")
-        shop = Shop(secured_cluster.addresses, namespace, tmp_path, token)
+        cluster, admin = secured_cluster
+        admin.with_options(namespace=namespace).budgets.set("agent:support", money="1")
+        token = admin.admin.create_token(namespace, f"writer:{namespace}", f"writer:{namespace}-threads")
+        shop = Shop(cluster.addresses, namespace, tmp_path, token)
         processes = multiprocessing.get_context("forkserver")
         processes.set_forkserver_preload([type(self).__module__])
         doomed = dataclasses.replace(shop, faults={"crash": point})
@@ -210,7 +223,7 @@ class Contract:
         worker.start()
         worker.join()
         assert worker.exitcode == -signal.SIGKILL
-        killed = leader(secured_cluster, shop.db)
+        killed = leader(cluster, admin)
         killed.signal(signal.SIGKILL)
         try:
             assert self.agent(shop, **crash_options(shop)).retry("s", "pay A 5") == "Done: sent 5"
@@ -219,7 +232,7 @@ class Contract:
             assert shop.db.sessions.state("s").cost_usd == Decimal("0.02")
         finally:
             shop.db.close()
-            secured_cluster.restart(killed)
+            cluster.restart(killed)
 
 
 def leader(cluster, db):
@@ -233,9 +246,11 @@ def leader(cluster, db):
 
 @pytest.fixture(scope="session")
 def secured_cluster():
-    """Three durable nodes that require tokens."""
-    settings = {name: value for name, value in GUARDED.items() if "AUTH" in name}
+    """Three durable nodes that require tokens, and an administrator's client."""
+    settings = {name: value for name, value in GUARDED.items() if name != "STATEHOUSE_USE_MEMORY"}
     with Cluster(3, settings) as cluster:
-        with Client(cluster.addresses, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as db:
-            await_all_features(db)
-        yield cluster
+        with Client(cluster.addresses, token=GUARDED["STATEHOUSE_AUTH_BOOTSTRAP"], timeout=60) as bootstrap:
+            token = bootstrap.admin.create_token("root", "admin:*")
+        with Client(cluster.addresses, token=token, timeout=60) as admin:
+            await_all_features(admin)
+            yield cluster, admin

@@ -2,7 +2,7 @@
 
 import pytest
 from langchain.agents import create_agent
-from providers import CLAUDE, GPT, PNG, check_provider_run, provider  # noqa: F401
+from providers import CLAUDE, GPT, PNG, check_provider_run
 
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
 from statehouse import Client
@@ -16,7 +16,7 @@ def lookup(order: str) -> str:
 @pytest.mark.long
 @pytest.mark.parametrize("is_stream", [False, True])
 @pytest.mark.parametrize("api", ["chat", "responses", "anthropic"])
-def test_tokens_cost_reasoning_and_images(address, namespace, provider, api, is_stream):  # noqa: F811
+def test_tokens_cost_reasoning_and_images(address, namespace, provider, api, is_stream):
     # They take seconds to import, which the quick tests need not wait for.
     from langchain_anthropic import ChatAnthropic
     from langchain_openai import ChatOpenAI

@@ -10,9 +10,10 @@ from langchain.tools import ToolRuntime, tool
 from langchain_core.messages import ToolMessage
 from langgraph.errors import GraphInterrupt
 from langgraph.types import Command, interrupt
+from pydantic import BaseModel, field_validator
 from refund_agent import Agent, AsyncAgent, Graph, Scripted, answer, thread
 from refunds import PAUSED
-from run_contract import ONE_PAYMENT, Contract, by_order, secured_cluster  # noqa: F401
+from run_contract import ONE_PAYMENT, Contract, by_order
 
 from langgraph_checkpoint_statehouse import StatehouseStore, ThreadTakenOver
 from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
@@ -60,6 +61,20 @@ class TestCreateAgent(Contract):
         with pytest.raises(GuardError, match="changed the arguments"):
             agent.say("t", "pay B 5")
         assert shop.payments == ["A 5"]
+
+    def test_guard_sees_the_arguments_after_the_tools_validators(self, shop):
+        class Refund(BaseModel):
+            order: str
+            amount: int
+
+            @field_validator("order")
+            @classmethod
+            def normalize(cls, order):
+                return order.upper()
+
+        tools = [tool(args_schema=Refund)(shop.tools()[1])]
+        agent = Agent(shop, tools, in_memory=True, guards={"refund": Guard(key=by_order)})
+        assert (agent.say("s", "pay a,A 5"), shop.payments) == ("Done: sent 5 and sent 5", ["A 5"])
 
     def test_resume_value_is_not_a_decision(self, shop):
         agent = Agent(shop, in_memory=True, guards={"refund": Guard(approval=True)})

@@ -1,1 +1,1 @@
-pytest_plugins = ["adapters"]
+pytest_plugins = ["adapters", "providers", "run_contract"]

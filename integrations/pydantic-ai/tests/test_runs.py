@@ -4,7 +4,7 @@ import asyncio
 from contextlib import asynccontextmanager
 
 import pytest
-from providers import CLAUDE, GPT, PNG, check_provider_run, provider  # noqa: F401
+from providers import CLAUDE, GPT, PNG, check_provider_run
 from pydantic import BaseModel
 from pydantic_ai import (
     Agent,
@@ -20,7 +20,7 @@ from pydantic_ai.messages import ModelResponse, TextPart, ToolCallPart
 from pydantic_ai.models.function import FunctionModel
 from pydantic_ai.usage import RequestUsage
 from refunds import PAUSED
-from run_contract import Contract, secured_cluster  # noqa: F401
+from run_contract import Contract
 from statehouse import AsyncClient
 from statehouse.runs import Guard, Recording
 
@@ -78,7 +78,8 @@ class Support:
     def resume(self, session_id):
         return self.call(session_id, lambda conversation: self.house.resume(self.agent, conversation))
 
-    retry = say
+    def retry(self, session_id, text):
+        return self.call(session_id, lambda conversation: self.house.resume(self.agent, conversation, user_prompt=text))
 
 
 class Receipt(BaseModel):
@@ -127,7 +128,7 @@ class TestCapability(Contract):
     @pytest.mark.long
     @pytest.mark.parametrize("is_stream", [False, True])
     @pytest.mark.parametrize("api", ["chat", "responses", "anthropic"])
-    def test_tokens_cost_reasoning_and_images(self, shop, provider, api, is_stream):  # noqa: F811
+    def test_tokens_cost_reasoning_and_images(self, shop, provider, api, is_stream):
         # They take seconds to import, which the quick tests need not wait for.
         from pydantic_ai.models.anthropic import AnthropicModel
         from pydantic_ai.models.openai import OpenAIChatModel, OpenAIResponsesModel

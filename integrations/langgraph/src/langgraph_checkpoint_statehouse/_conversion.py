@@ -144,6 +144,10 @@ def validated(tool: BaseTool | None, arguments: Json) -> Json:
     schema: Any = tool.tool_call_schema
     if isinstance(schema, dict):
         return arguments
+    # The model's view of the schema lacks the validators, but the whole one may require injected arguments.
+    whole = tool.get_input_schema()
+    if getattr(whole, "model_fields", {}).keys() == tool.args.keys():
+        schema = whole
     return dict(schema.model_validate(arguments) if hasattr(schema, "model_validate") else schema.parse_obj(arguments))
 
 

@@ -64,10 +64,10 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
     async def resume(
         self, agent: AbstractAgent[Any, Any], conversation: Conversation, **options: Any
     ) -> AgentRunResult[Any]:
-        """Continues a paused conversation. `options` are passed to `agent.run`.
+        """Continues a paused or crashed run of a stored conversation. `options` are passed to `agent.run`.
 
-        The application answers its own deferred calls in `deferred_tool_results`. After a crash, run the same prompt on the
-        stored conversation instead: the recorded responses and results are reused.
+        The application answers its own deferred calls in `deferred_tool_results`. After a crash, the stored conversation
+        lacks the run's prompt, so pass it as `user_prompt`: the recorded responses and results are reused.
         """
         requests, results = conversation.deferred_tool_requests, DeferredToolResults()
         for call in requests.approvals if requests else ():
@@ -75,10 +75,12 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
                 # This only lets the call reach its guard again.
                 results.approvals[call.tool_call_id], results.metadata[call.tool_call_id] = True, {_MARK: True}
         results.update(options.pop("deferred_tool_results", None) or DeferredToolResults())
-        if not (results.approvals or results.calls):
-            raise ValueError(f"conversation {conversation.conversation_id} is not paused by a guard")
+        if results.approvals or results.calls:
+            options["deferred_tool_results"] = results
+        elif "user_prompt" not in options:
+            raise ValueError(f"conversation {conversation.conversation_id} is not paused by a guard; pass user_prompt")
         with resuming():
-            return await agent.run(conversation=conversation, deferred_tool_results=results, **options)
+            return await agent.run(conversation=conversation, **options)
 
     @classmethod
     def get_serialization_name(cls) -> None:
