@@ -7,7 +7,7 @@ from statehouse import AsyncClient
 
 from statehouse_openai_agents import StatehouseSession
 
-pytest_plugins = ["adapters"]
+pytest_plugins = ["adapters", "providers", "run_contract"]
 
 agents.set_tracing_disabled(True)
 

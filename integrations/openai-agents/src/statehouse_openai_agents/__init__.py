@@ -1,5 +1,6 @@
-"""OpenAI Agents SDK sessions stored in Statehouse."""
+"""Sessions and recorded runs of the OpenAI Agents SDK, stored in Statehouse."""
 
+from .runner import StatehouseRunner
 from .session import PastSession, SessionChanged, StatehouseSession
 
-__all__ = ["PastSession", "SessionChanged", "StatehouseSession"]
+__all__ = ["PastSession", "SessionChanged", "StatehouseRunner", "StatehouseSession"]

@@ -1,0 +1,114 @@
+"""Converts the SDK's items and tool outputs to the form in which runs record them, and back."""
+
+import json
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from agents import FunctionTool, Handoff, ItemHelpers, Tool
+from agents.function_schema import function_schema
+from openai.types.responses import ResponseFunctionToolCall
+from statehouse.runs import Usage
+from statehouse.runs.binding import Json, ModelReply, call_part, media_part, text_part, tool_message
+
+_VOLATILE = ("id", "status", "provider_data")
+
+
+def neutral(items: Iterable[Mapping[str, Any]]) -> list[Json]:
+    """Converts input or output items. Adjacent items from the model form one message."""
+    messages: list[Json] = []
+    for item in items:
+        kind = item.get("type", "message")
+        if kind == "function_call_output":
+            messages.append(tool_message(item["call_id"], item["output"]))
+            continue
+        role = item.get("role", "tool" if kind.endswith("_output") else "assistant")
+        if not (role == "assistant" and messages and messages[-1]["role"] == role):
+            messages.append({"role": "system" if role == "developer" else role, "parts": []})
+        messages[-1]["parts"] += _parts(item)
+    return messages
+
+
+def _parts(item: Mapping[str, Any]) -> list[Json]:
+    match item:
+        case {"type": "function_call"}:
+            return [call_part(item["call_id"], item["name"], parse_arguments(item["arguments"]))]
+        case {"type": "reasoning"}:
+            texts = [one["text"] for one in item.get("summary") or item.get("content") or ()]
+            return [{"type": "reasoning", "content": "\n\n".join(texts)}]
+        case {"role": _, "content": str(text)}:
+            return [text_part(text)] if text else []
+        case {"role": _, "content": list(content)}:
+            return [part for one in content if one.get("text") != "" for part in _parts(one)]
+        case {"text": str(text)}:
+            return [text_part(text)]
+        case {"image_url": str(url)}:
+            return [media_part("image", url)]
+    return [{name: value for name, value in item.items() if name not in _VOLATILE and value is not None}]
+
+
+def parse_arguments(text: str) -> Any:
+    """Returns the arguments of a call, or their text if the model did not write JSON."""
+    try:
+        return json.loads(text or "{}")
+    except ValueError:
+        return text
+
+
+def definitions(tools: Sequence[Tool], handoffs: Sequence[Handoff[Any, Any]]) -> list[Json]:
+    """Returns what the model is told about its tools."""
+    described: list[Json] = [
+        {"name": tool.name, "description": tool.description, "parameters": tool.params_json_schema}
+        if isinstance(tool, FunctionTool)
+        else {"name": tool.name}
+        for tool in tools
+    ]
+    return described + [
+        {"name": one.tool_name, "description": one.tool_description, "parameters": one.input_json_schema}
+        for one in handoffs
+    ]
+
+
+def reply_of(output: Sequence[Any], response_id: str | None, usage: Any, model: str = "") -> ModelReply:
+    """Describes a response. `usage` is the SDK's or the API's."""
+    items = [one.model_dump(mode="json", exclude_none=True, by_alias=True) for one in output]
+    message = {"role": "assistant", "parts": [part for one in neutral(items) for part in one["parts"]]}
+    sent, received = getattr(usage, "input_tokens_details", None), getattr(usage, "output_tokens_details", None)
+    tokens = Usage(
+        _count(usage, "input_tokens"),
+        _count(usage, "output_tokens"),
+        _count(sent, "cached_tokens"),
+        _count(sent, "cache_write_tokens"),
+        _count(received, "reasoning_tokens"),
+    )
+    return ModelReply(message, {"output": items, "id": response_id}, model, tokens)
+
+
+def _count(details: object, name: str) -> int:
+    return getattr(details, name, 0) or 0
+
+
+def validated(tool: FunctionTool, arguments: Any) -> Any:
+    """Returns the arguments as the tool's function will receive them. Other tools have no schema class to apply."""
+    function = getattr(tool, "__wrapped__", None)
+    if function is None:
+        return arguments
+    schema = function_schema(function, name_override=tool.name, use_docstring_info=False, strict_json_schema=False)
+    return dict(schema.params_pydantic_model.model_validate(arguments))
+
+
+def content_of(tool: FunctionTool, output: Any) -> Any:
+    """Returns a tool's output as the model will see it."""
+    call = ResponseFunctionToolCall(type="function_call", call_id="", name=tool.name, arguments="")
+    schema = None if isinstance(output, str) else tool.output_json_schema
+    return ItemHelpers.tool_call_output_item(call, output, output_json_schema=schema)["output"]
+
+
+def output_of(content: Any) -> Any:
+    """Reverses `content_of`."""
+    if isinstance(content, list) and content and all(_is_input_part(one) for one in content):
+        return [one | {"type": one["type"].removeprefix("input_")} for one in content]
+    return content if isinstance(content, str) else json.dumps(content, ensure_ascii=False)
+
+
+def _is_input_part(value: Any) -> bool:
+    return isinstance(value, dict) and value.get("type") in ("input_text", "input_image", "input_file")
