@@ -6,6 +6,7 @@ of random letters and is on disk before the next one begins. What is stored are 
 Its own nodes first get a minute of load, so that their JVMs have compiled, and are called at the leader and through a follower.
 
 ./scripts/bench langgraph listing   See bench_listing.py.
+./scripts/bench langgraph runs      See bench_runs.py.
 """
 
 import json
@@ -31,6 +32,7 @@ from nodes import Cluster, leader
 from postgresql import postgres, programs
 
 import bench_listing
+import bench_runs
 from langgraph_checkpoint_statehouse import StatehouseSaver
 
 ROUNDS = 5
@@ -132,5 +134,7 @@ def main() -> None:
 if __name__ == "__main__":
     if sys.argv[1:] == ["listing"]:
         bench_listing.main()
+    elif sys.argv[1:2] == ["runs"]:
+        bench_runs.main([int(count) for count in sys.argv[2:]])
     else:
         main()
