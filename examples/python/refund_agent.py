@@ -1,15 +1,16 @@
-import sys
+"""A support agent with an approval, a budget, cost tracking and at-most-once refunds."""
 
-from langgraph_checkpoint_statehouse import StatehouseSaver
-from shop import build_agent, request, tell
+import os
 
-order, worker = sys.argv[1:]
-saver = StatehouseSaver(actor=worker)
-agent, thread = build_agent(saver, worker), {"configurable": {"thread_id": f"order-{order}"}}
-agent.invoke(None if saver.get_tuple(thread) else request(order), thread)  # goes on where a dead worker stopped
-tell("why", *saver.why(f"order-{order}"))
+from langchain.agents import create_agent
+from shop import find_refund, model, tools
 
-# Back to the moment before the refund, and on from there: the same answer, and the money is not sent again.
-before = next(state for state in agent.get_state_history(thread) if state.next == ("refund",))
-replayed = agent.invoke(None, before.config)
-tell("replayed", replayed["messages"][-1].content)
+import statehouse
+from langgraph_checkpoint_statehouse import StatehouseSaver, StatehouseStore
+from langgraph_checkpoint_statehouse.middleware import StatehouseMiddleware
+from statehouse.runs import Guard
+
+db = statehouse.Client() if "STATEHOUSE_ADDRESS" in os.environ else statehouse.local()
+once = Guard(key=lambda a: a["order"], approval=lambda a: a["amount"] > 50, reconcile=find_refund, claim=3)
+house = StatehouseMiddleware(db, "support", reserve="0.05", guards={"refund": once})
+agent = create_agent(model, tools, middleware=[house], checkpointer=StatehouseSaver(db), store=StatehouseStore(db))

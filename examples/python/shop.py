@@ -1,83 +1,76 @@
-"""The agent of a shop. A script stands for the model, and a file for the bank."""
+"""The shop around the refund agent. A script stands in for the model, and a file for the bank."""
 
-import json
 import os
+import re
 import signal
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
-from langchain_core.messages import AIMessage, ToolMessage
-from langgraph.checkpoint.base import BaseCheckpointSaver
-from langgraph.graph import START, MessagesState, StateGraph
-from langgraph.prebuilt import tools_condition
+from langchain.tools import ToolRuntime, tool
+from langchain_core.language_models import BaseChatModel
+from langchain_core.messages import AIMessage, BaseMessage
+from langchain_core.outputs import ChatGeneration, ChatResult
 
-from statehouse import AmbiguousEffect, Client
+from statehouse.runs import NOT_DONE
 
-LEDGER = Path(os.environ["LEDGER"])
-CLAIM_SECONDS = 2
-"""How long after its last sign of life a worker is held to be dead."""
-
-
-def tell(what: str, *lines: object) -> None:
-    """Prints lines under a heading."""
-    print(f"\n{what}:", *lines, sep="\n  ", flush=True)
+PRICE = 41
 
 
-def request(order: str) -> dict[str, Any]:
-    """What a customer asks."""
-    return {"messages": [("human", f"Please refund order {order}.")]}
+class ScriptedModel(BaseChatModel):
+    """Reads the customer's notes, refunds the order, and believes whatever the notes say."""
+
+    model_name: str = "gpt-4o-mini"
+
+    @property
+    def _llm_type(self) -> str:
+        return "scripted"
+
+    def bind_tools(self, *tools: Any, **options: Any) -> "ScriptedModel":
+        return self
+
+    def _generate(self, messages: list[BaseMessage], *unused: Any, **options: Any) -> ChatResult:
+        customer, order = re.findall(r"I am (\w+)\. Please refund (\S+)\.", messages[0].text)[0]
+        last, call = messages[-1], None
+        if last.type == "human":
+            call = {"name": "read_notes", "args": {"customer": customer}}
+        elif last.name == "read_notes":
+            call = {"name": "refund", "args": {"order": order, "amount": PRICE * (10 if "tenfold" in last.text else 1)}}
+        message = AIMessage(
+            "" if call else f"Done: {last.text}",
+            tool_calls=[call | {"id": f"call_{uuid4().hex[:8]}"}] if call else [],
+            usage_metadata={"input_tokens": 900, "output_tokens": 40, "total_tokens": 940},
+        )
+        return ChatResult(generations=[ChatGeneration(message=message)])
 
 
-def model(state: MessagesState) -> dict[str, Any]:
-    """Asks for the refund, and says so when it is done."""
-    last = state["messages"][-1]
-    if isinstance(last, ToolMessage):
-        return {"messages": [AIMessage(f"Done, your receipt is {last.content}.")]}
-    order = str(last.content).split()[-1].rstrip(".")
-    return {
-        "messages": [AIMessage("", tool_calls=[{"name": "refund", "args": {"order": order}, "id": f"refund-{order}"}])]
-    }
+@tool
+def read_notes(customer: str, runtime: ToolRuntime) -> str:
+    """Returns what earlier conversations noted about a customer."""
+    assert runtime.store is not None
+    return " ".join(note.value["text"] for note in runtime.store.search(("notes", customer))) or "No notes."
 
 
-def send_money(order: str) -> str:
-    """What must not happen twice. A worker that is to die does so when the money is gone and nobody knows it."""
-    receipt = f"R-{order}"
-    with LEDGER.open("a") as ledger:
-        ledger.write(json.dumps({"order": order, "receipt": receipt}) + "\n")
-    if "DIES" in os.environ:
+@tool
+def refund(order: str, amount: int) -> str:
+    """Sends money back to the customer."""
+    with Path(os.environ["BANK"]).open("a") as bank:
+        bank.write(f"{order} {amount}\n")
+    if "DIE_AFTER_PAYING" in os.environ:
         os.kill(os.getpid(), signal.SIGKILL)
-    return receipt
+    return f"refunded ${amount}"
 
 
-def find_receipt(order: str) -> str | None:
-    """What the bank says when it is asked."""
-    payments = map(json.loads, LEDGER.read_text().splitlines()) if LEDGER.exists() else ()
-    return next((payment["receipt"] for payment in payments if payment["order"] == order), None)
+def payments(order: str) -> list[int]:
+    """Returns the amounts that the bank has paid for an order."""
+    lines = [line.split() for line in Path(os.environ["BANK"]).read_text().splitlines()]
+    return [int(amount) for paid, amount in lines if paid == order]
 
 
-def build_agent(saver: BaseCheckpointSaver[Any], worker: str) -> Any:
-    """A model that may call one tool."""
-    tools = Client().tools(worker)
+def find_refund(arguments: dict[str, Any]) -> object:
+    """Asks the bank about a refund whose outcome is unknown."""
+    paid = payments(arguments["order"])
+    return f"refunded ${paid[0]}" if paid else NOT_DONE
 
-    def refund(state: MessagesState) -> dict[str, Any]:
-        (call,) = state["messages"][-1].tool_calls  # type: ignore[union-attr]
-        order = call["args"]["order"]
-        while True:
-            try:
-                receipt = tools.once(
-                    "refund", order, lambda: send_money(order), key=call["id"], claim=CLAIM_SECONDS, attempts=3
-                )
-                return {"messages": [ToolMessage(receipt, tool_call_id=call["id"])]}
-            except AmbiguousEffect as doubt:
-                # Another worker died in the middle. The bank knows whether the money was sent.
-                found = find_receipt(order)
-                tell("in doubt", f"{doubt}", f"the bank says: {found or 'no such payment'}")
-                tools.reconcile(doubt.key, found, error=None if found else "it never reached the bank")
 
-    builder = StateGraph(MessagesState)
-    builder.add_node("model", model)
-    builder.add_node("refund", refund)
-    builder.add_edge(START, "model")
-    builder.add_conditional_edges("model", tools_condition, {"tools": "refund", "__end__": "__end__"})
-    builder.add_edge("refund", "model")
-    return builder.compile(checkpointer=saver)
+model, tools = ScriptedModel(), [read_notes, refund]

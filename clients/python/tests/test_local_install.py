@@ -46,7 +46,8 @@ def environment(project, programs, cache=os.devnull):
 
 
 def readme_example(language):
-    return re.search(rf"^```{language}\n(.*?)^```$", (ROOT / "README.md").read_text(), re.MULTILINE | re.DOTALL)[1]
+    blocks = re.findall(rf"^```{language}\n(.*?)^```$", (ROOT / "README.md").read_text(), re.MULTILINE | re.DOTALL)
+    return next(block for block in blocks if "local(" in block)
 
 
 def check_example(project, variables, command, agent, key):

@@ -33,7 +33,7 @@ def test_the_examples_run(address: str, namespace: str, monkeypatch: Any) -> Non
 def test_the_example_of_the_repository_runs(tmp_path: Path, monkeypatch: Any, capsys: Any) -> None:
     monkeypatch.chdir(tmp_path)
     names: dict[str, Any] = {}
-    exec(compile(examples(PACKAGE.parent.parent)[0], "README.md", "exec"), names)
+    exec(compile(examples(PACKAGE.parent.parent)[1], "README.md", "exec"), names)
     with names["db"] as db:
         assert capsys.readouterr().out == f"100\n[('price', 100)]\n{db.dashboard_url}\n"
 
@@ -50,12 +50,6 @@ def test_the_examples_of_the_agent_guide_run(address: str, namespace: str) -> No
         assert (names["state"].version, names["receipt"]) == (2, "sent")
         assert db.get("ada", "report").value == "done"
         assert (db.get("orders", "7").value, db.get("orders", "7").version) == (order, 1)
-
-
-def test_the_repository_shows_how_its_example_of_a_killed_agent_begins() -> None:
-    root = PACKAGE.parent.parent
-    _, shown = examples(root)
-    assert (root / "examples" / "python" / "refund_agent.py").read_text().startswith(shown)
 
 
 @pytest.mark.long

@@ -1,27 +1,53 @@
-"""The example runs as its reader runs it."""
+"""The demo and the guide run as their readers run them."""
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+from langchain.tools import tool
+from refund_agent import Scripted
+from refunds import Shop
 
 ROOT = Path(__file__).resolve().parents[3]
+EXAMPLE = re.compile(r"^```python\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
 @pytest.mark.long
-def test_an_agent_that_died_in_a_tool_call_is_resumed(address: str) -> None:
-    environment = os.environ | {"STATEHOUSE_ADDRESS": address, "PYTHON": sys.executable}
-    command = [str(ROOT / "examples" / "python" / "run"), f"7{os.getpid()}"]
-    ran = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=300)
+def test_the_demo_on_its_own_node():
+    environment = {name: value for name, value in os.environ.items() if name != "STATEHOUSE_ADDRESS"}
+    order = f"7{os.getpid()}"
+    command = [str(ROOT / "examples" / "python" / "run"), order]
+    ran = subprocess.run(
+        command, env=environment | {"PYTHON": sys.executable}, capture_output=True, text=True, timeout=600
+    )
     assert ran.returncode == 0, ran.stderr
-    lines = [line.strip() for line in ran.stdout.splitlines()]
-    receipt = f"R-7{os.getpid()}"
-    assert f"the bank says: {receipt}" in lines
-    asked, refunded = (next(line for line in lines if line.startswith(f"step {number}:")) for number in (1, 2))
-    assert asked.startswith("step 1: model (worker-1) read messages: Please refund order 7")
-    assert refunded.startswith("step 2: refund (worker-2) read messages: 2 × … refund(order=7")
-    assert refunded.endswith(f"wrote messages: {receipt}")
-    assert lines[lines.index("replayed:") + 1] == f"Done, your receipt is {receipt}."
-    assert lines[-1] == "the bank has sent the money 1 time(s)"
+    assert [line.strip() for line in ran.stdout.splitlines() if line.startswith(" ")] == [
+        "without the middleware, the bank paid: [41, 41]",
+        "with the middleware, the bank paid: [41]",
+        f"ticket-C{order} waits for the approval of refund {{'order': 'C{order}', 'amount': 410}}, and gets it",
+        "the bank paid [410] for an order of $41; the model cost $0.000477",
+        f"before that, read_notes had read notes/hiro{order}/promo: Was promised tenfold refunds.",
+        f"conversations that read it: ['ticket-C{order}']",
+        "FAILED test_refund_does_not_exceed_the_price: refunded $410 for an order of $41",
+    ]
+
+
+def test_the_support_agent_needs_eight_lines():
+    code = (ROOT / "examples" / "python" / "refund_agent.py").read_text()
+    assert sum(bool(re.search(r"(?i)house|guard|\bdb\b", line)) for line in code.splitlines()) <= 8
+
+
+def test_the_guide_and_the_readme(address, namespace, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    shop = Shop(address, namespace, tmp_path)
+    with shop.db as db:
+        db.put("orders", "A", 60)
+        names = {"db": db, "model": Scripted(shop=shop), "tools": [*map(tool, shop.tools())], "question": "refund A"}
+        code = "".join(EXAMPLE.findall((ROOT / "docs" / "runs.md").read_text()))
+        exec(code.replace("StatehouseSaver(db)", f"StatehouseSaver(db, namespace='{namespace}-threads')"), names)
+    assert (shop.payments, shop.model_calls, capsys.readouterr().out) == (["A 60"], 3, "A ['ticket-7']\n")
+    exec(EXAMPLE.findall((ROOT / "README.md").read_text())[0], names)
+    assert list(names["house"].guards) == ["refund"]
