@@ -2,6 +2,7 @@ package io.statehouse.client;
 
 import io.statehouse.proto.agent.RawJson;
 import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.proto.agent.ToolContract;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -11,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores tool results that are too large for the record of a call under separate keys, and reads them back. */
 final class ToolResults {
-    private static final int RECORD_BYTES_MAX = 1_000_000;
 
     /** A day longer than the server keeps the record. */
     private static final Duration TIME_TO_LIVE = Duration.ofDays(31);
@@ -36,7 +36,7 @@ final class ToolResults {
         Object plain = result.toJava();
         boolean isReference =
                 plain instanceof Map<?, ?> map && map.keySet().equals(Set.of(ReservedKeys.RESULT_REFERENCE));
-        if (!isReference && result.utf8Length() <= RECORD_BYTES_MAX) {
+        if (!isReference && result.utf8Length() <= ToolContract.INLINE_RESULT_BYTES_MAX) {
             return plain == null ? null : Json.of(plain).raw();
         }
         String name = transactionId.isEmpty() ? ids.next() : nameOf(transactionId + result.text());

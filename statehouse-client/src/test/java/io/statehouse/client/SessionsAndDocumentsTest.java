@@ -11,10 +11,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The typed clients for sessions and documents, against a real node. */
+/** The typed clients for sessions, documents and large tool results, against a real node. */
 class SessionsAndDocumentsTest {
     private static final Duration TTL = Duration.ofMinutes(5);
     private static final EmbeddedStatehouse NODE = EmbeddedStatehouse.inMemory();
@@ -105,6 +107,38 @@ class SessionsAndDocumentsTest {
         assertThat(document.get().value()).isEqualTo(Json.of(new Reply("a", Instant.EPOCH)));
         db.documents().pause("g");
         assertRefused(RefusalCode.RULE_BROKEN, () -> document.load(Map.of(), 9));
+    }
+
+    @Test
+    void largeToolResultReachesRawCallersWhileItFitsAResponse() throws Exception {
+        Tools tools = db.agentLayer().tools("w");
+        Json fits = Json.of("é".repeat(1 << 20));
+        Json exceeds = Json.of("x".repeat(5 << 20));
+        tools.once("fits", "fetch", Json.NULL, () -> fits);
+        tools.once("exceeds", "fetch", Json.NULL, () -> exceeds);
+
+        assertThat(fits.equals(rawOutput("fits"))).isTrue();
+        assertThat(rawOutput("exceeds").toMap()).containsOnlyKeys("@result");
+        assertThat(exceeds.equals(tools.once("exceeds", "fetch", Json.NULL, () -> Json.NULL)))
+                .isTrue();
+        var messages = new LinkedBlockingQueue<String>();
+        try (McpBridge mcp = db.agentLayer().mcp(messages::add)) {
+            mcp.take("""
+                    {"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {"protocolVersion": "2025-06-18", \
+                    "capabilities": {}, "clientInfo": {"name": "test", "version": "1"}}}""");
+            assertThat(messages.poll(1, TimeUnit.MINUTES)).contains("result");
+            mcp.take("""
+                    {"jsonrpc": "2.0", "id": 2, "method": "tools/call", \
+                    "params": {"name": "claim", "arguments": {"action": "fetch", "key": "exceeds"}}}""");
+            assertThat(messages.poll(1, TimeUnit.MINUTES))
+                    .contains("xxxxxxxx", "tool show")
+                    .doesNotContain("@result");
+        }
+    }
+
+    private Json rawOutput(String key) {
+        return Json.of(
+                db.agentLayer().query("tools.get", Map.of("key", key)).toMap().get("output"));
     }
 
     private static void assertRefused(RefusalCode code, Runnable call) {

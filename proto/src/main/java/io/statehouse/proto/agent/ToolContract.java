@@ -18,6 +18,9 @@ public final class ToolContract {
 
     public static final long ATTEMPTS_MAX = 1_000;
 
+    /** Clients store a larger result under {@link ReservedKeys#TOOL_RESULTS} and record a reference to it. */
+    public static final int INLINE_RESULT_BYTES_MAX = 1_000_000;
+
     public static final AgentMethod<ClaimTool, ToolClaim> CLAIM =
             AgentMethod.of("tools.claim", Access.WRITER, ClaimTool.class, ToolClaim.class);
     public static final AgentMethod<RenewClaim, None> RENEW =
@@ -141,7 +144,12 @@ public final class ToolContract {
             @Nullable String retryAt,
             @Omitted @Nullable Long ambiguousMs,
             @Omitted @Nullable String session,
-            @Omitted @Nullable String reconciledBy) {}
+            @Omitted @Nullable String reconciledBy) {
+        public ToolInfo withOutput(RawJson other) {
+            return new ToolInfo(
+                    key, tool, status, attempt, holder, other, error, retryAt, ambiguousMs, session, reconciledBy);
+        }
+    }
 
     /** The response to a claim. It has a {@code token} only if the caller must now run the tool. */
     public record ToolClaim(

@@ -156,7 +156,13 @@ public final class AgentEngine {
      * @param txnId identifies the call, so that a retry changes nothing twice
      * @param params an object, an array in positional order, or JSON null
      */
-    public record Call(TimelineId timeline, String namespace, String method, TxnId txnId, JsonNode params) {}
+    public record Call(
+            TimelineId timeline, String namespace, String method, TxnId txnId, JsonNode params, long responseBytesMax) {
+        /** Creates a request on a transport that does not limit the size of responses. */
+        public Call(TimelineId timeline, String namespace, String method, TxnId txnId, JsonNode params) {
+            this(timeline, namespace, method, txnId, params, Long.MAX_VALUE);
+        }
+    }
 
     /**
      * Runs a call and returns its result, or throws {@link ServiceException}.
@@ -230,7 +236,8 @@ public final class AgentEngine {
                 decisions,
                 new Decisions.Asked(caller, call.timeline(), call.namespace(), call.txnId(), contents),
                 dependencies.clock(),
-                this::newTxnId);
+                this::newTxnId,
+                call.responseBytesMax());
         return new Admitted(method, context, params);
     }
 }

@@ -15,6 +15,7 @@ import io.statehouse.proto.agent.ToolContract.ReconcileTool;
 import io.statehouse.proto.agent.ToolContract.ToolClaim;
 import io.statehouse.proto.agent.ToolContract.ToolInfo;
 import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.time.Duration;
@@ -84,9 +85,19 @@ final class EffectTools {
     /** Replaces a value that would fill the model's context by its beginning and the key that holds it. */
     private static JsonNode truncated(MethodCall call, ToolInfo tool, JsonNode value) {
         JsonBytes text = JsonWriter.write(value);
-        return text.length() <= ShownValue.BYTES_MAX
-                ? value
-                : ShownValue.add(call, DocumentBuilder.empty(), ToolMethods.ledgerKey(call, tool.key()), text)
-                        .toNode();
+        if (text.length() <= ShownValue.BYTES_MAX) {
+            return value;
+        }
+        Key key = ToolMethods.ledgerKey(call, tool.key());
+        DocumentBuilder shown = ShownValue.add(call, DocumentBuilder.empty(), key, text);
+        if (text.length() <= ToolContract.INLINE_RESULT_BYTES_MAX) {
+            return shown.toNode();
+        }
+        // The ledger key holds only a reference to this result.
+        return DocumentBuilder.empty()
+                .with("start", shown.node("start"))
+                .with("bytes", shown.node("bytes"))
+                .with("more", "too large for a resource; statehousectl tool show prints all of it")
+                .toNode();
     }
 }

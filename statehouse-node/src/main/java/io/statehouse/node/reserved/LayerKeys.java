@@ -1,5 +1,6 @@
 package io.statehouse.node.reserved;
 
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import java.util.stream.Stream;
@@ -7,12 +8,12 @@ import java.util.stream.Stream;
 /** Which keys of the agent layer are no values of their own, so that a merge must not treat each by itself. */
 public final class LayerKeys {
     /** Begins the id of the agent that an event session is. */
-    public static final String SESSION = "@events:";
+    public static final String SESSION = ReservedKeys.SESSION;
 
     /** What a session is called, and who may write to it. */
     public static final String SESSION_DOCUMENT = "session";
 
-    public static final String EVENTS = "events";
+    public static final String EVENTS = ReservedKeys.SESSION_EVENTS;
 
     /** The sums of all events; those of a model, tool or worker have it before a slash. */
     public static final String TOTALS = "totals";
@@ -30,21 +31,21 @@ public final class LayerKeys {
     public static final String PAUSE = "pause/";
 
     /** The agent that lists and indexes the event sessions of a namespace. */
-    public static final String SESSION_CATALOGUE = "@event-sessions";
+    public static final String SESSION_CATALOGUE = ReservedKeys.SESSION_CATALOG;
 
     /** Begins the id of the agent that the documents of a guild belong to. */
-    public static final String GUILD = "@guild:";
+    public static final String GUILD = ReservedKeys.GUILD;
 
     /** The agent that the document for all belongs to. */
-    public static final String GLOBAL = "@global";
+    public static final String GLOBAL = ReservedKeys.GLOBAL_DOCUMENT;
 
     /** Before the names of documents, which count their changes. */
     public static final String DOCUMENTS = "state/";
 
-    public static final String CHECKPOINTS = "checkpoint/";
+    public static final String CHECKPOINTS = ReservedKeys.CHECKPOINT_PREFIX;
 
     /** The agent that records up to which commit a timeline has been merged. */
-    public static final String MERGE_MARKS = "@timeline";
+    public static final String MERGE_MARKS = ReservedKeys.TIMELINE_MARKS;
 
     private LayerKeys() {}
 

@@ -1,5 +1,6 @@
 package io.statehouse.node.reserved;
 
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
@@ -9,16 +10,16 @@ import io.statehouse.statemachine.command.CommitTransaction;
 /** The keys that stand for leases, so that a condition on one can be told from any other. */
 public final class LeaseKeys {
     /** The agent whose keys they are, in every namespace. */
-    public static final String AGENT = "@leases";
+    public static final String AGENT = ReservedKeys.LEASES;
 
     /** Before the name of a resource: who holds it, for as long as it is held. */
-    public static final String HELD = "held/";
+    public static final String HELD = ReservedKeys.LEASE_HELD;
 
     /** Before the name of a resource: written whenever it is taken; the version is the fencing token. */
-    public static final String TOKEN = "token/";
+    public static final String TOKEN = ReservedKeys.LEASE_TOKEN;
 
     /** Before the hash of a resource's name: the list of who waits for it. No such name begins another, so no list holds one. */
-    public static final String QUEUE = "queue/";
+    public static final String QUEUE = ReservedKeys.LEASE_QUEUE;
 
     private LeaseKeys() {}
 

@@ -1,5 +1,6 @@
 package io.statehouse.node.reserved;
 
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.TimelineId;
 import java.util.Set;
@@ -12,30 +13,18 @@ import java.util.Set;
  */
 public final class SharedAgents {
     /** What has become of the effects of tools. */
-    public static final String TOOLS = "@tools";
+    public static final String TOOLS = ReservedKeys.TOOLS;
 
     /** Whose claims on effects are alive. */
-    public static final String TOOL_CLAIMS = "@tool-claims";
+    public static final String TOOL_CLAIMS = ReservedKeys.TOOL_CLAIMS;
 
     /** What is reserved and spent of budgets. */
-    public static final String SPENDING = "@spending";
+    public static final String SPENDING = ReservedKeys.SPENDING;
 
     /** The limits of budgets. */
-    public static final String BUDGETS = "@budgets";
+    public static final String BUDGETS = ReservedKeys.BUDGETS;
 
-    /** All of them. {@code statehousectl} has the same list. */
-    public static final Set<String> IDS = Set.of(
-            LeaseKeys.AGENT,
-            TOOLS,
-            TOOL_CLAIMS,
-            StoredApproval.REQUESTS,
-            StoredApproval.DECISIONS,
-            BUDGETS,
-            SPENDING,
-            // Tool effects by the names of older callers.
-            "@executions",
-            "@idempotency",
-            "@idempotency-keys");
+    public static final Set<String> IDS = ReservedKeys.SHARED_AGENTS;
 
     private SharedAgents() {}
 

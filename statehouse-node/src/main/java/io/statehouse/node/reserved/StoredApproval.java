@@ -3,6 +3,7 @@ package io.statehouse.node.reserved;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
@@ -46,12 +47,12 @@ public record StoredApproval(
     public record Written(JsonObject document, long atMillis) {}
 
     /** The agent of each namespace that holds the requests. */
-    public static final String REQUESTS = "@approvals";
+    public static final String REQUESTS = ReservedKeys.APPROVALS;
 
     /** The agent of each namespace that holds the decisions. */
-    public static final String DECISIONS = "@decisions";
+    public static final String DECISIONS = ReservedKeys.DECISIONS;
 
-    private static final String GRANT = "grant/";
+    private static final String GRANT = ReservedKeys.GRANT;
 
     private static final Pattern WHOLE = Pattern.compile("\\d{1,15}");
 

@@ -1,5 +1,6 @@
 package io.statehouse.node.reserved;
 
+import io.statehouse.proto.agent.ReservedKeys;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  * reserved, so keys with other names are left alone.
  */
 public final class ToolResultPieces {
-    private static final String AGENT = "tool-results";
+    private static final String AGENT = ReservedKeys.TOOL_RESULTS;
     private static final Pattern NAME = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}/\\d+");
 
     /** The clients keep a piece for 31 days, and the ledger keeps its record for 30. */

@@ -43,7 +43,7 @@ public final class MethodCall {
     private static final int WAIT_MARGIN = 10;
 
     /** The limit on the bytes of documents in one read. */
-    private static final long READ_BYTES_MAX = 32L << 20;
+    public static final long READ_BYTES_MAX = 32L << 20;
 
     private static final long VERSION_BITS = 0x4000L;
     private static final long VERSION_MASK = 0xF000L;
@@ -54,15 +54,18 @@ public final class MethodCall {
     private final Decisions.Asked request;
     private final Clock clock;
     private final Supplier<TxnId> newIds;
+    private final long responseBytesMax;
 
     /** The bytes of documents that the current read has loaded. */
     private long readBytes;
 
-    public MethodCall(Decisions decisions, Decisions.Asked request, Clock clock, Supplier<TxnId> newIds) {
+    public MethodCall(
+            Decisions decisions, Decisions.Asked request, Clock clock, Supplier<TxnId> newIds, long responseBytesMax) {
         this.decisions = decisions;
         this.request = request;
         this.clock = clock;
         this.newIds = newIds;
+        this.responseBytesMax = responseBytesMax;
     }
 
     public Key key(DocumentAgent agent, String name) {
@@ -75,6 +78,11 @@ public final class MethodCall {
 
     public CallContext caller() {
         return request.caller();
+    }
+
+    /** Returns the size of the largest response that the caller's transport can carry. */
+    public long responseBytesMax() {
+        return responseBytesMax;
     }
 
     public String namespace() {
@@ -231,16 +239,16 @@ public final class MethodCall {
 
     /** Returns this call for writing to an agent that the caller names, which must not reach the reserved agents. */
     public MethodCall asClient() {
-        return new MethodCall(decisions, request.asClient(), clock, newIds);
+        return new MethodCall(decisions, request.asClient(), clock, newIds, responseBytesMax);
     }
 
     /** Returns this call with commits that are labeled with a session. */
     public MethodCall inSession(String sessionId) {
-        return new MethodCall(decisions, request.inSession(sessionId), clock, newIds);
+        return new MethodCall(decisions, request.inSession(sessionId), clock, newIds, responseBytesMax);
     }
 
     private MethodCall under(TxnId id) {
-        return new MethodCall(decisions, request.under(id), clock, newIds);
+        return new MethodCall(decisions, request.under(id), clock, newIds, responseBytesMax);
     }
 
     /** Returns the end of a wait as a {@link System#nanoTime}, shortened so that the response precedes the caller's deadline. */

@@ -56,7 +56,8 @@ public final class ToolMethods {
     }
 
     public static ToolClaim claim(MethodCall call, ClaimTool request) {
-        return new ToolClaims(call, request).claim();
+        ToolClaim claim = new ToolClaims(call, request).claim();
+        return new ToolClaim(LargeResults.resolve(call, claim.call()), claim.token(), claim.recorded());
     }
 
     private static None renew(MethodCall call, RenewClaim request) {
@@ -141,9 +142,10 @@ public final class ToolMethods {
 
     public static ToolInfo get(MethodCall call, GetTool request) {
         String key = request.key();
-        return call.read(view -> require(view.find(ledgerKey(call, key)), key)
+        ToolInfo stored = call.read(view -> require(view.find(ledgerKey(call, key)), key)
                 .current(call, view)
                 .describe(call, view));
+        return LargeResults.resolve(call, stored);
     }
 
     /** Returns the status of a call, or null if it was never claimed or has expired. */

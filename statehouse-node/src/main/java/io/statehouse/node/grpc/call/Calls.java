@@ -215,6 +215,10 @@ public final class Calls implements ServerInterceptor {
         return feeds.of(caller().authority().account());
     }
 
+    public int responseBytesMax() {
+        return limits.responseBytesMax();
+    }
+
     public PendingRequests awaited() {
         return awaited;
     }

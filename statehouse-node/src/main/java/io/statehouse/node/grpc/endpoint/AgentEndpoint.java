@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 /** The calls of the agent layer, by name. */
 record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThreads waiters)
         implements AgentServiceGrpc.AsyncService {
-    /** What commits nothing is never asked for by its id, and chance has its price. */
+    /** Queries never commit, so they share one id instead of generating a random one. */
     private static final TxnId OF_QUERIES = new TxnId("query");
 
     @Override
@@ -47,7 +47,8 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
                 ApiMapper.namespace(request.getNamespace()),
                 request.getMethod(),
                 id(request, mayWrite),
-                params);
+                params,
+                calls.responseBytesMax());
         var result = engine.begin(
                 caller, call, mayWrite, waiters.of(caller.authority().account()));
         // A caller that chose no id needs the generated one to ask for the outcome.

@@ -10,6 +10,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -274,5 +275,34 @@ class ToolLedgerTest {
             after = JsonWriter.text(page.node("next"));
         }
         return keys;
+    }
+
+    @Test
+    void largeResultIsReturnedInPlaceOfItsReference() {
+        String result = "x".repeat(1_200_000);
+        rpc.put("tool-results", "name/000000", "\"\\\"" + result.substring(600_000) + "\"");
+        rpc.put("tool-results", "name/000001", "\"" + result.substring(600_000) + "\\\"\"");
+        rpc.put("tool-results", "nested/0", "\"{\\\"@result\\\":\\\"name\\\"}\"");
+        rpc.put("tool-results", "broken/0", "\"{\"");
+
+        assertThat(outputOfReference("name").equals(new JsonNode.JsonString(result)))
+                .isTrue();
+        for (String kept : List.of("nested", "broken", "missing")) {
+            assertThat(JsonWriter.text(outputOfReference(kept))).isEqualTo("{\"@result\":\"" + kept + "\"}");
+        }
+    }
+
+    /** Records a reference as the output of a call, and returns the output that a later claim and a read agree on. */
+    private JsonNode outputOfReference(String name) {
+        String claim = "{\"key\":\"" + name + "\",\"tool\":\"t\",\"input\":1,\"holder\":\"w\"}";
+        rpc.call("tools.claim", claim);
+        rpc.call(
+                "tools.finish",
+                "{\"key\":\"%s\",\"token\":1,\"outcome\":\"succeeded\",\"output\":{\"@result\":\"%s\"}}"
+                        .formatted(name, name));
+        JsonNode output = Objects.requireNonNull(Rpc.member(rpc.call("tools.claim", claim), "output"));
+        assertThat(output.equals(Rpc.member(rpc.call("tools.get", "{\"key\":\"" + name + "\"}"), "output")))
+                .isTrue();
+        return output;
     }
 }
