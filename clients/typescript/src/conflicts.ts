@@ -28,9 +28,9 @@ export async function untilNoConflict<T>(
       if (!(error instanceof Conflict)) {
         throw error;
       }
-      const result = error.message + JSON.stringify(error.details);
-      alike = result === last ? alike + 1 : 1;
-      last = result;
+      const signature = error.message + JSON.stringify(error.details);
+      alike = signature === last ? alike + 1 : 1;
+      last = signature;
       if (runs >= RUNS_MIN && (alike >= RUNS_MIN || performance.now() >= end)) {
         throw error;
       }

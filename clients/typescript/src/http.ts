@@ -123,13 +123,13 @@ class Guard {
 }
 
 function unanswered(error: unknown): Verdict {
-  const result = [];
+  const causes = [];
   for (let one = error; one instanceof Error; one = one.cause) {
     // Where a name has several addresses, each tells why it could not be connected to.
     const each = one instanceof AggregateError ? one.errors.map(String).join(", ") : "";
-    result.push(`${(one as { code?: string }).code ?? ""} ${one.message} ${each}`.trim());
+    causes.push(`${(one as { code?: string }).code ?? ""} ${one.message} ${each}`.trim());
   }
-  const text = result.join(": ");
+  const text = causes.join(": ");
   const cause = UNHEARD.find(([sign]) => sign.test(text));
   const remedy = UNEXPLAINED.test(text) ? "; is a node listening there, and does its http.origins allow this page?" : "";
   return cause === undefined ? judge("UNAVAILABLE", text + remedy) : unsent(cause[1]);
@@ -300,8 +300,8 @@ function ofResponse({ status, type, headers }: Response, text: string): Verdict 
   if (typeof error?.code === "string") {
     return ofError(error);
   }
-  const result = text.length > 0 && text.length < 200 ? text.trim() : "the server is not a Statehouse node";
-  return judge(STATUSES[status] ?? "UNKNOWN", `HTTP status ${status}: ${result}`);
+  const message = text.length > 0 && text.length < 200 ? text.trim() : "the server is not a Statehouse node";
+  return judge(STATUSES[status] ?? "UNKNOWN", `HTTP status ${status}: ${message}`);
 }
 
 function ofError(error: ConnectError): Verdict {

@@ -42,8 +42,10 @@ class Arriving:
         try:
             self._staging.mkdir(mode=0o700)
         except FileExistsError:
-            result = f"{self._staging} already exists: another backup is being written there, or one was interrupted; delete it"
-            raise StatehouseError(result) from None
+            message = (
+                f"{self._staging} already exists: another backup is in progress, or one was interrupted; delete it"
+            )
+            raise StatehouseError(message) from None
         return self
 
     def take(self, piece: Any) -> None:

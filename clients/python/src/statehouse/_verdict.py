@@ -48,8 +48,8 @@ class Verdict:
     @property
     def retry_after(self) -> float:
         """How long an overloaded node asks to be left alone, in seconds; at most one."""
-        requested = self.details.get("retry_after_ms", "") if self.code == "OVERLOADED" else ""
-        return min(int(requested) / 1000, 1.0) if requested.isdecimal() else 0.0
+        retry_after_ms = self.details.get("retry_after_ms", "") if self.code == "OVERLOADED" else ""
+        return min(int(retry_after_ms) / 1000, 1.0) if retry_after_ms.isdecimal() else 0.0
 
 
 _CLASSES: dict[str, type[Refused]] = {
@@ -130,8 +130,8 @@ def judge(status: str, text: str, error: Any | None = None) -> Verdict:
     if code := _BEFORE_THE_HANDLER.get(status):
         return Verdict(Kind.REFUSED, code, _with_remedy(code, text))
     if status == "DEADLINE_EXCEEDED":
-        details = "no response; raise the call's timeout=, or the attempt timeout with retry=Retry(try_timeout=…)"
-        return Verdict(Kind.DOUBT, status, details, is_silence=True)
+        message = "no response; raise the call's timeout=, or the attempt timeout with retry=Retry(try_timeout=…)"
+        return Verdict(Kind.DOUBT, status, message, is_silence=True)
     return Verdict(Kind.DOUBT, status, _cause(text) if status == "UNAVAILABLE" else f"{status}: {text}")
 
 

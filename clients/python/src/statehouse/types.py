@@ -45,11 +45,11 @@ class ReplayEvent:
         seconds = self.commit_ts if self.time is None else int(self.time.timestamp())
         for index, one in enumerate(self.operations):
             kind = "delete" if one.value is None else "write"
-            result = (seconds, self.agent_id, kind, one.key, one.version)
+            arguments = (seconds, self.agent_id, kind, one.key, one.version)
             if verbose:
-                texts.append(formatting.format_event_verbose(*result, self.txn_id, index, one.value, self.namespace))
+                texts.append(formatting.format_event_verbose(*arguments, self.txn_id, index, one.value, self.namespace))
             else:
-                texts.append(formatting.format_event_pretty(*result, one.value, self.namespace))
+                texts.append(formatting.format_event_pretty(*arguments, one.value, self.namespace))
         return texts
 
     def __repr__(self) -> str:

@@ -208,7 +208,7 @@ class ToolCall:
         if is_control_flow:
             text += f" (if the tool raises this before its effect, add {type(error).__name__} to safe_errors)"
         self._unsent.append(self._error(error))
-        found = (yield from self._acquire(effect)) if isinstance(error, Exception) else outcome
+        found = (yield from self._call_reconcile(effect)) if isinstance(error, Exception) else outcome
         # NOT_DONE is not trusted here, because the request that just failed may still be in flight.
         if found.error is None and not isinstance(found.value, Finding):
             result = ToolResult(to_json(found.value), "reused")
@@ -219,10 +219,10 @@ class ToolCall:
     def _resolve(self, effect: Effect, claim: Json) -> Generator[Invoke | float, Outcome, Outcome | None]:
         """Settles an unknown outcome through `reconcile`. Returns None if the call can be claimed again."""
         error = claim["error"] or ""
-        found = yield from self._acquire(effect)
+        found = yield from self._call_reconcile(effect)
         if found.value is NOT_DONE and error.startswith(REPORTED) and effect.guard.settle_after:
             yield max(effect.guard.settle_after - (claim.get("ambiguous_ms") or 0) / 1000, 0.0)
-            found = yield from self._acquire(effect)
+            found = yield from self._call_reconcile(effect)
         if found.error:
             return found
         if found.value is UNKNOWN:
@@ -235,7 +235,7 @@ class ToolCall:
             self._settings.journals.db.execute("tools.reconcile", attempt | settled)
         return None
 
-    def _acquire(self, effect: Effect) -> Flow:
+    def _call_reconcile(self, effect: Effect) -> Flow:
         """Returns the answer of `reconcile`. The outcome has an error only if the run is being stopped."""
         if effect.guard.reconcile is None:
             return Outcome(UNKNOWN)

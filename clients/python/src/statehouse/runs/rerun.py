@@ -127,7 +127,7 @@ class Rerun:
             if match is None:
                 recorded = self._log.request(expected[0].key)
                 self._diverge(expected[0].sequence, "the model request differs", recorded, request)
-            return self._run(match)
+            return self._replay_response(match)
 
     def _same_turn(self, requests: Sequence[Event]) -> list[Event]:
         """Returns the requests that were made before any of them got a final response."""
@@ -139,7 +139,7 @@ class Rerun:
             turn.append(request)
         return turn
 
-    def _run(self, request: Event) -> Any:
+    def _replay_response(self, request: Event) -> Any:
         response = self._response(request)
         self._pending.remove(request)
         if response is None:

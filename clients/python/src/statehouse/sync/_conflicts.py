@@ -28,8 +28,8 @@ def until_no_conflict(options: Options, work: Callable[[], T]) -> T:
         try:
             return work()
         except Conflict as conflict:
-            result = f"{conflict} {conflict.details}"
-            runs, alike, last = runs + 1, alike + 1 if result == last else 1, result
+            signature = f"{conflict} {conflict.details}"
+            runs, alike, last = runs + 1, alike + 1 if signature == last else 1, signature
             if runs >= _RUNS_MIN and (alike >= _RUNS_MIN or time.monotonic() >= end):
                 raise
         # Drawn from the whole range, so that the others find time to finish, and not growing for long.

@@ -48,9 +48,9 @@ class Members:
         self._cluster = status.cluster_id
         self._spare = [(one.node_id, found) for one in status.members if (found := self._address(one.api_address))]
 
-    def _address(self, result: str) -> str:
+    def _address(self, advertised: str) -> str:
         try:
-            address = _addresses.parse(result)[0]
+            address = _addresses.parse(advertised)[0]
         except ValueError:
             return ""
         is_of_use = address not in self._nodes.addresses and (self._may_leave or _addresses.is_loopback(address))

@@ -86,8 +86,8 @@ def pages(
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
         page = calls.send(method, request | paging)
         if request.get("list") and not page.list_applied:
-            result = "the node does not support the order and limit of a listing; upgrade the cluster"
-            raise Unsupported(result, "UNSUPPORTED")
+            message = "the node does not support the order and limit of a listing; upgrade the cluster"
+            raise Unsupported(message, "UNSUPPORTED")
         yield page
         token = page.next_page_token
         if not token:
