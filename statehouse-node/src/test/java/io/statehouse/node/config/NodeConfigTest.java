@@ -299,7 +299,7 @@ class NodeConfigTest {
         assertThat(listening(MEMBERS, "127.0.0.1:6000"))
                 .singleElement()
                 .asString()
-                .contains("addr", "127.0.0.1:6000", "to call 127.0.0.1:50051");
+                .contains("addr", "127.0.0.1:6000", "to connect to 127.0.0.1:50051");
         assertThat(listening(elsewhere, "127.0.0.1:50051"))
                 .singleElement()
                 .asString()
