@@ -285,8 +285,8 @@ test("a listing has an order, a limit and conditions", async () => {
   ];
   assert.deepEqual(await keys({ where }), ["k1", "k3"]);
   assert.deepEqual(await keys({ limit: 0 }), []);
-  await assert.rejects(keys({ where: [["number", "~" as never, 1]] }), /'~' is not a comparison; use ==/);
-  await assert.rejects(keys({ order: "last_key" as never }), /'last_key' is no order; use firstKey, lastKey, newest/);
+  await assert.rejects(keys({ where: [["number", "~" as never, 1]] }), /'~' is not a valid comparison; use ==/);
+  await assert.rejects(keys({ order: "last_key" as never }), /'last_key' is not a valid order; use firstKey, lastKey, newest/);
 });
 
 test("a scan starts after a key, also on a node that ignores the option", async () => {

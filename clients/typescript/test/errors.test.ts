@@ -31,7 +31,7 @@ test("a wrong address is told with its cause, and a write to it is not in doubt"
   for (const call of [() => nobody.get("ada", "plan"), () => nobody.put("ada", "plan", 1)]) {
     await assert.rejects(
       call,
-      (error) => error instanceof Unavailable && /connection refused; does a node/.test(error.message),
+      (error) => error instanceof Unavailable && /connection refused; is a node/.test(error.message),
     );
   }
 });
@@ -63,7 +63,7 @@ test("what does not speak HTTP is told", async () => {
   const retry = { ...quick, tryTimeoutMs: 60_000 };
   const db = new Statehouse({ addresses: await listener("\0\0\x12\x04\0\0\0\0\0"), timeoutMs: 60_000, retry });
   await assert.rejects(db.put("ada", "plan", 1), (error) => {
-    return error instanceof Unavailable && /does not speak HTTP; use the port of http.addr/.test(error.message);
+    return error instanceof Unavailable && /does not speak HTTP; use the HTTP port/.test(error.message);
   });
 });
 

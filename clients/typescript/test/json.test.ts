@@ -38,7 +38,7 @@ test("bytes are values in the form of all clients", () => {
   const bytes = Uint8Array.from({ length: 20_000 }, (_, number) => number % 256);
   assert.equal(dataUrl(Uint8Array.of(0, 255, 16), "image/png"), "data:image/png;base64,AP8Q");
   assert.deepEqual(dataBytes(dataUrl(bytes)), bytes);
-  assert.throws(() => dataUrl(bytes, "png"), /write one such as image\/png/);
+  assert.throws(() => dataUrl(bytes, "png"), /use a media type such as image\/png/);
   for (const other of ["AP8Q", "data:text/plain,hello", { a: 1 }, undefined]) {
     assert.throws(() => dataBytes(other), /does not represent bytes/);
   }
