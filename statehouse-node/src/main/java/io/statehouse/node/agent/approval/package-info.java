@@ -1,4 +1,4 @@
-/** Approvals that agents ask for, people and policies give, and transactions use up. */
+/** Approvals that agents request, operators decide and transactions consume. */
 @NullMarked
 package io.statehouse.node.agent.approval;
 

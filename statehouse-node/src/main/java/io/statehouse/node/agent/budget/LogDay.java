@@ -23,22 +23,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The day by log time, for transactions that are charged to a day.
+ * The current day by log time, for transactions that are charged to a day.
  *
- * <p>No node's clock decides it. The key {@code day} holds the name of the day and loses it when log time reaches the next one, so
- * a transaction that requires the key belongs to that day wherever it is applied.
+ * <p>The key {@code day} holds the date and expires at midnight in log time. A transaction that requires the key therefore
+ * belongs to that day on every replica, whatever the clocks of the nodes say.
  *
- * @param name such as 2026-10-07, UTC
+ * @param name the date in UTC, such as 2026-10-07
  */
 record LogDay(String name, List<CommitCondition> conditions) {
-    /** In place of a version. */
+    /** Stands in for a version when the day has already started. */
     private static final long BEGUN = -1;
 
     private static Key key(MethodCall call) {
         return call.agent(ReservedKeys.SPENDING).key("day");
     }
 
-    /** Null = it has not begun yet. */
+    /** Returns the current day, or null if its key has not been written yet. */
     static @Nullable LogDay find(MethodCall call, StateView view) {
         StoredEntry entry = view.find(key(call));
         if (entry == null
@@ -51,7 +51,7 @@ record LogDay(String name, List<CommitCondition> conditions) {
                 name.value(), List.of(Keys.unchanged(key(call), entry), new CommitCondition.Exists(key(call))));
     }
 
-    /** For reads: the day that log time has reached, or this node's clock where nothing has been written since. */
+    /** Returns the date for a read, which falls back on this node's clock if the key has expired. */
     static String seen(MethodCall call, StateView view) {
         LogDay day = find(call, view);
         return day == null ? of(call.nowMillis(view)) : day.name;
@@ -65,7 +65,7 @@ record LogDay(String name, List<CommitCondition> conditions) {
         return LocalDate.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC).toString();
     }
 
-    /** Writes down which day it is. The first commit is only there for its log time. */
+    /** Writes the key for the current day. The first of its two commits only serves to learn the log time. */
     static void begin(MethodCall call) {
         long version =
                 call.look(ReadPoint.NOW, view -> find(call, view) != null ? BEGUN : Keys.version(view, key(call)));

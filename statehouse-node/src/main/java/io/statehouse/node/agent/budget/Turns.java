@@ -12,10 +12,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Serializes the reservations from one budget at this node, in the order in which they came.
+ * Queues this node's reservations for each budget in order of arrival.
  *
- * <p>Nothing depends on it but speed: of all that decide on the same state only one can commit, and the others would have to decide
- * anew, again and again where there are many.
+ * <p>This is only an optimization: of concurrent reservations one commits, and the others would conflict and retry.
  */
 final class Turns {
     private static final int LOCKS = 256;
@@ -24,12 +23,12 @@ final class Turns {
             Stream.generate(() -> new ReentrantLock(true)).limit(LOCKS).toList();
 
     /**
-     * Does the work when it is the turn of all names.
+     * Runs the work while holding the locks of all names.
      *
-     * @param endNanos in terms of {@link System#nanoTime}
+     * @param endNanos the deadline for acquiring them, as a {@link System#nanoTime}
      */
     <T> T inTurn(Collection<String> names, long endNanos, Supplier<T> work) {
-        // One order for all, so that no two wait for each other.
+        // A fixed lock order prevents deadlocks.
         List<ReentrantLock> wanted = names.stream()
                 .map(name -> Math.floorMod(name.hashCode(), LOCKS))
                 .distinct()
@@ -48,8 +47,8 @@ final class Turns {
         }
     }
 
-    /** The holder of the lock may need this thread's place among those that work for the caller. */
-    @SuppressWarnings("try") // only its end matters
+    /** Gives up this thread's slot while it waits, because the holder of the lock may need it. */
+    @SuppressWarnings("try") // the resource is only closed
     private static void take(ReentrantLock lock, long endNanos) {
         try (var idle = WaiterThreads.idle()) {
             if (!lock.tryLock(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {

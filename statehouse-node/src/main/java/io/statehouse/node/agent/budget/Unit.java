@@ -5,16 +5,15 @@ import java.util.Locale;
 /** The units of a budget. */
 enum Unit {
     TOKENS,
-    /** In the one currency that a namespace counts in. */
+    /** An amount in the single currency that a namespace uses. */
     MONEY,
     CALLS;
 
-    /** Whether there are no fractions of it. */
     boolean isWhole() {
         return this != MONEY;
     }
 
-    /** What parameters and documents call it. */
+    /** Returns the name in parameters and documents. */
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }

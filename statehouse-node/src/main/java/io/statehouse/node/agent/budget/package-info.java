@@ -1,4 +1,4 @@
-/** Budgets that bound what agents spend: reserved before a call, settled after it. */
+/** Budgets that limit spending: amounts are reserved before a call and settled after it. */
 @NullMarked
 package io.statehouse.node.agent.budget;
 

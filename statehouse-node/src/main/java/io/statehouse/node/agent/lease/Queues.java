@@ -12,23 +12,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items of a list that still hold a value, in their order.
+ * Reads the waiters in a queue, which are the items of a list that still hold a value.
  *
- * <p>Those before a number that is known to be served are not looked at: a queue is as long as those who wait, not as all who
- * ever did.
+ * <p>Items up to the number {@code served} are skipped, so the cost follows the current waiters and not the history.
  */
 final class Queues {
     private static final long NAMES_BYTES_MAX = 1 << 20;
 
-    /** So many are looked at for the one before. */
+    /** How many items are searched for a predecessor. */
     private static final int NEXT_MAX = 64;
 
-    /** So many callers of a queue are named. */
+    /** How many waiters a description of the lease names. */
     private static final int NAMED_MAX = 10;
 
     private Queues() {}
 
-    /** The first item after a number; null when there is none. */
+    /** Returns the first waiter, or null if there is none. */
     static @Nullable Key first(StateView view, Key list, long served) {
         String after = KeyOperation.Append.item(list, served).name();
         do {
@@ -42,8 +41,8 @@ final class Queues {
     }
 
     /**
-     * The item that an item waits for: the nearest before it among the next few, so that each that leaves wakes few others. Null when
-     * there is none.
+     * Returns the item that a waiter watches, or null if it is first. That is its predecessor if it is near the head, so that
+     * each departure wakes few waiters.
      */
     static @Nullable Key before(StateView view, Key list, long served, Key item) {
         String after = KeyOperation.Append.item(list, served).name();
@@ -59,7 +58,7 @@ final class Queues {
         return null;
     }
 
-    /** The first callers that wait after a number, by the names that they gave. */
+    /** Returns the names of the first waiters. */
     static List<String> holders(StateView view, Key list, long served) {
         List<String> holders = new ArrayList<>();
         String after = KeyOperation.Append.item(list, served).name();
@@ -75,7 +74,7 @@ final class Queues {
         return holders;
     }
 
-    /** How many items there are after a number. */
+    /** Returns the number of waiters. */
     static long length(StateView view, Key list, long served) {
         long length = 0;
         String after = KeyOperation.Append.item(list, served).name();

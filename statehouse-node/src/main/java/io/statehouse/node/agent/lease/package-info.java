@@ -1,4 +1,4 @@
-/** Leases and the queues before them. */
+/** Leases and their queues of waiters. */
 @NullMarked
 package io.statehouse.node.agent.lease;
 

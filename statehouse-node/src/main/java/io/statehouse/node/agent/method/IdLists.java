@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists of ids in the order in which they were committed, each id an item of its own, which is read when it is asked for. */
+/** Lists of ids in commit order. Each id is a separate item, which is read lazily. */
 public final class IdLists {
-    /** The most items that are looked at for one answer. */
+    /** The most items that one call reads. */
     public static final int ITEMS_READ_MAX = 10_000;
 
     private IdLists() {}
@@ -23,7 +23,7 @@ public final class IdLists {
         return new KeyOperation.Append(list, JsonWriter.write(DocumentBuilder.string(id)));
     }
 
-    /** The newest {@link #ITEMS_READ_MAX} ids, the newest first. */
+    /** Returns up to {@link #ITEMS_READ_MAX} ids, newest first. */
     public static Stream<String> newestFirst(StateView view, Key list) {
         long newest = Keys.version(view, list);
         return ids(
@@ -32,7 +32,7 @@ public final class IdLists {
                 LongStream.range(0, Math.min(newest, ITEMS_READ_MAX)).map(passed -> newest - passed));
     }
 
-    /** All ids, the oldest first; a list that is too long for one answer is refused, because a part would look like the whole. */
+    /** Returns all ids, oldest first. A list that is too long is an error, because a truncated result would look complete. */
     public static Stream<String> oldestFirst(StateView view, Key list) {
         long newest = Keys.version(view, list);
         if (newest > ITEMS_READ_MAX) {
@@ -41,7 +41,7 @@ public final class IdLists {
         return ids(view, list, LongStream.rangeClosed(1, newest));
     }
 
-    /** The ids of some numbers; the numbers count from 1 in the order of the list. */
+    /** Returns the ids at these positions, which count from 1. */
     public static Stream<String> ids(StateView view, Key list, LongStream numbers) {
         return numbers.mapToObj(number -> id(view, list, number)).filter(Objects::nonNull);
     }

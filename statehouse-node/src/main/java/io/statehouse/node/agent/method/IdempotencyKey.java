@@ -12,27 +12,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.TreeMap;
 
-/**
- * The keys under which a tool call is made once. A generated key depends only on the request, not on a clock or on the order of
- * members.
- */
+/** Hashes that identify requests and tool calls. They are stored, and do not depend on the order of members. */
 public final class IdempotencyKey {
     /** 128 bits. */
     public static final int HASH_DIGITS = 32;
 
     private IdempotencyKey() {}
 
-    /** What stands for the parameters of a call: the same for the same members in any order. */
+    /** Returns the hash by which a retry of a call is recognized. */
     public static String ofParams(JsonNode params) {
         return HexFormat.of().formatHex(JsonWriter.sortedSha256(params), 0, HASH_DIGITS / 2);
     }
 
-    /** What stands for a key of any length. */
+    /** Returns a fixed-length hash of a key. */
     public static String hash(String key) {
         return HexFormat.of().formatHex(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The same for values that mean the same: members in order, numbers by their value. One beyond all reason is refused. */
+    /** Returns the canonical form of a value, with sorted members and normalized numbers. */
     public static JsonNode canonical(String field, JsonNode node) {
         if (node instanceof JsonObject object) {
             TreeMap<String, JsonNode> sorted = new TreeMap<>();

@@ -6,11 +6,11 @@ import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import org.jspecify.annotations.Nullable;
 
-/** Answers what methods ask of one key, whether it was ever written or not. */
+/** Reads single keys, which may never have been written. */
 public final class Keys {
     private Keys() {}
 
-    /** The latest version, deletes counted; 0 = never written. */
+    /** Returns the latest version, counting deletes, or 0 if the key was never written. */
     public static long version(StateView view, Key key) {
         StoredEntry entry = view.find(key);
         return entry == null ? 0 : entry.version();
@@ -21,20 +21,20 @@ public final class Keys {
         return entry != null && !entry.isTombstone();
     }
 
-    /** Null = it holds no value. */
+    /** Returns a key's document, or null if it has no value. */
     public static @Nullable DocumentBuilder document(StateView view, Key key) {
         return document(view.find(key));
     }
 
-    /** The same of an entry that was read; null = it holds no value. */
+    /** Returns an entry's document, or null if it has no value. */
     public static @Nullable DocumentBuilder document(@Nullable StoredEntry entry) {
         return entry == null || entry.value() == null ? null : DocumentBuilder.parse(entry.value());
     }
 
     /**
-     * The condition that a key is not written to before the commit.
+     * Returns the condition that a key is still at the version that was read.
      *
-     * @param entry what was read of it; null = it was never written
+     * @param entry the entry that was read, or null if the key was never written
      */
     public static CommitCondition unchanged(Key key, @Nullable StoredEntry entry) {
         return new CommitCondition.VersionEquals(key, entry == null ? 0 : entry.version());

@@ -4,12 +4,12 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 
-/** The answer of a call. The sending thread builds it: it may be large, and the threads that report commits must stay free. */
+/** The result of a call. It may be large, so the thread that sends it encodes it, not the thread that reports commits. */
 public interface MethodResult {
-    /** To be put into a larger answer. */
+    /** Returns the result as a tree, for embedding in a larger response. */
     JsonNode tree();
 
-    /** To be sent as it is. */
+    /** Returns the result as text. */
     default JsonBytes text() {
         return JsonWriter.write(tree());
     }

@@ -1,4 +1,4 @@
-/** What all methods of the agent layer share: parameters, documents, results. */
+/** The building blocks of agent methods: parameters, documents and results. */
 @NullMarked
 package io.statehouse.node.agent.method;
 

@@ -23,7 +23,7 @@ record JsonPath(List<String> segments) {
         segments = List.copyOf(segments);
     }
 
-    /** What makes a new value of the old one, which is an empty object where there is none. */
+    /** Computes the new value at a path. A missing value is passed as an empty object. */
     interface Change {
         JsonNode of(JsonNode before) throws JsonPatchException;
     }
@@ -49,7 +49,7 @@ record JsonPath(List<String> segments) {
         return new JsonPath(segments);
     }
 
-    /** What is there, as an object: a scalar or a list under the path's last name, and nothing as an empty one. */
+    /** Returns the value at this path as an object. A scalar or array is wrapped under the path's last name. */
     JsonObject find(JsonNode document) {
         JsonNode found = document;
         for (String segment : segments) {
@@ -79,7 +79,7 @@ record JsonPath(List<String> segments) {
         return segment.matches("[0-9]{1,9}") ? Integer.parseInt(segment) : -1;
     }
 
-    /** The document with what is there changed; objects on the way that are not there are made. */
+    /** Returns the document with the value at this path changed, creating missing parent objects. */
     JsonNode change(JsonNode document, Change change) throws JsonPatchException {
         return change(document, 0, change);
     }

@@ -17,14 +17,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The metadata of an event as it is kept. Nothing that was given is lost: a field without a place of its own is kept as text in
- * {@code extra}.
- */
+/** Converts the metadata of an event to its stored form. Unknown members are kept as text in {@code extra}. */
 final class EventMetadata {
     /**
-     * The feature level from which on all of it is kept. Below it an event is kept as the release before did: a repetition that
-     * comes to a member of another release must make the same.
+     * The feature level from which unknown members are kept. Below it they are dropped, because a retry that reaches a
+     * member of an earlier release must produce the same bytes.
      */
     static final int KEPT_WHOLE = 7;
 
@@ -34,12 +31,12 @@ final class EventMetadata {
     private static final List<String> TEXTS = List.of("worker_id", "model", "tool_name");
     private static final List<String> COUNTS = List.of(TOKENS_IN, TOKENS_OUT, "duration_ms");
 
-    /** The fields that have a place of their own. */
+    /** The members that are stored under their own names. */
     private static final Set<String> OWN = Stream.of(TEXTS, COUNTS, List.of("cost_usd", EXTRA))
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** What the counts of tokens are called by providers, their clients and OpenTelemetry ({@link #plain} names), and here. */
+    /** Maps the {@link #plain} names that providers and OpenTelemetry use for token counts to ours. */
     private static final Map<String, String> SPELLINGS = Map.of(
             "tokensin", TOKENS_IN,
             "prompttokens", TOKENS_IN,
@@ -104,7 +101,7 @@ final class EventMetadata {
         return kept;
     }
 
-    /** A field that is none of ours. */
+    /** Stores an unknown member as a token count or in {@code extra}. */
     private void take(String name, JsonNode value, Map<String, Long> counts) {
         if (OWN.contains(name) || !given.has(name)) {
             return;
@@ -123,12 +120,12 @@ final class EventMetadata {
         }
     }
 
-    /** A name as it is in every language: prompt_tokens is promptTokens. */
+    /** Normalizes a name, so that prompt_tokens equals promptTokens. */
     private static String plain(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** A total says what one of its parts is when the other one is known. */
+    /** Derives the missing token count from a total and the other count. */
     private static void complete(long total, Map<String, Long> counts) {
         long in = counts.getOrDefault(TOKENS_IN, 0L);
         long out = counts.getOrDefault(TOKENS_OUT, 0L);

@@ -1,4 +1,4 @@
-/** Sessions of typed events, and what reducers make of them. */
+/** Event sessions, their reducers, and the recording of runs. */
 @NullMarked
 package io.statehouse.node.agent.session;
 
