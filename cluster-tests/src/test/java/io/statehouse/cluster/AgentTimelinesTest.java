@@ -158,11 +158,11 @@ class AgentTimelinesTest {
 
         assertRefused(
                 RefusalCode.RULE_BROKEN,
-                "has a writer already",
+                "already has a writer",
                 () -> there.agentLayer().execute("events.open_writer", one));
         assertRefused(
                 RefusalCode.RULE_BROKEN,
-                "of its writer only",
+                "only from its writer",
                 () -> main.agentLayer().execute("events.append", event));
         assertThat(read(there)).hasSize(1);
         assertThat(read(main)).isEmpty();

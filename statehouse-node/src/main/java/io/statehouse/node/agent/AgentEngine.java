@@ -221,7 +221,7 @@ public final class AgentEngine {
             throw Refusals.invalid("method", whyUnknown(call.method()));
         }
         if (method.isWrite() && !mayWrite) {
-            throw Refusals.invalid("method", call.method() + " may change state; it is called by Execute");
+            throw Refusals.invalid("method", call.method() + " may change state; call it with Execute");
         }
         if (!Method.roleOf(mayWrite).includes(method.role())) {
             policy.require(caller, method.role(), call.namespace());

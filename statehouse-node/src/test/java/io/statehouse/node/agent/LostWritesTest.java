@@ -58,9 +58,9 @@ class LostWritesTest {
         String first = fence(open("one"));
 
         assertThat(rpc.error("events.open_writer", "{\"id\":\"s\",\"writer\":\"two\"}"))
-                .isEqualTo("-32603 event session s has a writer already");
+                .isEqualTo("-32603 event session s already has a writer");
         assertThat(rpc.error("events.append", append("custom", "")))
-                .startsWith("-32603 event session s takes events of its writer only");
+                .startsWith("-32603 event session s accepts events only from its writer");
         rpc.call("events.append", append("custom", first));
         assertThat(count()).isEqualTo(1);
     }

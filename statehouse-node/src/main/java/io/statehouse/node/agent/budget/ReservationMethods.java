@@ -97,7 +97,7 @@ public final class ReservationMethods {
             }
             LogDay.begin(call);
         }
-        throw Refusals.notReady("the day by log time did not begin");
+        throw Refusals.notReady("the current day could not be started in log time; retry");
     }
 
     /** Answers with no reservation if the current day must be started first. */
@@ -114,7 +114,7 @@ public final class ReservationMethods {
         if (accounts.isEmpty()) {
             throw new ServiceException(
                     ErrorKind.NOT_FOUND,
-                    "no budget bounds this call; an operator sets one with budget.set, also one without limits",
+                    "no budget applies to this call; an operator must set one with budget.set, with or without limits",
                     Map.of("thing", "budget"));
         }
         List<JsonNode> held = new ArrayList<>();

@@ -52,11 +52,11 @@ final class Turns {
     private static void take(ReentrantLock lock, long endNanos) {
         try (var idle = WaiterThreads.idle()) {
             if (!lock.tryLock(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                throw Refusals.notReady("others were still reserving from the same budget");
+                throw Refusals.notReady("timed out waiting for other reservations from the same budget");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Refusals.notReady("this node stops");
+            throw Refusals.notReady("this node is stopping");
         }
     }
 }

@@ -61,7 +61,8 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
             throw Refusals.invalid(unit.word(), "negative");
         }
         if (amount.scale() > DIGITS_MAX || (long) amount.precision() - amount.scale() > DIGITS_MAX) {
-            throw Refusals.invalid(unit.word(), "more than " + DIGITS_MAX + " digits before or behind the point");
+            throw Refusals.invalid(
+                    unit.word(), "more than " + DIGITS_MAX + " digits before or after the decimal point");
         }
         if (unit.isWhole() && amount.scale() > 0) {
             throw Refusals.invalid(unit.word(), "not a whole number");
@@ -77,7 +78,7 @@ record UnitAmounts(Map<Unit, BigDecimal> amounts) {
         } catch (AmbiguousAmountException e) {
             throw Refusals.invalid(unit.word(), String.valueOf(e.getMessage()));
         } catch (NumberFormatException | ArithmeticException e) {
-            throw Refusals.invalid(unit.word(), "not a number, nor a string that is one");
+            throw Refusals.invalid(unit.word(), "not a number or a numeric string");
         }
     }
 

@@ -89,7 +89,7 @@ public final class LeaseMethods {
     public static LeaseGrant acquire(MethodCall call, AcquireLease request) {
         List<String> resources = List.copyOf(new LinkedHashSet<>(request.resources()));
         if (resources.isEmpty() || resources.contains("")) {
-            throw Refusals.invalid("resources", "none, or one without a name");
+            throw Refusals.invalid("resources", "empty, or contains an empty name");
         }
         if (resources.size() > RESOURCES_MAX) {
             throw Refusals.limitExceeded("leaseResourcesMax", RESOURCES_MAX, resources.size());

@@ -165,7 +165,7 @@ public final class ScopeMethods {
                     Map.of());
         }
         if (!(after instanceof JsonObject)) {
-            throw MethodCall.broken("a document is an object");
+            throw MethodCall.broken("a document must be a JSON object");
         }
         return after;
     }

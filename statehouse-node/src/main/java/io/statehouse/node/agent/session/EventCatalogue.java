@@ -100,7 +100,7 @@ public final class EventCatalogue {
         Set<String> seen = new HashSet<>();
         Function<SessionIndex.Listed, Stream<Match>> match = listed -> {
             if (call.caller().isLate()) {
-                throw Refusals.notReady("the search for sessions did not end in time; allow a longer timeout");
+                throw Refusals.notReady("the search for sessions timed out; increase the timeout");
             }
             EventKeys keys = EventKeys.of(call, listed.id());
             DocumentBuilder session = Keys.document(view, keys.session());

@@ -175,7 +175,7 @@ public final class ToolMethods {
     private static ServiceException fenced(String key) {
         return new ServiceException(
                 ErrorKind.FENCED,
-                "the claim on " + key + " is not the caller's any more; nothing was applied",
+                "the claim on " + key + " was lost: it expired or was taken over; nothing was applied",
                 Map.of("resource", key));
     }
 }

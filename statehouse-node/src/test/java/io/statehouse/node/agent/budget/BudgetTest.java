@@ -193,7 +193,7 @@ class BudgetTest {
 
     @Test
     void badInputIsNamed() {
-        assertThat(reserveError("\"money\":1")).contains("no budget bounds this call");
+        assertThat(reserveError("\"money\":1")).contains("no budget applies to this call");
         set("agent:buyer", "\"money\":1");
         assertThat(reserveError("\"calls\":1")).contains("money: missing; budget agent:buyer in total limits it");
         String padded = "\"" + "0".repeat(1_000) + "1\"";

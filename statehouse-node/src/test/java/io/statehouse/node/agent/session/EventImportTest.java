@@ -97,7 +97,7 @@ class EventImportTest {
         rpc.call("events.import", given(event(2, "custom", ""), ",\"writers\":\"fenced\""));
 
         assertThat(rpc.error("events.append", "{\"session_id\":\"old\",\"type\":\"custom\",\"payload\":1}"))
-                .contains("takes events of its writer only");
+                .contains("accepts events only from its writer");
         assertThat(rpc.error("events.import", given(event(3, "custom", ""), "")))
                 .contains("guarded");
         assertThat(Rpc.text(rpc.call("events.get_session", "{\"id\":\"old\"}"), "writers"))
