@@ -1,6 +1,6 @@
 /** State documents: one versioned JSON object per agent, per guild (a group of agents), and per namespace. */
 
-import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
+import type { CallOptions, Calls, Params, RepeatableOptions } from "./calls.js";
 import type * as contract from "./contract.js";
 import type { Json } from "./json.js";
 import { fences } from "./leases.js";
@@ -77,7 +77,7 @@ export class Documents {
 export class DocumentAccess {
   constructor(
     private readonly calls: Calls,
-    private readonly owner: contract.DocumentRef,
+    private readonly owner: Params,
   ) {}
 
   /** Returns the document, or its part at `path`. `version` or `at` selects a historical state. */
