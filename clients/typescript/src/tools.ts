@@ -3,8 +3,7 @@
 import { unlessAborted } from "./aborts.js";
 import type { ChangedByJson, ToolResult } from "./as-json.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
-import { put } from "./changes.js";
-import { commit } from "./commit.js";
+import { RESULT_NOT_STORED } from "./contract.js";
 import {
   AmbiguousEffect,
   EffectFailed,
@@ -12,17 +11,14 @@ import {
   EffectUnknown,
   LimitExceeded,
   OutcomeUnknown,
-  Refused,
   type StatehouseError,
   TransactionIdRefused,
-  Unavailable,
   UnserializableValue,
 } from "./errors.js";
-import { newId } from "./ids.js";
+import { heartbeat } from "./heartbeat.js";
 import { decode, encode, type Json, type JsonText } from "./json.js";
 import { waitTime } from "./options.js";
-import { scan } from "./reads.js";
-import { transaction } from "./requests.js";
+import { loadResult, storeResult } from "./tool-results.js";
 
 /** Options of `once`. */
 export interface OnceOptions extends CallOptions {
@@ -66,18 +62,7 @@ interface Granted {
   readonly token: number;
 }
 
-const SIGNS_PER_CLAIM = 3;
 const RETRY_AFTER_MS_MAX = 3_600_000;
-
-/** So large may a result be that stands in the record of its effect. */
-const RECORD_BYTES_MAX = 1_000_000;
-/** The agent that has the text of all larger ones, as in the Python client: under a name that stands in the record instead. */
-const APART = "tool-results";
-const REFERENCE = "@result";
-/** A day longer than the server keeps the record. */
-const APART_MS = 31 * 86_400_000;
-/** Begins the error of a call that succeeded with a result that could not be stored. */
-const NOT_STORED = "result not stored: ";
 
 /**
  * Runs a side effect at most once per key. One caller runs it, and all others get its recorded outcome.
@@ -141,10 +126,10 @@ export class Tools {
     });
     const claim = await unlessAborted(o.signal, claimed, (late) => this.leave(late));
     if (typeof claim.token !== "number") {
-      return this.whole(result(name, claim));
+      return loadResult(this.calls, result(name, claim));
     }
     const granted = { key: claim.key, token: claim.token };
-    const stop = this.showSigns({ ...granted, ttl_ms: claimMs }, claimMs / SIGNS_PER_CLAIM);
+    const stop = heartbeat(this.calls, granted, claimMs);
     try {
       const delayMs = Math.min((o.retryAfterMs ?? 0) * 2 ** (claim.attempt - 1), RETRY_AFTER_MS_MAX);
       // No other worker can take over while the claim lasts, so recording the outcome is retried for that long.
@@ -161,30 +146,6 @@ export class Tools {
       const error = "the caller left before the effect began";
       await this.calls.execute("tools.finish", { key, token, outcome: "failed", error });
     }
-  }
-
-  /** Renews a claim again and again, until it is lost or the effect is over. */
-  private showSigns(claim: object, everyMs: number): () => void {
-    let timer: ReturnType<typeof setTimeout>;
-    const sign = async (): Promise<void> => {
-      try {
-        await this.calls.execute("tools.renew", { ...claim });
-      } catch (error) {
-        if (error instanceof Refused) {
-          return;
-        }
-        // One failed renewal does not end it: the next may succeed.
-      }
-      if (!isOver) {
-        timer = setTimeout(sign, everyMs);
-      }
-    };
-    let isOver = false;
-    timer = setTimeout(sign, everyMs);
-    return () => {
-      isOver = true;
-      clearTimeout(timer);
-    };
   }
 
   private async do<T>(claim: Granted, effect: () => Promise<T> | T, retryAfterMs: number): Promise<T> {
@@ -225,7 +186,7 @@ export class Tools {
         throw error;
       }
       // It happened, and must not happen again for the sake of its result.
-      await this.succeeded(claim, undefined, NOT_STORED + (error as Error).message);
+      await this.succeeded(claim, undefined, RESULT_NOT_STORED + (error as Error).message);
       const message = `the tool ran, and its result is stored as null: ${(error as Error).message}`;
       throw isTooLarge ? new LimitExceeded(message, error.code, error.details) : new UnserializableValue(message);
     }
@@ -234,7 +195,7 @@ export class Tools {
 
   private async succeeded(claim: Granted, result?: JsonText, notStoredError?: string): Promise<void> {
     try {
-      const output = result && (await this.recorded(result));
+      const output = result && (await storeResult(this.calls, result));
       await this.calls.execute("tools.finish", { ...claim, outcome: "succeeded", output, error: notStoredError });
     } catch (error) {
       if (error instanceof LimitExceeded || error instanceof OutcomeUnknown) {
@@ -246,41 +207,10 @@ export class Tools {
     }
   }
 
-  /** What stands in the record of an effect for its result: that, or the name under which it is kept apart. */
-  private async recorded(result: JsonText): Promise<JsonText> {
-    const { text } = result;
-    if (new TextEncoder().encode(text).length <= RECORD_BYTES_MAX && !text.startsWith(`{"${REFERENCE}":`)) {
-      return result;
-    }
-    const name = newId();
-    const { namespace, actor } = this.calls.options;
-    const kept = put(APART, `${name}/0`, text, { ttlMs: APART_MS });
-    try {
-      // Effects are those of all timelines.
-      await commit(this.calls.onMain(), newId(), transaction(namespace, [kept], { actor }), {});
-    } catch (cause) {
-      // The id of this commit would tell nothing of the effect.
-      throw cause instanceof OutcomeUnknown ? new Unavailable(cause.message, { cause }) : cause;
-    }
-    return encode({ [REFERENCE]: name }, "the result");
-  }
-
-  /** The result that stands in the record of an effect, or that it names. */
-  private async whole(output: unknown): Promise<unknown> {
-    if (!isReference(output)) {
-      return output;
-    }
-    let text = "";
-    for await (const part of scan<string>(this.calls.onMain(), APART, `${output[REFERENCE]}/`, {})) {
-      text += part.value;
-    }
-    return decode(text);
-  }
-
   /** Returns the record of a call, with its complete output. */
   async get(key: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>> {
     const data = await this.calls.query<Record<string, Json>>("tools.get", { key }, o);
-    return { ...data, output: (await this.whole(data.output)) as Json };
+    return { ...data, output: (await loadResult(this.calls, data.output)) as Json };
   }
 
   /**
@@ -309,20 +239,16 @@ export class Tools {
     const data =
       "error" in outcome
         ? { outcome: "failed", error: outcome.error }
-        : { outcome: "succeeded", output: await this.recorded(encode(outcome.output ?? null, "the result")) };
+        : { outcome: "succeeded", output: await storeResult(this.calls, encode(outcome.output ?? null, "the result")) };
     await this.calls.execute("tools.reconcile", { key, ...data }, o);
   }
-}
-
-function isReference(output: unknown): output is { readonly [REFERENCE]: string } {
-  return typeof output === "object" && output !== null && REFERENCE in output && Object.keys(output).length === 1;
 }
 
 function result(name: string, claim: Claim): unknown {
   const { key } = claim;
   switch (claim.status) {
     case "succeeded":
-      if (claim.output === null && claim.error?.startsWith(NOT_STORED)) {
+      if (claim.output === null && claim.error?.startsWith(RESULT_NOT_STORED)) {
         throw new UnserializableValue(`the tool ran; ${claim.error}; supply one with reconcile('${key}', { output })`);
       }
       return claim.output;
