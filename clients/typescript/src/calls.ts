@@ -1,6 +1,7 @@
 /** Sends requests, with retries and failover, within each call's timeout. */
 
 import { onAbort } from "./aborts.js";
+import type { RunHooks } from "./ambient.js";
 import { Attempts } from "./attempts.js";
 import type { Reads, Writes } from "./contract.js";
 import { OutcomeUnknown, Refused, StatehouseError } from "./errors.js";
@@ -9,6 +10,7 @@ import { newId } from "./ids.js";
 import { encode, type JsonText } from "./json.js";
 import type { Options } from "./options.js";
 import { MAIN, placed } from "./placing.js";
+import type { Entry } from "./values.js";
 import { refusal } from "./verdict.js";
 import type { CommitResponse, Calls as Methods, ResolveTransactionResponse } from "./wire.js";
 
@@ -56,6 +58,9 @@ const UNTOLD: ReadonlySet<string> = new Set(["HistoryService/Revert", "TimelineS
  */
 const BY_STATE: ReadonlySet<string> = new Set(["KEY_NOT_FOUND", "QUOTA_EXCEEDED", "RULE_BROKEN"]);
 
+/** Set by `statehouse-client/runs`. */
+export const hooks: RunHooks<Calls> = {};
+
 /** The calls of one client. */
 export class Calls {
   private number = 0;
@@ -69,6 +74,10 @@ export class Calls {
 
   /** Returns the number of the client's timeline. It is resolved only once, because the name may be reused later. */
   async timeline(o: CallOptions): Promise<number> {
+    const fork = hooks.fork?.(this);
+    if (fork !== undefined) {
+      return fork;
+    }
     const { namespace, timeline: name } = this.options;
     if (name !== MAIN && this.number === 0) {
       this.number = (await this.onMain().send("TimelineService/GetTimeline", { namespace, name }, o)).number;
@@ -78,7 +87,16 @@ export class Calls {
 
   /** Returns the request addressed to the client's timeline. */
   async placed<M extends keyof Methods>(method: M, request: Methods[M][0], o: CallOptions): Promise<Methods[M][0]> {
-    return this.options.timeline === MAIN ? request : placed(method, request, await this.timeline(o));
+    const number = await this.timeline(o);
+    return number === 0 ? request : placed(method, request, number);
+  }
+
+  /** Adds entries that were returned to the application to the read set of the recorded step, if there is one. */
+  observe(agent: string, entries: readonly Entry<unknown>[], namespace = this.options.namespace, isReported = false): void {
+    const { role, timeline } = this.options;
+    if (role === (isReported ? "store" : "application")) {
+      hooks.observe?.({ namespace, timeline, timelineNumber: this.number }, agent, entries);
+    }
   }
 
   /** Creates the retry state of a call. */

@@ -74,14 +74,27 @@ export class Statehouse {
   ): Promise<values.Entry<T>> {
     const { namespace } = this.calls.options;
     if (o.version === undefined) {
-      return readOne(this.calls, { namespace, agent, key }, o);
+      return this.observed(agent, await readOne<T>(this.calls, { namespace, agent, key }, o));
     }
     if (o.at !== undefined) {
       throw new TypeError("a read can specify a version or a point in time, not both");
     }
     const request = { namespace, agentId: agent, key, version: o.version, options: reading(undefined, o.fresh) };
     const response = await this.calls.send("StatehouseService/GetStateAtVersion", request, o);
-    return whole(this.calls, namespace, response.parts, responses.entry<T>(key, response, response.readTs), o);
+    return this.observed(
+      agent,
+      await whole(this.calls, namespace, response.parts, responses.entry<T>(key, response, response.readTs), o),
+    );
+  }
+
+  private observed<T>(agent: string, entry: values.Entry<T>): values.Entry<T> {
+    this.calls.observe(agent, [entry]);
+    return entry;
+  }
+
+  /** For adapters: adds the entries that a view with the role "store" has returned to the read set of the recorded step. */
+  reportReads(agent: string, entries: readonly values.Entry<unknown>[]): void {
+    this.calls.observe(agent, entries, this.calls.options.namespace, true);
   }
 
   /** Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request. */
@@ -90,7 +103,9 @@ export class Statehouse {
       // Its letters would be taken for keys.
       throw new TypeError(`keys is '${keys}'; it must be a list of keys`);
     }
-    return getMany(this.calls, agent, [...keys], o);
+    const entries = await getMany<T>(this.calls, agent, [...keys], o);
+    this.calls.observe(agent, entries);
+    return entries;
   }
 
   /** Writes a value. Throws `Conflict` if `ifVersion` is set and is not the key's version. */
@@ -140,8 +155,10 @@ export class Statehouse {
   }
 
   /** Yields the agent's entries whose keys start with `prefix`, from one snapshot. The default order is ascending. */
-  scan<T = Json>(agent: string, prefix = "", o: ScanOptions = {}): AsyncGenerator<values.Entry<T>, void, undefined> {
-    return scan(this.calls, agent, prefix, o);
+  async *scan<T = Json>(agent: string, prefix = "", o: ScanOptions = {}): AsyncGenerator<values.Entry<T>, void, undefined> {
+    for await (const entry of scan<T>(this.calls, agent, prefix, o)) {
+      yield this.observed(agent, entry);
+    }
   }
 
   /** Yields the agent's keys that start with `prefix`, in ascending order and from one snapshot. */
@@ -289,6 +306,12 @@ export class Statehouse {
     const { token } = await this.calls.send("CallerService/GetCaller", {}, o);
     return token === undefined ? undefined : responses.token(token);
   }
+}
+
+/** Returns a client's calls, for the other entry points of this package. */
+export function callsOf(db: Statehouse): Calls {
+  // biome-ignore lint/complexity/useLiteralKeys: the field is private to applications
+  return db["calls"];
 }
 
 function version(agent: string, key: string, o: WriteOptions & Place): Condition[] {

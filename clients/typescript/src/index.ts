@@ -1,6 +1,7 @@
 /** TypeScript client for Statehouse, a replicated, transactional, versioned state store for AI agents. */
 
 export type { Token } from "./admin.js";
+export type { Role } from "./ambient.js";
 export type { Approval, Approvals, Decision } from "./approvals.js";
 export type { AsJson, ToolResult } from "./as-json.js";
 export type { Retry } from "./attempts.js";

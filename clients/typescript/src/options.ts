@@ -1,5 +1,6 @@
 /** Client configuration: addresses, authentication, timeouts and retries. */
 
+import type { Role } from "./ambient.js";
 import { Nodes, type Retry } from "./attempts.js";
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
@@ -41,6 +42,7 @@ export interface Options {
   readonly timeline: string;
   readonly timeoutMs: number;
   readonly actor: string;
+  readonly role: Role;
   readonly retry: Retry;
   /** Returns the authorization header for the next request. */
   readonly headers: () => Readonly<Record<string, string>>;
@@ -77,6 +79,7 @@ export function readOptions(given: StatehouseOptions): Options {
     timeline: filled("timeline", given.timeline ?? (variable("STATEHOUSE_TIMELINE") || MAIN)),
     timeoutMs: callTime(given.timeoutMs ?? timeout(variable("STATEHOUSE_TIMEOUT"))),
     actor: given.actor ?? "",
+    role: "application",
     retry: readRetry(given.retry),
     headers: authorization(given, addresses),
     fetch: given.fetch ?? transport(given.tls, addresses),
@@ -107,7 +110,10 @@ function readRetry(given: StatehouseOptions["retry"]): Retry {
 }
 
 /** The options that a view created by `with` can override. */
-export type ViewOptions = Pick<StatehouseOptions, "namespace" | "timeline" | "timeoutMs" | "actor">;
+export type ViewOptions = Pick<StatehouseOptions, "namespace" | "timeline" | "timeoutMs" | "actor"> & {
+  /** For adapters: how the view takes part in recorded runs. */
+  role?: Role | undefined;
+};
 
 /** Returns a copy of the options with the overrides applied. */
 export function changedOptions(options: Options, changed: ViewOptions): Options {
@@ -117,6 +123,7 @@ export function changedOptions(options: Options, changed: ViewOptions): Options 
     timeline: filled("timeline", changed.timeline ?? options.timeline),
     timeoutMs: callTime(changed.timeoutMs ?? options.timeoutMs),
     actor: changed.actor ?? options.actor,
+    role: changed.role ?? options.role,
   };
 }
 

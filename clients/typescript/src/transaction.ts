@@ -43,6 +43,7 @@ export class Transaction {
     const full = fullName(name);
     const found = this.reads.get(full) ?? (await this.fetch(name));
     this.reads.set(full, found);
+    this.calls.observe(agent, [found], name.namespace);
     return found as Entry<unknown> as Entry<T>;
   }
 
@@ -95,6 +96,7 @@ export class Transaction {
     this.requireOpen();
     const namespace = place.namespace ?? this.home;
     const { entries, readTs } = await this.at((how) => this.fetchAll<T>({ namespace, agent, key: prefix }, how));
+    this.calls.observe(agent, entries, namespace);
     this.conditions.push(unchanged(agent, "", readTs, { namespace }));
     this.scanned.push(...entries.map(({ key, version }) => ({ namespace, agent, key, version })));
     const found = new Map(entries.map((one) => [one.key, one]));

@@ -29,10 +29,7 @@ const quick = { connectTimeoutMs: 300 };
 test("a wrong address is told with its cause, and a write to it is not in doubt", async () => {
   const nobody = new Statehouse({ addresses: `127.0.0.1:${await freePort()}`, retry: quick });
   for (const call of [() => nobody.get("ada", "plan"), () => nobody.put("ada", "plan", 1)]) {
-    await assert.rejects(
-      call,
-      (error) => error instanceof Unavailable && /connection refused; is a node/.test(error.message),
-    );
+    await assert.rejects(call, (error) => error instanceof Unavailable && /connection refused; is a node/.test(error.message));
   }
 });
 

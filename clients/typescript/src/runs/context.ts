@@ -1,0 +1,104 @@
+/** The ambient state of a run: the running tool, the session, and what they have read. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { ReadPlace } from "../ambient.js";
+import { hooks } from "../calls.js";
+import type { Entry } from "../values.js";
+import type { CallInfo } from "./guard.js";
+
+/** A key version that a step read, and the snapshot from which it first read it. */
+export interface KeyRead extends ReadPlace {
+  readonly agent: string;
+  readonly key: string;
+  readonly version: number;
+  readonly readTs: number;
+}
+
+/** Distinct reads in the order of reading. */
+export type Reads = Map<string, KeyRead>;
+
+/** A tool while it runs. */
+export interface RunningTool {
+  readonly key: string;
+  readonly info: CallInfo;
+  readonly reads: Reads;
+}
+
+const WAITING_SESSIONS_MAX = 1024;
+const WAITING_READS_MAX = 10_000;
+
+export const runningTool = new AsyncLocalStorage<RunningTool>();
+export const namedSession = new AsyncLocalStorage<string>();
+/** Inside `resuming`, the keys of the responses that have been returned. */
+export const resumed = new AsyncLocalStorage<Set<string>>();
+
+const locators = new Set<() => string | undefined>();
+/** The reads outside tools, by session, until its next model request. */
+const waiting = new Map<string, Reads>();
+
+/** Returns the call that the calling tool or `reconcile` function serves. Throws elsewhere. */
+export function currentCall(): CallInfo {
+  const tool = runningTool.getStore();
+  if (tool === undefined) {
+    throw new Error("currentCall() is available only inside a tool of a recorded agent");
+  }
+  return tool.info;
+}
+
+/** For bindings: returns the session of the calling code. A subagent inside a tool records into that tool's session. */
+export function currentSession(): string | undefined {
+  return (
+    runningTool.getStore()?.info.sessionId ?? [...locators].map((locate) => locate()).find(Boolean) ?? namedSession.getStore()
+  );
+}
+
+/** For bindings: registers a function that returns the session of the calling code, or undefined outside a run. */
+export function locateSessionWith(locate: () => string | undefined): void {
+  locators.add(locate);
+}
+
+/** Marks a run as the continuation of an interrupted one, so that even a recorded final response is reused. */
+export function resuming<T>(run: () => T): T {
+  return resumed.run(new Set(), run);
+}
+
+/** Removes and returns the reads that a session made outside its tools. */
+export function takeWaiting(session: string): Reads {
+  const reads = waiting.get(session) ?? new Map();
+  waiting.delete(session);
+  return reads;
+}
+
+/** Starts recording the client's reads. */
+export function observeReads(isSuspended: () => boolean): void {
+  hooks.observe = (place: ReadPlace, agent: string, entries: readonly Entry<unknown>[]): void => {
+    const session = isSuspended() ? undefined : currentSession();
+    if (session === undefined) {
+      return;
+    }
+    const tool = runningTool.getStore();
+    const reads = tool?.reads ?? waitingOf(session);
+    for (const { key, version, readTs } of entries) {
+      const name = JSON.stringify([place.namespace, place.timelineNumber, agent, key, version]);
+      // A graph that never calls a recorded model would otherwise collect reads without end.
+      if (!reads.has(name) && (tool !== undefined || reads.size < WAITING_READS_MAX)) {
+        reads.set(name, { ...place, agent, key, version, readTs });
+      }
+    }
+  };
+}
+
+function waitingOf(session: string): Reads {
+  const reads = takeWaiting(session);
+  waiting.set(session, reads);
+  dropOldest(waiting, WAITING_SESSIONS_MAX);
+  return reads;
+}
+
+/** Removes the oldest entry of a map that has exceeded its size. */
+export function dropOldest(map: Map<string, unknown>, sizeMax: number): void {
+  const [oldest] = map.keys();
+  if (oldest !== undefined && map.size > sizeMax) {
+    map.delete(oldest);
+  }
+}

@@ -1,0 +1,102 @@
+/** The events of a run, as they are stored. */
+
+import type { Json } from "../json.js";
+import { digest } from "./digest.js";
+import type { Message, ToolResult } from "./messages.js";
+
+/** An agent, and the tool call inside which it runs. The requests of a lane form one conversation. */
+export interface Lane {
+  readonly agent: string;
+  readonly parent?: string | undefined;
+}
+
+/** A key version in the `reads` of an event. */
+export interface ListedRead {
+  readonly namespace: string;
+  readonly agent: string;
+  readonly key: string;
+  readonly version: number;
+  readonly timeline?: string | undefined;
+}
+
+/** The parts of a model request other than its messages. */
+export type Setup = Readonly<Record<string, Json>>;
+
+/** A message digest, or a range of the previous request's messages. */
+export type Piece = string | [from: number, to: number];
+
+/** The fields that depend on an event's type. */
+export interface Fields {
+  message?: Message;
+  base?: string | null;
+  input?: Piece[];
+  new?: Message[];
+  setup?: string;
+  setups?: Record<string, Setup> | undefined;
+  request?: string;
+  native?: Json | undefined;
+  masked?: boolean;
+  duplicate?: boolean;
+  status?: string;
+  error?: string;
+  id?: string;
+  call_id?: string;
+  reads?: ListedRead[];
+  as_of?: number;
+  [other: string]: unknown;
+}
+
+/** The payload of an event. */
+export interface Payload extends Lane, Fields {
+  readonly v: 1;
+  readonly key: string;
+}
+
+/** An event. `sequence` is undefined until it is stored, and `after` has the keys of its causes. */
+export interface RunEvent {
+  readonly type: string;
+  readonly payload: Payload;
+  readonly metadata?: Readonly<Record<string, unknown>>;
+  readonly after?: (string | undefined)[];
+  sequence?: number | undefined;
+}
+
+/** Returns an event with the fields that all payloads share. */
+export function newEvent(
+  type: string,
+  key: string,
+  { agent, parent }: Lane,
+  fields: Fields,
+  metadata: Readonly<Record<string, unknown>> = {},
+  after: (string | undefined)[] = [],
+): RunEvent {
+  return { type, payload: { v: 1, key, agent, parent, ...fields }, metadata, after };
+}
+
+/** Returns a payload if a run recorded it. Applications may append their own events to the same session. */
+export function runPayload(payload: unknown): Payload | undefined {
+  const { v, key, agent } = (payload ?? {}) as Partial<Payload>;
+  return v === 1 && typeof key === "string" && typeof agent === "string" ? (payload as Payload) : undefined;
+}
+
+/** Returns a lane as a map key. */
+export function laneName({ agent, parent }: Lane): string {
+  return JSON.stringify([agent, parent]);
+}
+
+/** Returns the key of the model call or tool call to which an event belongs. */
+export function stepOf(key: string): string {
+  return key.split("/").slice(0, 3).join("/");
+}
+
+/** Returns the digests that identify the tool calls of a response. */
+export function callDigests({ payload }: RunEvent): string[] {
+  const calls = payload.message?.parts.filter(({ type }) => type === "tool_call") ?? [];
+  return calls.map((call) => digest([call.id, call.name, call.arguments]));
+}
+
+/** Returns the content of a `tool_result`. */
+export function resultOf({ payload }: RunEvent): ToolResult {
+  const status = payload.status as ToolResult["status"];
+  return structuredClone({ content: payload.message?.parts[0]?.response, status, native: payload.native });
+}

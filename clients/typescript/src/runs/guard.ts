@@ -1,0 +1,94 @@
+/** The rules under which a tool runs, and the values that a guarded call exchanges with the application. */
+
+import { StatehouseError } from "../errors.js";
+
+/** An answer of `reconcile`: the effect did not happen, so the tool may run. */
+export const NOT_DONE: unique symbol = Symbol.for("statehouse.notDone");
+/** An answer of `reconcile`: the outcome cannot be determined, so the run pauses. */
+export const UNKNOWN: unique symbol = Symbol.for("statehouse.unknown");
+
+/** Runs a tool at most once per call. Each function receives the call's validated arguments as JSON. */
+// biome-ignore lint/suspicious/noExplicitAny: guards are keyed by tool name, so their argument types cannot be inferred
+export interface Guard<Arguments = any> {
+  /**
+   * Returns a business key. The tool then runs at most once per key, across sessions: a later call with the same arguments
+   * gets the stored result, and one with different arguments is rejected.
+   */
+  readonly key?: ((args: Arguments) => string | number) | undefined;
+  /** Whether a person must approve the call first. The approval is valid for exactly these arguments. */
+  readonly approval?: boolean | ((args: Arguments) => boolean | Promise<boolean>) | undefined;
+  /** Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. No value or an error is `UNKNOWN`. */
+  readonly reconcile?: ((args: Arguments) => unknown) | undefined;
+  /** Error classes that prove that nothing happened. After any other error, including a timeout, the outcome is unknown. */
+  readonly safeErrors?: readonly (abstract new (...args: never[]) => unknown)[] | undefined;
+  /** How long a failed request may still take effect. `NOT_DONE` counts only after this time. Default: 30,000. */
+  readonly settleAfterMs?: number | undefined;
+  /** How long after its last heartbeat a worker counts as dead. Default: 30,000. */
+  readonly claimMs?: number | undefined;
+  /** How long the result is kept. After that, the same business key runs the tool again. Default: 30 days. */
+  readonly keepMs?: number | undefined;
+}
+
+/** Identifies the running tool call. */
+export interface CallInfo {
+  readonly sessionId: string;
+  readonly callId: string;
+  readonly tool: string;
+  /** The same for every attempt at this effect with these arguments. Pass it to providers that deduplicate requests. */
+  readonly idempotencyKey: string;
+}
+
+/** The reason why a run waits. `id` names the approval, or the tool call to pass to `tools.reconcile`. */
+export interface Pause {
+  readonly kind: "approval" | "outcome_unknown";
+  readonly id: string;
+  readonly session: string;
+  readonly tool: string;
+  readonly arguments: unknown;
+}
+
+/** Ends a run that must wait, in a framework that cannot interrupt at that point. Resume it once it is ready. */
+export class RunPaused extends StatehouseError {
+  override name = "RunPaused";
+
+  constructor(readonly pause: Pause) {
+    const need = pause.kind === "approval" ? "needs the approval" : "has an unknown outcome; reconcile";
+    super(`session ${pause.session} is paused: ${pause.tool} ${need} ${pause.id}`);
+  }
+}
+
+/** A guard cannot be applied to the agent as it is configured. The tool was not run. */
+export class GuardError extends StatehouseError {
+  override name = "GuardError";
+}
+
+/** For bindings: the tool's body was never entered, so it had no effect. */
+export class NotStarted extends GuardError {}
+
+const isFunction = (value: unknown): boolean => typeof value === "function";
+const isPositive = (value: unknown): boolean => Number.isFinite(value) && Number(value) > 0;
+const FIELDS = new Map<string, readonly [expected: string, isValid: (value: unknown) => boolean]>([
+  ["key", ["a function", isFunction]],
+  ["approval", ["a boolean or a function", (value) => typeof value === "boolean" || isFunction(value)]],
+  ["reconcile", ["a function", isFunction]],
+  ["safeErrors", ["a list of error classes", (value) => Array.isArray(value) && value.every(isFunction)]],
+  ["settleAfterMs", ["0 or a positive number", (value) => value === 0 || isPositive(value)]],
+  ["claimMs", ["a positive number", isPositive]],
+  ["keepMs", ["a positive number", isPositive]],
+]);
+
+/** Throws `GuardError` for an invalid or misspelled field, which would otherwise leave the tool unprotected. */
+export function checkGuard(tool: string, guard: Guard): void {
+  if (typeof guard !== "object" || guard === null) {
+    throw new GuardError(`the guard for ${tool} is ${guard}; it must be an object, such as {}`);
+  }
+  for (const [name, value] of Object.entries(guard)) {
+    const field = FIELDS.get(name);
+    if (field === undefined) {
+      throw new GuardError(`the guard for ${tool} has the field '${name}'; the fields are ${[...FIELDS.keys()].join(", ")}`);
+    }
+    if (value !== undefined && !field[1](value)) {
+      throw new GuardError(`${name} in the guard for ${tool} must be ${field[0]}`);
+    }
+  }
+}

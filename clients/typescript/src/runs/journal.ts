@@ -1,0 +1,305 @@
+/** Writes the events of one session, and buffers them while the cluster is unreachable. */
+
+import type { Calls, Params } from "../calls.js";
+import { uploadPayload } from "../commit.js";
+import type { NewPause, ReadRef, Recorded } from "../contract.js";
+import { NotFound, OutcomeUnknown, Refused, StatehouseError, Unavailable } from "../errors.js";
+import { newId } from "../ids.js";
+import { encode } from "../json.js";
+import { MAIN } from "../placing.js";
+import { Sessions } from "../sessions.js";
+import type { Reads } from "./context.js";
+import { newEvent, type RunEvent, runPayload } from "./events.js";
+import { Log } from "./log.js";
+import { warn } from "./warn.js";
+
+/** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
+const READS_PER_COMMIT = 900;
+const CAUSES_MAX = 100;
+const INLINE_BYTES_MAX = 512 << 10;
+
+/** The content of one commit: events, and optionally the agent method with which they are recorded. */
+export interface Write {
+  events: readonly RunEvent[];
+  call?: { readonly method: string; readonly params: Params } | undefined;
+  reads?: readonly ReadRef[] | undefined;
+  pause?: NewPause | undefined;
+  unpause?: readonly string[] | undefined;
+  /** Its size in the outage buffer. */
+  size?: number;
+}
+
+/** The response of a method, which has `recorded` only if the events were written. */
+export type WithRecord<T> = T & { readonly recorded?: Recorded };
+
+/** What the journals of one agent share. */
+export interface JournalOwner {
+  readonly calls: Calls;
+  readonly agent: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Whether a run fails if its events cannot be stored. */
+  readonly isStrict: boolean;
+  /** Whether the last attempt failed. Runs do not wait for the cluster then, unless a guard or a budget needs it. */
+  isDown: boolean;
+  /** Schedules a retry for a journal whose buffer has grown. Returns false if the buffers are full. */
+  defer(journal: Journal, size: number): boolean;
+  release(size: number): void;
+}
+
+const isUnreachable = (error: unknown): boolean => error instanceof Unavailable || error instanceof OutcomeUnknown;
+
+/** One session's log and its unsent writes. Call the async methods inside `locked`, which is not reentrant. */
+export class Journal {
+  log = new Log();
+  isLoaded = false;
+  /** The responses that this process has returned to the agent, and whether they came from the log. */
+  readonly returned = new Map<string, boolean>();
+  private outbox: Write[] = [];
+  private count = 0;
+  private dropped = 0;
+  private lastTask: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly owner: JournalOwner,
+    readonly id: string,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.outbox.length === 0 && this.dropped === 0;
+  }
+
+  /** Runs a task after all earlier ones have ended. */
+  locked<T>(task: () => Promise<T>): Promise<T> {
+    const result = this.lastTask.then(task);
+    this.lastTask = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Reads the events of other workers. Unless that is required, a failure leaves the log as it is. */
+  async catchUp(isRequired = false): Promise<void> {
+    const mustSucceed = isRequired || this.owner.isStrict;
+    if (this.owner.isDown && !mustSucceed) {
+      return;
+    }
+    try {
+      await this.flush();
+      await this.read();
+    } catch (error) {
+      if (mustSucceed || !(error instanceof StatehouseError)) {
+        throw error;
+      }
+      if (isUnreachable(error)) {
+        this.owner.defer(this, 0);
+      }
+    }
+  }
+
+  /** Records a write now, or later if the cluster is unreachable. A refusal of its method is only reported. */
+  async append(write: Write): Promise<void> {
+    this.addToLog(write);
+    this.outbox.push(write);
+    if (this.owner.isDown && !this.owner.isStrict && write.call === undefined) {
+      this.defer(write);
+      return;
+    }
+    try {
+      await this.flush();
+    } catch (error) {
+      if (isUnreachable(error)) {
+        this.defer(write);
+      }
+      if (this.owner.isStrict || !isUnreachable(error)) {
+        throw error;
+      }
+    }
+  }
+
+  /** Calls the write's method and returns its response. */
+  async commit<T>(write: Write): Promise<WithRecord<T>> {
+    await this.flush();
+    const response = await this.send<T>(write);
+    this.owner.isDown = false;
+    await this.fold(write, response.recorded).catch((error: unknown) => {
+      // The method has taken effect, so its caller must get the response.
+      if (!isUnreachable(error)) {
+        throw error;
+      }
+    });
+    return response;
+  }
+
+  /** Sends the buffered writes in order. */
+  async flush(): Promise<void> {
+    for (let write = this.outbox[0]; write !== undefined; write = this.outbox[0]) {
+      const recorded = await this.deliver(write).catch(refusal);
+      if (recorded instanceof Refused) {
+        this.drop(`the cluster refused them: ${recorded.message}`);
+        if (this.owner.isStrict) {
+          throw recorded;
+        }
+      } else {
+        this.outbox.shift();
+        this.owner.release(write.size ?? 0);
+        await this.fold(write, recorded);
+      }
+    }
+    if (this.dropped > 0) {
+      await this.send({ events: [newEvent("gap", `gap/${newId()}`, this.owner, { dropped: this.dropped })] }).catch(refusal);
+      this.dropped = 0;
+    }
+  }
+
+  /** Lists `reads` in an event and returns its read set. Those beyond the limit of a commit are recorded separately. */
+  async attachReads(event: RunEvent, reads: Reads): Promise<ReadRef[] | undefined> {
+    const all = [...reads.values()];
+    let first: ReadRef[] | undefined;
+    for (let start = 0; start < all.length; start += READS_PER_COMMIT) {
+      const chunk = all.slice(start, start + READS_PER_COMMIT);
+      const listed = chunk.map(({ namespace, agent, key, version, timeline }) => {
+        return { namespace, agent, key, version, timeline: timeline === MAIN ? undefined : timeline };
+      });
+      const readSet = chunk.map(({ namespace, agent, key, version, timelineNumber }) => {
+        return { namespace, agent_id: agent, key, version, timeline: timelineNumber };
+      });
+      if (start === 0) {
+        event.payload.reads = listed;
+        event.payload.as_of = all.reduce((lowest, { readTs }) => Math.min(lowest || readTs, readTs || lowest), 0);
+        first = readSet;
+      } else {
+        const key = `${event.payload.key}/reads/${start / READS_PER_COMMIT}`;
+        await this.append({ events: [newEvent("state_read", key, event.payload, { reads: listed })], reads: readSet });
+        event.after?.push(key);
+      }
+    }
+    return first;
+  }
+
+  private defer(write: Write): void {
+    // The failure may have come after this write was stored.
+    write.size = this.outbox.includes(write) ? encode(write.events, "the events").text.length : 0;
+    if (!this.owner.defer(this, write.size)) {
+      this.drop("the outage buffer is full");
+    }
+  }
+
+  /** Drops all unsent events, since later ones refer to earlier ones. Their methods are still called. */
+  private drop(reason: string): void {
+    const count = this.outbox.reduce((sum, write) => sum + write.events.length, 0);
+    warn(`dropped ${count} events of session ${this.id}: ${reason}`);
+    this.dropped += count;
+    this.owner.release(this.outbox.reduce((sum, write) => sum + (write.size ?? 0), 0));
+    this.outbox = this.outbox.filter((write) => write.call).map(({ call }) => ({ events: [], call }));
+    this.reset();
+  }
+
+  private reset(): void {
+    [this.log, this.count, this.isLoaded] = [new Log(), 0, false];
+  }
+
+  /** Sends a write. If the whole is refused, sends its parts separately. */
+  private async deliver(write: Write): Promise<Recorded | undefined> {
+    if (write.call !== undefined) {
+      const whole = write.events.length > 0 ? await this.send(write).catch(refusal) : undefined;
+      if (whole === undefined || whole instanceof Refused) {
+        const alone = await this.owner.calls.execute<unknown>(write.call.method, write.call.params).catch(refusal);
+        if (alone instanceof Refused) {
+          warn(`${write.call.method} was refused in session ${this.id}: ${alone.message}`);
+        }
+      } else if (whole.recorded) {
+        return whole.recorded;
+      }
+      write.call = undefined;
+    }
+    if (write.events.length === 0) {
+      return undefined;
+    }
+    const response = await this.send(write).catch(refusal);
+    if (!(response instanceof Refused)) {
+      return response.recorded;
+    }
+    if (write.reads === undefined) {
+      throw response;
+    }
+    warn(`recording a step of session ${this.id} without its read set: ${response.message}`);
+    write.reads = undefined;
+    return this.deliver(write);
+  }
+
+  private async send<T = object>({ events, call, reads, pause, unpause }: Write): Promise<WithRecord<T>> {
+    const { calls, labels } = this.owner;
+    const id = newId();
+    const sent = [];
+    let room = INLINE_BYTES_MAX;
+    for (const { type, payload, metadata, after = [] } of events) {
+      const json = encode(payload, "the event");
+      const bytes = Buffer.byteLength(json.text);
+      const content =
+        bytes > room ? { payload_parts: await uploadPayload(calls, id, Buffer.from(json.text), {}) } : { payload: json };
+      room -= bytes > room ? 0 : bytes;
+      const causes = new Set(after.flatMap((key) => this.log.events.get(key ?? "")?.sequence ?? []));
+      const latest = [...causes].sort((one, other) => one - other).slice(-CAUSES_MAX);
+      sent.push({ key: payload.key, type, metadata, after: latest, ...content });
+    }
+    const record = { session_id: this.id, events: sent, create: { labels }, reads, pause, unpause };
+    return call === undefined
+      ? ({ recorded: await calls.execute<Recorded>("events.record", record, { id }) } as WithRecord<T>)
+      : calls.execute<WithRecord<T>>(call.method, { ...call.params, record }, { id });
+  }
+
+  /** Notes where the events were stored, and reads those that another worker stored before them. */
+  private async fold(write: Write, recorded: Recorded | undefined): Promise<void> {
+    if (!recorded) {
+      return;
+    }
+    const expected = this.count + write.events.length;
+    if (recorded.sequences.includes(null) || recorded.event_count < expected) {
+      // Another worker stored its own version of an event, or the session was erased.
+      this.reset();
+    } else {
+      for (const [index, event] of write.events.entries()) {
+        event.sequence = recorded.sequences[index] ?? undefined;
+      }
+      if (recorded.event_count === expected) {
+        [this.count, this.isLoaded] = [expected, true];
+        this.addToLog(write);
+        return;
+      }
+    }
+    await this.read();
+  }
+
+  private async read(): Promise<void> {
+    try {
+      for await (const stored of new Sessions(this.owner.calls).events(this.id, { from: this.count + 1 })) {
+        const payload = runPayload(stored.payload);
+        if (payload !== undefined) {
+          this.log.add({ type: stored.type, payload, sequence: stored.sequence });
+        }
+        this.count = stored.sequence;
+      }
+    } catch (error) {
+      if (!(error instanceof NotFound)) {
+        throw error;
+      }
+      this.reset();
+    }
+    this.isLoaded = true;
+    for (const write of this.outbox) {
+      this.addToLog(write);
+    }
+  }
+
+  private addToLog({ events }: Write): void {
+    for (const event of events) {
+      this.log.add(event);
+    }
+  }
+}
+
+/** A rejection handler that returns a refusal and rethrows any other error. */
+export function refusal(error: unknown): Refused {
+  if (error instanceof Refused) {
+    return error;
+  }
+  throw error;
+}

@@ -1,0 +1,78 @@
+/** The recently used sessions of one agent, and the background retry of their buffered writes. */
+
+import type { Calls } from "../calls.js";
+import { dropOldest } from "./context.js";
+import { Journal, type JournalOwner, refusal } from "./journal.js";
+import { warn } from "./warn.js";
+
+const CACHED_SESSIONS_MAX = 256;
+const BUFFER_BYTES_MAX = 32 << 20;
+const RETRY_MS = 5000;
+
+/** Holds the journals of one agent. */
+export class Journals implements JournalOwner {
+  isDown = false;
+  private readonly cached = new Map<string, Journal>();
+  private readonly behind = new Map<string, Journal>();
+  private buffered = 0;
+  private isRetryScheduled = false;
+
+  constructor(
+    readonly calls: Calls,
+    readonly agent: string,
+    readonly labels: Readonly<Record<string, string>>,
+    readonly isStrict: boolean,
+  ) {}
+
+  get(sessionId: string): Journal {
+    const journal = this.cached.get(sessionId) ?? this.behind.get(sessionId) ?? new Journal(this, sessionId);
+    this.cached.delete(sessionId);
+    dropOldest(this.cached.set(sessionId, journal), CACHED_SESSIONS_MAX);
+    return journal;
+  }
+
+  defer(journal: Journal, size: number): boolean {
+    if (!this.isDown) {
+      warn(`Statehouse is unreachable; buffering the events of ${this.agent}`);
+    }
+    this.behind.set(journal.id, journal);
+    this.buffered += size;
+    this.isDown = true;
+    this.scheduleRetry();
+    return this.buffered <= BUFFER_BYTES_MAX;
+  }
+
+  release(size: number): void {
+    this.buffered -= size;
+  }
+
+  /** Writes all buffered events, or throws the error that prevents it. */
+  async flush(): Promise<void> {
+    for (const journal of this.behind.values()) {
+      if (!journal.isEmpty) {
+        // A run must not wait for the journal's lock while this call times out.
+        await this.calls.send("StatehouseService/Health", {}).catch(refusal);
+      }
+      await journal.locked(async () => {
+        await journal.flush();
+        this.behind.delete(journal.id);
+      });
+    }
+    this.isDown = false;
+  }
+
+  private scheduleRetry(): void {
+    if (!this.isRetryScheduled) {
+      this.isRetryScheduled = true;
+      setTimeout(() => this.retry(), RETRY_MS).unref();
+    }
+  }
+
+  private async retry(): Promise<void> {
+    await this.flush().catch(() => undefined);
+    this.isRetryScheduled = false;
+    if (this.behind.size > 0) {
+      this.scheduleRetry();
+    }
+  }
+}

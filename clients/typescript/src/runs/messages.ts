@@ -1,0 +1,73 @@
+/** Framework-neutral messages, in the shape of OpenTelemetry's conventions for generative AI. */
+
+import type { Usage } from "./prices.js";
+
+/** A part of a message, such as `text`, `reasoning`, `tool_call` or `blob`. */
+export interface Part {
+  readonly type: string;
+  readonly [field: string]: unknown;
+}
+
+/** A message, without the ids and usage that differ in every run. */
+export interface Message {
+  readonly role: string;
+  readonly parts: readonly Part[];
+}
+
+/** Everything that determines a model's response. */
+export interface ModelRequest {
+  readonly model: string;
+  readonly messages: readonly Message[];
+  readonly instructions?: string | undefined;
+  /** The `name`, `description` and `parameters` of each tool. */
+  readonly tools?: readonly object[] | undefined;
+  readonly settings?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** A model's response. `native` is JSON from which the binding can rebuild the framework's own object. */
+export interface ModelReply {
+  readonly message: Message;
+  readonly native: unknown;
+  readonly model?: string | undefined;
+  readonly usage: Usage;
+}
+
+/** A tool's result. `content` is what the model sees, and `native` whatever else the framework's object holds. */
+export interface ToolResult {
+  readonly content: unknown;
+  readonly status: "ok" | "error" | "reused" | "rejected" | "conflict";
+  readonly native?: unknown;
+}
+
+/** Returns whether the tool failed or was not run. */
+export function isError({ status }: ToolResult): boolean {
+  return status !== "ok" && status !== "reused";
+}
+
+/** Returns a part with plain text. */
+export function textPart(content: string): Part {
+  return { type: "text", content };
+}
+
+/** Returns a part with which a model calls a tool. */
+export function callPart(id: string, name: string, args: unknown): Part {
+  return { type: "tool_call", id, name, arguments: args };
+}
+
+/** Returns the part for an image, audio or file, given by its URL or as a base64 data URL. */
+export function mediaPart(modality: string, uri: string): Part {
+  const head = /^data:([^,]*);base64,/.exec(uri);
+  return head
+    ? { type: "blob", modality, mime_type: head[1], content: uri.slice(head[0].length) }
+    : { type: "uri", modality, uri };
+}
+
+/** Returns the message that carries a tool's result. */
+export function toolMessage(callId: string, response: unknown): Message {
+  return { role: "tool", parts: [{ type: "tool_call_response", id: callId, response: response ?? null }] };
+}
+
+/** Returns an error in the form in which it is recorded. */
+export function errorText(error: unknown): string {
+  return error instanceof Error ? `${error.name}: ${error.message}` : `Error: ${String(error)}`;
+}

@@ -1,0 +1,228 @@
+/** Runs an agent against a recording, and stops at the first difference. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { hooks } from "../calls.js";
+import { Unsupported } from "../errors.js";
+import type { Json } from "../json.js";
+import type { Options } from "../options.js";
+import { runningTool } from "./context.js";
+import { firstDifference } from "./difference.js";
+import { canonical, isSame } from "./digest.js";
+import { callDigests, type Lane, laneName, type Payload, type RunEvent, resultOf, stepOf } from "./events.js";
+import { Forks, type RecordedValue } from "./forks.js";
+import type { Pause } from "./guard.js";
+import { Log } from "./log.js";
+import type { Message, ToolResult } from "./messages.js";
+
+/** The agent behaved differently than in the recording. `sequence` is the event's number, or undefined after the last. */
+export class Diverged extends Error {
+  override name = "Diverged";
+
+  constructor(
+    readonly sequence: number | undefined,
+    readonly what: string,
+    readonly recorded: unknown,
+    readonly now: unknown,
+  ) {
+    const where = sequence === undefined ? "after the last event" : `event ${sequence}`;
+    super(`${where}: ${what}\n${firstDifference(recorded, now)}`);
+  }
+}
+
+/** Stands for the error that a model or a tool threw in the recording, and has its name and message. */
+export class RecordedError extends Error {}
+
+/** An event in a recording. */
+export interface RecordedEvent {
+  readonly sequence: number;
+  readonly type: string;
+  readonly time: string;
+  readonly payload: Payload;
+}
+
+/** Which tools run, and which state the steps see. */
+export interface RerunScope {
+  readonly live: ReadonlySet<string>;
+  readonly isCurrent: boolean;
+  /** The values of a recording from a file, by event key. */
+  readonly seeds: Readonly<Record<string, readonly RecordedValue[]>> | undefined;
+}
+
+export const currentRerun = new AsyncLocalStorage<Rerun>();
+
+/** One rerun of a recording. */
+export class Rerun {
+  private readonly log = new Log();
+  /** The responses returned so far, which determine the keys of tool calls. */
+  private readonly returned = new Log();
+  private readonly times: ReadonlyMap<string, string>;
+  private readonly requests: readonly RunEvent[];
+  private readonly pending: Set<RunEvent>;
+  /** The live tool calls, whose subagents must repeat their requests too. */
+  private readonly entered = new Set<string | undefined>([undefined]);
+  private readonly forks = new Forks();
+  private difference: Diverged | undefined;
+
+  constructor(
+    private readonly sessionId: string,
+    events: readonly RecordedEvent[],
+    private readonly scope: RerunScope,
+  ) {
+    this.times = new Map(events.map(({ payload, time }) => [payload.key, time]));
+    for (const event of events) {
+      this.log.add({ ...event });
+    }
+    const [gap] = this.ofType("gap");
+    if (gap !== undefined) {
+      throw new Error(`session ${sessionId} cannot be rerun: events were lost before event ${gap.sequence}`);
+    }
+    this.requests = this.ofType("llm_request");
+    this.pending = new Set(this.requests);
+    if (this.pending.size === 0) {
+      throw new Error(`session ${sessionId} has no recorded model call`);
+    }
+  }
+
+  /** The user's messages to the outermost agent. */
+  get messages(): Message[] {
+    const lane = this.requests[0] && laneName(this.requests[0].payload);
+    return this.ofType("user_message").flatMap(({ payload }) => (laneName(payload) === lane && payload.message) || []);
+  }
+
+  /** Runs a function against the recording. Throws `Diverged` if the agent differed or stopped early. */
+  async run<T>(task: () => PromiseLike<T> | T): Promise<T> {
+    hooks.fork = ({ options }) => (options.role === "recorder" ? undefined : currentRerun.getStore()?.timeline(options));
+    let result: T;
+    try {
+      result = await currentRerun.run(this, task);
+    } catch (error) {
+      throw this.difference ?? error;
+    } finally {
+      await this.forks.close();
+    }
+    // A framework may have turned the difference into a message to the model.
+    this.requireNoDifference();
+    const missed = [...this.pending].find((one) => this.entered.has(one.payload.parent) && this.response(one));
+    if (missed !== undefined) {
+      this.diverge(missed.sequence, "the run ended before this model request", this.log.request(missed).messages.at(-1));
+    }
+    return result;
+  }
+
+  /** Returns the native form of the recorded response to a request. */
+  model(lane: Lane, request: { readonly messages: readonly unknown[] }): Json {
+    this.requireNoDifference();
+    const expected = [...this.pending].filter(({ payload }) => laneName(payload) === laneName(lane));
+    const [next] = expected;
+    if (next === undefined) {
+      this.diverge(undefined, `${lane.agent} makes another model request`, undefined, request.messages.at(-1));
+    }
+    const text = canonical(request);
+    // Parallel branches may ask in any order, but no request may skip a turn.
+    const match = this.sameTurn(expected).find((one) => canonical(this.log.request(one)) === text);
+    if (match === undefined) {
+      this.diverge(next.sequence, "the model request differs", this.log.request(next), request);
+    }
+    this.pending.delete(match);
+    const response = this.response(match);
+    if (response === undefined) {
+      throw this.recordedError(match.payload.key);
+    }
+    this.returned.add(response);
+    return structuredClone(response.payload.native ?? null);
+  }
+
+  /** Returns the key of a call and its recorded outcome, which is undefined if the tool runs live. */
+  tool(
+    digest: string,
+    call: { readonly call_id: string; readonly name: string; readonly arguments: Json },
+    isGuarded: boolean,
+  ): { key: string; recorded?: { substitute: ToolResult } | { pause: Pause } | Error } {
+    this.requireNoDifference();
+    const key = this.returned.callKey(digest);
+    if (!this.log.events.has(`${key}/called`)) {
+      const then = this.ofType("tool_called").find(({ payload }) => payload.call_id === call.call_id);
+      const recorded = then && { call_id: call.call_id, name: then.payload.name, arguments: then.payload.arguments };
+      this.diverge(then?.sequence, "the tool call differs", recorded, call);
+    }
+    const result = this.log.events.get(`${key}/result`);
+    const wait = this.ofType("approval_requested", "tool_outcome_unknown").findLast((one) => stepOf(one.payload.key) === key);
+    // A tool that was guarded then has effects, even if today's agent has no guard for it.
+    if (this.scope.live.has(call.name) && !(isGuarded || wait || result?.payload.ledger)) {
+      this.entered.add(key);
+      return { key };
+    }
+    if (result !== undefined || wait === undefined) {
+      return { key, recorded: result ? { substitute: resultOf(result) } : this.recordedError(key) };
+    }
+    const kind = wait.type === "approval_requested" ? "approval" : "outcome_unknown";
+    const place = { id: wait.payload.id ?? "", session: this.sessionId, tool: call.name, arguments: call.arguments };
+    return { key, recorded: { pause: { kind, ...place } } };
+  }
+
+  /** Checks the result of a live tool. */
+  compare(key: string, name: string, content: Json): void {
+    const event = this.log.events.get(`${key}/result`);
+    const recorded = event ? resultOf(event).content : String(this.recordedError(key));
+    if (event === undefined || !isSame(recorded, content)) {
+      const sequence = (event ?? this.log.events.get(`${key}/called`))?.sequence;
+      this.diverge(sequence, `the result of ${name} differs`, recorded, content);
+    }
+  }
+
+  /** Returns the number of the timeline that replaces a client's own in the current step. */
+  private async timeline(options: Options): Promise<number> {
+    if (options.role === "history") {
+      const remedy = "give the agent an in-memory checkpointer or session";
+      throw new Unsupported(`a rerun must not change stored conversations; ${remedy}`, "UNSUPPORTED");
+    }
+    const tool = runningTool.getStore()?.key;
+    const request = [...this.pending].find(({ payload }) => payload.parent === undefined) ?? this.requests.at(-1);
+    const start = tool ? `${tool}/called` : (request?.payload.key ?? "");
+    const key = tool ? `${tool}/${this.log.events.has(`${tool}/result`) ? "result" : "error/0"}` : start;
+    const { isCurrent, seeds } = this.scope;
+    const at = this.log.events.get(key)?.payload.as_of || new Date(this.times.get(start) ?? "");
+    return isCurrent ? this.forks.timeline(options, key) : this.forks.timeline(options, key, at, seeds && (seeds[key] ?? []));
+  }
+
+  /** Returns the requests that were made before any of them got a final response. */
+  private sameTurn(requests: readonly RunEvent[]): RunEvent[] {
+    const turn: RunEvent[] = [];
+    let end = Number.POSITIVE_INFINITY;
+    for (const request of requests) {
+      if (end < (request.sequence ?? 0)) {
+        break;
+      }
+      turn.push(request);
+      const response = this.response(request);
+      end = response && callDigests(response).length === 0 ? Math.min(end, response.sequence ?? 0) : end;
+    }
+    return turn;
+  }
+
+  /** Frameworks show an error's name and message to the model, so both are restored. */
+  private recordedError(step: string): RecordedError {
+    const text = this.log.events.get(`${step}/error/0`)?.payload.error ?? "RecordedError: the recording ends during this call";
+    const [name = "", ...message] = text.split(": ");
+    return Object.assign(new RecordedError(message.join(": ")), { name });
+  }
+
+  private response(request: RunEvent): RunEvent | undefined {
+    return this.log.events.get(`${request.payload.key}/response`);
+  }
+
+  private ofType(...types: string[]): RunEvent[] {
+    return [...this.log.events.values()].filter(({ type }) => types.includes(type));
+  }
+
+  private requireNoDifference(): void {
+    if (this.difference !== undefined) {
+      throw this.difference;
+    }
+  }
+
+  private diverge(sequence: number | undefined, what: string, recorded: unknown, now?: unknown): never {
+    this.difference ??= new Diverged(sequence, what, recorded, now);
+    throw this.difference;
+  }
+}

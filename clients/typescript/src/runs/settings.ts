@@ -1,0 +1,25 @@
+/** The configuration that model calls and tool calls share. */
+
+import type { JsonText } from "../json.js";
+import { runningTool } from "./context.js";
+import type { Lane } from "./events.js";
+import type { Guard } from "./guard.js";
+import type { Journals } from "./journals.js";
+import type { Mask } from "./masking.js";
+import type { Price } from "./prices.js";
+
+/** The validated options of a recorder. */
+export interface Settings {
+  readonly journals: Journals;
+  readonly guards: ReadonlyMap<string, Guard>;
+  /** What a model call holds from the budgets; undefined if budgets do not apply. */
+  readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;
+  readonly price: Price;
+  /** Converts a value to JSON and masks it. */
+  readonly masked: <T = ReturnType<Mask>>(value: unknown) => T;
+}
+
+/** Returns the lane of the calling code. */
+export function currentLane({ journals }: Settings): Lane {
+  return { agent: journals.agent, parent: runningTool.getStore()?.key };
+}
