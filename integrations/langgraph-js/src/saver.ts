@@ -85,7 +85,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     super(serde);
     this.singleWriter = singleWriter;
     this.metadataFields = metadataFields;
-    this.db = connect(options, "langgraph-js");
+    this.db = connect(options, "langgraph-js").with({ role: "history" });
     this.index = new ThreadIndex(this.db, () => this.codec);
   }
 

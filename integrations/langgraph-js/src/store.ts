@@ -13,7 +13,14 @@ import {
   type SearchOperation,
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
-import { LimitExceeded, type ScanOptions, type Statehouse, type StatehouseOptions, versionIs } from "statehouse-client";
+import {
+  type Entry,
+  LimitExceeded,
+  type ScanOptions,
+  type Statehouse,
+  type StatehouseOptions,
+  versionIs,
+} from "statehouse-client";
 import { type ConnectionOptions, connect } from "./connect.js";
 import { fits, matches } from "./filters.js";
 import { AGENT, contentOf, itemOf, keyOf, namespaceOf, prefixOf, type StoredItem } from "./items.js";
@@ -33,6 +40,9 @@ export interface SearchOptions {
 /** The new content of a key, or `undefined` to delete it. */
 type Change = readonly [key: string, item: Omit<StoredItem, "created"> | undefined];
 
+/** An item, and the entry that stores it. */
+type Match = [item: SearchItem, entry: Entry<StoredItem>];
+
 /** A batch that exceeds either limit is split into several commits. */
 const COMMIT_ITEMS_MAX = 10_000;
 const COMMIT_BYTES_MAX = 32 * 1024 * 1024;
@@ -47,7 +57,7 @@ export class StatehouseStore extends BaseStore {
     super();
     this.indexConfig = index;
     this.searchItemsMax = searchItemsMax;
-    this.db = connect(options, "langgraph-js-store");
+    this.db = connect(options, "langgraph-js-store").with({ role: "store" });
   }
 
   /**
@@ -72,7 +82,7 @@ export class StatehouseStore extends BaseStore {
 
   private async read(one: Operation): Promise<unknown> {
     if ("namespacePrefix" in one) {
-      return this.find(one);
+      return this.searched(one);
     }
     if ("value" in one) {
       return undefined;
@@ -82,20 +92,31 @@ export class StatehouseStore extends BaseStore {
 
   private async item({ namespace, key }: GetOperation): Promise<Item | null> {
     const entry = await this.db.get<StoredItem>(AGENT, keyOf(namespace, key));
+    this.db.reportReads(AGENT, [entry]);
     return entry.exists ? itemOf(entry) : null;
   }
 
+  /** Returns the items of a search. Only these enter the read set of a recorded step, not all that were scanned. */
+  private async searched(search: SearchOperation): Promise<SearchItem[]> {
+    const found = await this.find(search);
+    this.db.reportReads(
+      AGENT,
+      found.map(([, entry]) => entry),
+    );
+    return found.map(([item]) => item);
+  }
+
   /** Returns the best matches of a query, or else the most recently written items. */
-  private async find(search: SearchOperation): Promise<SearchItem[]> {
+  private async find(search: SearchOperation): Promise<Match[]> {
     const { query, filter, offset = 0, limit = 10 } = search;
     if (query && this.indexConfig !== undefined) {
       const ranked = await this.rank(search, await this.indexConfig.embeddings.embedQuery(query));
       return ranked.slice(offset, offset + limit);
     }
     const isPaged = Object.keys(filter ?? {}).length === 0 && offset >= 0 && limit >= 0 && Number.isSafeInteger(offset + limit);
-    const found: Item[] = [];
-    for await (const [item] of this.matching(search, { order: "newest", limit: isPaged ? offset + limit : undefined })) {
-      if (found.push(item) === offset + limit) {
+    const found: Match[] = [];
+    for await (const match of this.matching(search, { order: "newest", limit: isPaged ? offset + limit : undefined })) {
+      if (found.push(match) === offset + limit) {
         break;
       }
     }
@@ -103,30 +124,30 @@ export class StatehouseStore extends BaseStore {
   }
 
   /** Sorts the matching items by similarity. Items without vectors come last. */
-  private async rank(search: SearchOperation, query: readonly number[]): Promise<SearchItem[]> {
-    const scored: (Item & { score: number })[] = [];
-    const unscored: Item[] = [];
-    for await (const [item, { vectors }] of this.matching(search, {})) {
+  private async rank(search: SearchOperation, query: readonly number[]): Promise<Match[]> {
+    const scored: [Item & { score: number }, Entry<StoredItem>][] = [];
+    const unscored: Match[] = [];
+    for await (const [item, entry] of this.matching(search, {})) {
       if (scored.length + unscored.length >= this.searchItemsMax) {
         const remedy = "narrow the namespace or the filter, or raise searchItemsMax";
         throw new LimitExceeded(`the search matches more than ${this.searchItemsMax} items; ${remedy}`, "LIMIT_EXCEEDED");
       }
-      const best = score(query, vectors);
+      const best = score(query, entry.value?.vectors);
       if (best === undefined) {
-        unscored.push(item);
+        unscored.push([item, entry]);
       } else {
-        scored.push({ ...item, score: best });
+        scored.push([{ ...item, score: best }, entry]);
       }
     }
-    return [...scored.sort((one, other) => other.score - one.score), ...unscored];
+    return [...scored.sort(([one], [other]) => other.score - one.score), ...unscored];
   }
 
-  private async *matching({ namespacePrefix, filter }: SearchOperation, scan: ScanOptions): AsyncGenerator<[Item, StoredItem]> {
+  private async *matching({ namespacePrefix, filter }: SearchOperation, scan: ScanOptions): AsyncGenerator<Match> {
     const conditions = Object.entries(filter ?? {});
     for await (const entry of this.db.scan<StoredItem>(AGENT, prefixOf(namespacePrefix), scan)) {
       const item = await itemOf(entry);
       if (conditions.every(([field, condition]) => matches(item.value[field], condition))) {
-        yield [item, entry.value as StoredItem];
+        yield [item, entry];
       }
     }
   }

@@ -1,0 +1,188 @@
+/** Records, guards, explains and reruns agents built with LangChain's `createAgent` or with plain LangGraph. */
+
+import type { BaseLanguageModelInput } from "@langchain/core/language_models/base";
+import type { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import {
+  type AIMessage,
+  type BaseMessage,
+  coerceMessageLikeToMessage,
+  type ToolCall,
+  ToolMessage,
+} from "@langchain/core/messages";
+import { type Runnable, type RunnableConfig, RunnableLambda } from "@langchain/core/runnables";
+import { AsyncLocalStorageProviderSingleton } from "@langchain/core/singletons";
+import { isLangChainTool, type StructuredToolInterface } from "@langchain/core/tools";
+import { ToolNode, type ToolNodeOptions } from "@langchain/langgraph/prebuilt";
+import { type AgentMiddleware, ToolInvocationError } from "langchain";
+import type { Statehouse } from "statehouse-client";
+import {
+  currentSession,
+  GuardError,
+  locateSessionWith,
+  RecordedError,
+  Recorder,
+  type RecorderOptions,
+  resuming,
+} from "statehouse-client/runs";
+import { decode, replyOf, requestOf } from "./conversion.js";
+import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
+
+/** Options of the middleware. */
+export interface StatehouseMiddlewareOptions extends RecorderOptions {
+  /**
+   * All tools, to check the guards at once. By default they are checked against the first model request, which fails if another
+   * middleware selects tools per request.
+   */
+  tools?: readonly object[] | undefined;
+  /**
+   * What becomes of an unguarded tool's error. "message", the default, shows it to the model, as an agent without middleware
+   * does. "throw" passes it to the other middleware, such as one that retries tools.
+   */
+  toolErrors?: "message" | "throw" | undefined;
+}
+
+/**
+ * Records each thread as the session with its `thread_id`, and applies guards and budgets.
+ *
+ * List it last, so that it sees the final request. A subagent needs its own, and records into its caller's session.
+ */
+export class StatehouseMiddleware extends Recorder {
+  readonly name = "StatehouseMiddleware";
+  private readonly toolErrors: "message" | "throw";
+  private areGuardsChecked = false;
+  private hasToolNode = false;
+
+  constructor(db: Statehouse, agent: string, { tools, toolErrors = "message", ...options }: StatehouseMiddlewareOptions = {}) {
+    super(db, agent, options);
+    this.toolErrors = toolErrors;
+    locateSessionWith(threadId);
+    if (tools !== undefined) {
+      this.checkGuards(tools);
+    }
+  }
+
+  /** The hook for model calls of `createAgent`. */
+  readonly wrapModelCall: NonNullable<AgentMiddleware["wrapModelCall"]> = (request, handler) => {
+    const { model, systemMessage, messages, tools, toolChoice, modelSettings } = request;
+    this.checkGuards(tools);
+    const described = requestOf(model, [systemMessage, ...messages], tools, { toolChoice, ...modelSettings });
+    return this.modelCall(session(), described).run(() => handler(request), replyOf, restore);
+  };
+
+  /** The hook for tool calls of `createAgent`. */
+  readonly wrapToolCall: NonNullable<AgentMiddleware["wrapToolCall"]> = async (request, handler) => {
+    const { toolCall } = request;
+    const thrown = new Set<unknown>();
+    const run = async (tool: StructuredToolInterface | undefined): Promise<ToolOutput> => {
+      try {
+        return await handler({ ...request, tool });
+      } catch (error) {
+        if (error instanceof ToolInvocationError) {
+          return errorMessage(toolCall, error.message);
+        }
+        thrown.add(error);
+        throw error;
+      }
+    };
+    try {
+      return await interceptTool(this, session(), toolCall, request.tool as StructuredToolInterface | undefined, run);
+    } catch (error) {
+      const isOwn = (thrown.has(error) || error instanceof RecordedError) && !(error instanceof GuardError);
+      if (!isOwn || this.toolErrors === "throw" || isControlFlow(error) || request.runtime.signal?.aborted) {
+        throw error;
+      }
+      return errorMessage(toolCall, `${error}\n Please fix your mistakes.`);
+    }
+  };
+
+  /** Replaces `llm.bindTools(tools, settings)` in a node of a plain graph. */
+  model(
+    llm: BaseChatModel,
+    tools: readonly StructuredToolInterface[] = [],
+    settings: Record<string, unknown> = {},
+  ): Runnable<BaseLanguageModelInput, AIMessage> {
+    const bound = tools.length > 0 ? llm.bindTools?.([...tools], settings) : llm.withConfig(settings);
+    if (bound === undefined) {
+      throw new TypeError(`${llm.getName()} does not support tools`);
+    }
+    if (tools.length > 0) {
+      this.checkGuards(tools);
+    }
+    return RunnableLambda.from((input: BaseLanguageModelInput, config) => {
+      if (this.guards.size > 0 && !this.hasToolNode) {
+        throw new GuardError("the guards would not apply; run the tools in house.toolNode(tools)");
+      }
+      const described = requestOf(llm, messagesOf(input), tools, settings);
+      return this.modelCall(session(), described).run<AIMessage>(() => bound.invoke(input, config), replyOf, restore);
+    });
+  }
+
+  /** Replaces `new ToolNode(tools, options)` in a plain graph. */
+  toolNode(tools: readonly StructuredToolInterface[], options?: ToolNodeOptions): ToolNode {
+    this.checkGuards(tools);
+    this.hasToolNode = true;
+    return new RecordedToolNode(this, [...tools], options);
+  }
+
+  private checkGuards(tools: readonly object[]): void {
+    if (!this.areGuardsChecked) {
+      const names = tools.filter(isLangChainTool).map(({ name }) => name);
+      this.requireTools(names, "If this is only a selection, pass all tools to StatehouseMiddleware as the option tools");
+      this.areGuardsChecked = true;
+    }
+  }
+}
+
+/** Continues a thread after a crash, a decision or a reconciliation. It does not answer the application's own interrupts. */
+export function resume<Output>(
+  graph: { invoke(input: null, config: RunnableConfig): Promise<Output> },
+  sessionId: string,
+  config: RunnableConfig & Record<string, unknown> = {},
+): Promise<Output> {
+  return resuming(() => graph.invoke(null, { ...config, configurable: { ...config.configurable, thread_id: sessionId } }));
+}
+
+class RecordedToolNode extends ToolNode {
+  constructor(
+    private readonly recorder: Recorder,
+    tools: StructuredToolInterface[],
+    options?: ToolNodeOptions,
+  ) {
+    super(tools, options);
+  }
+
+  protected override runTool(call: ToolCall, config: RunnableConfig, state: unknown): Promise<ToolOutput> {
+    const registered = this.tools.find(({ name }) => name === call.name) as StructuredToolInterface | undefined;
+    return interceptTool(this.recorder, session(), call, registered, (tool) => {
+      const node: ToolNode = Object.assign(Object.create(this), { tools: tool ? [tool] : [] });
+      return super.runTool.call(node, call, config, state);
+    });
+  }
+}
+
+function messagesOf(input: BaseLanguageModelInput): BaseMessage[] {
+  if (typeof input === "string" || Array.isArray(input)) {
+    return [input].flat().map(coerceMessageLikeToMessage);
+  }
+  return input.toChatMessages();
+}
+
+function restore(native: unknown): AIMessage {
+  return decode(native) as AIMessage;
+}
+
+function errorMessage({ id = "", name }: ToolCall, content: string): ToolMessage {
+  return new ToolMessage({ content, name, tool_call_id: id, status: "error" });
+}
+
+function threadId(): string | undefined {
+  return AsyncLocalStorageProviderSingleton.getRunnableConfig()?.configurable?.thread_id?.toString();
+}
+
+function session(): string {
+  const id = currentSession();
+  if (!id) {
+    throw new TypeError("a recorded agent needs a session; pass { configurable: { thread_id } } as the config");
+  }
+  return id;
+}
