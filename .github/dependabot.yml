@@ -17,6 +17,7 @@ updates:
       - /integrations/langgraph-js
       - /integrations/openai-agents-js
       - /integrations/openclaw
+      - /integrations/ai-sdk
     schedule:
       interval: monthly
     groups:

@@ -8,6 +8,8 @@ const HOME = fileURLToPath(new URL("..", import.meta.url));
 const [LANGGRAPH, ...OTHERS] = ["langgraph-js", "openai-agents-js", "openclaw"].map((name) =>
   join(HOME, "../../integrations", name),
 );
+const AI_SDK = join(HOME, "../../integrations/ai-sdk");
+const RUN_TESTS = join(HOME, "../../integrations/testing/runs");
 const TARGET = join(HOME, "../../target");
 const REPORTS = join(TARGET, "surefire-reports");
 const failed = [];
@@ -36,7 +38,7 @@ function install(folder) {
 }
 
 function checkStatically() {
-  for (const folder of [HOME, LANGGRAPH, ...OTHERS]) {
+  for (const folder of [HOME, LANGGRAPH, AI_SDK, RUN_TESTS, ...OTHERS]) {
     run("format and lint; fix with npx biome check --write", "biome", ["check", "--error-on-warnings"], {}, folder);
   }
   run("types", "tsc", ["--noEmit"]);
@@ -79,6 +81,12 @@ function testAdapters(names, environment) {
   checkPackage(LANGGRAPH, "esm-only");
   run("types of langgraph-js", "tsc", ["--noEmit"], {}, LANGGRAPH);
   testLangGraph(names.length === 0 ? [] : ["-t", names.map(literal).join("|")], environment);
+  install(AI_SDK);
+  checkPackage(AI_SDK, "esm-only");
+  compile(AI_SDK);
+  for (const folder of [AI_SDK, LANGGRAPH]) {
+    testFolder(folder, () => true, names, environment, "test/runs");
+  }
 }
 
 function testLangGraph(patterns, environment) {
@@ -109,16 +117,16 @@ function compile(folder) {
   return run(`compile the tests of ${basename(folder)}`, "tsc", [], {}, folder);
 }
 
-/** Runs the compiled tests of a package. */
-function testFolder(folder, isChosen, names, environment) {
-  const files = readdirSync(join(folder, "build/test")).filter((file) => file.endsWith(".test.js") && isChosen(file));
-  const report = join(REPORTS, `TEST-${basename(folder)}.xml`);
+/** Runs the tests in a directory of a package, by default the compiled ones. */
+function testFolder(folder, isChosen, names, environment, directory = "build/test") {
+  const files = readdirSync(join(folder, directory)).filter((file) => file.endsWith(".test.js") && isChosen(file));
+  const report = join(REPORTS, `TEST-${basename(folder)}-${basename(directory)}.xml`);
   mkdirSync(REPORTS, { recursive: true });
   const reporters = ["spec", "stdout", join(HOME, "tools/reporter.js"), report].map((value, index) =>
     index % 2 === 0 ? `--test-reporter=${value}` : `--test-reporter-destination=${value}`,
   );
   const patterns = names.map((one) => `--test-name-pattern=${literal(one)}`);
-  const args = ["--test", "--test-concurrency=2", ...reporters, ...patterns, ...files.map((file) => join("build/test", file))];
+  const args = ["--test", "--test-concurrency=2", ...reporters, ...patterns, ...files.map((file) => join(directory, file))];
   run(`tests of ${basename(folder)}`, process.execPath, args, environment, folder);
 }
 

@@ -1,0 +1,3 @@
+/** Records, guards, explains and reruns agents built with the Vercel AI SDK. */
+
+export { type AgentParts, StatehouseRecorder, type WrappedAgent } from "./recorder.js";
