@@ -55,6 +55,9 @@ final class Notifier {
     /** By source, the commit up to which this instance found nothing new to deliver. */
     private final Map<String, Long> examined = new HashMap<>();
 
+    /** Ids that were delivered in a step that has not finished. Repeating them could hit a receiver's rate limit forever. */
+    private final Set<String> unrecorded = new HashSet<>();
+
     /** Whether this poll left commits unexamined. */
     private boolean isBehind;
 
@@ -104,12 +107,16 @@ final class Notifier {
 
     private void run(Step step, Lease lease) throws IOException, InterruptedException {
         for (Notification notification : step.notifications()) {
-            leases.renew(lease, LEASE_TTL);
-            delivery.send(notification);
+            if (!unrecorded.contains(notification.id())) {
+                leases.renew(lease, LEASE_TTL);
+                delivery.send(notification);
+                unrecorded.add(notification.id());
+            }
         }
         Commit.Builder commit = Commit.builder().fence(lease);
         step.progress().accept(commit);
         client.commit(commit.build());
+        step.notifications().forEach(notification -> unrecorded.remove(notification.id()));
     }
 
     private List<Step> due(boolean withBudgets) {

@@ -2,6 +2,7 @@ package io.statehouse.cli.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpServer;
 import io.statehouse.cli.CommandShell;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,6 +124,26 @@ class NotifyCommandTest {
 
         notifyOnce("retry", "--name", "newcomer");
         assertThat(received("id")).as("from the backlog of another notifier").isEqualTo(ids);
+    }
+
+    @Test
+    void backlogGetsThroughARateLimit() throws Exception {
+        StatehouseClient limited = client.inNamespace("limited");
+        List.of("a", "b").forEach(id -> limited.agentLayer().approvals("support").request(id, id, Json.of(1), "", DAY));
+        List<Object> delivered = new CopyOnWriteArrayList<>();
+        AtomicInteger attempts = new AtomicInteger();
+        Notifier.Delivery everyOther = notification -> {
+            if (attempts.incrementAndGet() % 2 == 0) {
+                throw new IOException("HTTP 429");
+            }
+            delivered.add(String.valueOf(notification.data().get("id")));
+        };
+        Notifier notifier = new Notifier(limited, "n", everyOther, warning -> {});
+
+        assertThatIOException().isThrownBy(notifier::drain);
+        notifier.drain();
+
+        assertThat(delivered).containsExactly("a", "b");
     }
 
     private static void finish(AgentClient agents, String key, String outcome) {
