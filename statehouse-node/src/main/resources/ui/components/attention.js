@@ -45,7 +45,7 @@ function Budget({ ns, budget }) {
     const isExhausted = Number(budget.spent[unit] ?? 0) >= Number(budget.limits[unit]);
     return html`<a class="card request" href=${href("budgets", { ns })}>
         <header><b class="mono">${printable(budget.budget)}</b><span class=${`chip ${isExhausted ? "minus" : "past"}`}>${isExhausted ? "exhausted" : `${Math.floor(share * 100)}% used`}</span></header>
-        <p class="soft">${digits(budget.spent[unit] ?? 0)} of ${digits(budget.limits[unit])} ${unit} ${budget.period === "total" ? "in total" : `per ${budget.period}`}, in ${printable(ns)}</p></a>`;
+        <p class="soft">${digits(budget.spent[unit] ?? 0)} of ${digits(budget.limits[unit])} ${unit === "money" ? "spent" : unit} ${budget.period === "total" ? "in total" : `per ${budget.period}`}, in ${printable(ns)}</p></a>`;
 }
 
 /** @param {{ namespaces: string[] }} props */

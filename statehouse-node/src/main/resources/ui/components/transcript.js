@@ -13,8 +13,8 @@ import { ToolCall } from "./toolcall.js";
 
 const TITLES = new Map(Object.entries({ user: "User", assistant: "Assistant", system: "System", tool: "Tool", error: "Error", event: "Event" }));
 
-/** The class and label of a tool call's status; a plain success has none. */
-const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], reused: ["accent", "stored result reused"] }));
+/** The class and label of a step's status; a plain success has none. */
+const STATUSES = new Map(Object.entries({ error: ["minus", "error"], rejected: ["minus", "rejected"], conflict: ["minus", "conflict"], duplicate: ["", "duplicate, not used"], reused: ["accent", "stored result reused"] }));
 
 /** Within this distance of the end, the transcript follows new steps. */
 const FOLLOW_PX = 40;
@@ -49,7 +49,7 @@ function StepView({ ns, step, isSelected }) {
     const subject = name ?? (role === "assistant" ? agent : "");
     return html`<li class=${`turn ${TITLES.has(role) ? `role-${role}` : ""} ${step.isNested ? "nested" : ""}`} id=${`step-${id}`} aria-current=${isSelected ? "true" : undefined}>
         <header><b class="role">${titleOf(role)}</b>${subject && html`<span class=${name ? "mono subject" : "soft"}>${printable(subject)}</span>`}${label && html`<span class=${`chip ${chip}`}>${label}</span>`}
-            <span class="grow" /><span class="faint number">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
+            <span class="grow" /><span class="faint number metrics">${metrics(step)}</span><span class="faint number">${stamp(ms, zone.value, Date.now()).replace(/\.\d+$/, "")}</span>
             <button class="button small why-button" aria-expanded=${isSelected} onClick=${() => setQuery({ step: isSelected ? undefined : id })}>Why?</button></header>
         ${isTool ? html`<${ToolBody} ns=${ns} step=${step} />` : step.parts.length > 0 ? html`<${Parts} parts=${step.parts} />` : html`<p class="faint">No content</p>`}
     </li>`;

@@ -1,10 +1,10 @@
 /** The "Why?" panel of a step: the values that the conversation had read by then, and the request that the model saw. */
 import { eachOf } from "../api.js";
 import { asList, firstText, messagesOf } from "../conversations/messages.js";
-import { committedReads, recordedReads, withOutcome } from "../conversations/reads.js";
+import { briefValue, committedReads, recordedReads, withOutcome } from "../conversations/reads.js";
 import { reconstruct, requestBefore } from "../conversations/request.js";
 import { useKeys, useRequest } from "../hooks.js";
-import { briefStart, printable, stringifyPlain } from "../json.js";
+import { printable, stringifyPlain } from "../json.js";
 import { href, setQuery } from "../router.js";
 import { duration, plural } from "../time.js";
 import { html, useEffect, useMemo, useRef, useState } from "../vendor/preact.js";
@@ -18,7 +18,6 @@ import { titleOf } from "./transcript.js";
 
 const READS_PAGE = 25;
 const MESSAGES_SHOWN = 30;
-const VALUE_CHARS = 400;
 
 /** Without a recording, each step costs a request, so only this many are examined. */
 const STEPS_EXAMINED = 30;
@@ -47,8 +46,8 @@ function ValueRead({ read: { ref, by, ms, state, next, current, isDenied } }) {
     return html`<li class=${`read ${next ? "late" : ""}`}>
         <header><a class="link mono" href=${href("agent", { ...key, at: state?.commitTs, view: "value" })}>${printable(ref.agentId)} / ${printable(ref.key)}</a><span class="faint">v${ref.version}${by && `, read by ${printable(by)}`}</span>
             ${next && html`<span class="chip past">${next.exists ? "changed" : "deleted"} ${duration(Math.abs(delay))} ${delay < 0 ? "before this step ended" : "later"}</span>`}</header>
-        ${state?.exists ? html`<p class="mono prose">${briefStart(state, VALUE_CHARS)}</p>` : html`<p class="faint">${missing}</p>`}
-        ${next && current?.exists && html`<p class="mono prose"><span class="label">Now</span> ${briefStart(current, VALUE_CHARS)}</p>`}
+        ${state?.exists ? html`<p class="mono prose">${briefValue(ref.agentId, state)}</p>` : html`<p class="faint">${missing}</p>`}
+        ${next && current?.exists && html`<p class="mono prose"><span class="label">Now</span> ${briefValue(ref.agentId, current)}</p>`}
         ${state && html`<a class="link" href=${href("influence", { ...key, version: ref.version })}>Conversations that read this</a>`}
     </li>`;
 }

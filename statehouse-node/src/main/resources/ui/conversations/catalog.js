@@ -118,11 +118,11 @@ async function findSessions(ns, { text, agent, status, from, to }, limit, signal
     return text && found.length === 0 ? list({}, text) : found;
 }
 
-/** By timeline and namespace, the agents of recently changed threads, newest first, and the range of commits that was searched for them. */
-const recent = /** @type {Map<string, { agents: string[], newest: number, oldest: number, searched: number }>} */ (new Map());
+/** By timeline and namespace, the recently changed threads and sessions, newest first, and the range of commits that was searched for them. */
+const recent = /** @type {Map<string, { agents: string[], sessions: string[], newest: number, oldest: number, searched: number }>} */ (new Map());
 
 /**
- * Searches one page of commits, newest first, for threads.
+ * Searches one page of commits, newest first, for threads and sessions.
  *
  * @param {string} namespace
  * @param {{ startTs?: string, endTs?: string }} range
@@ -132,11 +132,13 @@ async function searchCommits(namespace, range, signal) {
     const events = (await orNull(commits({ namespace, allAgents: true, reverse: true, limit: String(COMMITS_PAGE), ...range }, signal))) ?? [];
     const writes = events.flatMap(event => event.operations.map((/** @type {any} */ { agentId, key }) => [agentId || event.agentId, key]));
     const agents = writes.filter(([agent, key]) => isMessageWrite(agent, key)).map(([agent]) => agent);
-    return { agents, newest: Number(events[0]?.commitTs ?? 0), oldest: events.length < COMMITS_PAGE ? 0 : Number(events.at(-1).commitTs), searched: events.length };
+    const sessions = writes.filter(([agent, key]) => agent.startsWith(EVENTS_AGENT) && key.startsWith("events/")).map(([agent]) => agent.slice(EVENTS_AGENT.length));
+    return { agents, sessions, newest: Number(events[0]?.commitTs ?? 0), oldest: events.length < COMMITS_PAGE ? 0 : Number(events.at(-1).commitTs), searched: events.length };
 }
 
 /**
- * Returns the agents of the most recently changed threads. Adapters keep no common index, so this reads the latest commits.
+ * Returns the agents of recently changed threads and the ids of recently changed sessions. No index orders them by activity, so
+ * this reads the latest commits.
  *
  * @param {string} ns
  * @param {number} limit
@@ -147,7 +149,8 @@ async function recentAgents(ns, limit, signal) {
     const known = recent.get(cacheKey);
     const latest = await searchCommits(ns, known?.newest ? { startTs: String(known.newest) } : {}, signal);
     let found = known?.newest && latest.newest && !latest.oldest ? { ...known, newest: latest.newest, agents: [...latest.agents, ...known.agents] } : latest;
-    found.agents = [...new Set(found.agents)];
+    found.agents = [...new Set(found.agents)].slice(0, LISTED_MAX);
+    found.sessions = [...new Set([...latest.sessions, ...(known?.sessions ?? [])])].slice(0, limit);
     while (found.agents.length > 0 && found.agents.length < limit && found.oldest > 1 && found.searched < limit * COMMITS_PER_THREAD) {
         const older = await searchCommits(ns, { endTs: String(found.oldest - 1) }, signal);
         found = { ...found, oldest: older.oldest, searched: found.searched + older.searched, agents: [...new Set([...found.agents, ...older.agents])] };
@@ -155,7 +158,7 @@ async function recentAgents(ns, limit, signal) {
     recent.set(cacheKey, found);
     // Threads that were not changed lately, or whose commits retention has erased, fill the list in name order.
     const others = found.agents.length < limit && (found.agents.length === 0 || !found.oldest) ? await agentsWithPrefix(ns, "", limit, signal) : [];
-    return { agents: [...new Set([...found.agents, ...others])].slice(0, limit), hasMore: found.agents.length > 0 && found.oldest > 1 };
+    return { agents: [...new Set([...found.agents, ...others])].slice(0, limit), sessions: found.sessions, hasMore: found.agents.length > 0 && found.oldest > 1 };
 }
 
 /**
@@ -171,7 +174,7 @@ async function matchingAgents(ns, text, limit, signal) {
     const { agents } = await recentAgents(ns, limit, signal);
     const parents = new Set(agents.map(agent => (agent.startsWith("log/") ? "log/" : agent.slice(0, agent.lastIndexOf("/") + 1))));
     const found = await eachOf([...new Set(["", ...parents])], parent => agentsWithPrefix(ns, parent + text, limit, signal));
-    return { agents: [...new Set(found.flat())].filter(agent => !agent.startsWith("@")).slice(0, limit), hasMore: false };
+    return { agents: [...new Set(found.flat())].filter(agent => !agent.startsWith("@")).slice(0, limit), sessions: [], hasMore: false };
 }
 
 /**
@@ -179,12 +182,12 @@ async function matchingAgents(ns, text, limit, signal) {
  * @param {Filter} filter
  * @param {number} limit
  * @param {AbortSignal} signal
- * @returns {Promise<Listing>}
+ * @returns {Promise<Listing & { sessions: string[] }>} sessions = the ids of those that changed recently
  */
 async function findThreads(ns, { text }, limit, signal) {
-    const { agents, hasMore } = await (text ? matchingAgents(ns, text, limit, signal) : recentAgents(ns, limit, signal));
+    const { agents, sessions, hasMore } = await (text ? matchingAgents(ns, text, limit, signal) : recentAgents(ns, limit, signal));
     const batches = Array.from({ length: Math.ceil(agents.length / AGENTS_MAX) }, (_, index) => agents.slice(index * AGENTS_MAX, (index + 1) * AGENTS_MAX));
-    return { items: (await eachOf(batches, batch => threadsAmong(ns, batch, signal))).flat().map(ofThread), hasMore };
+    return { items: (await eachOf(batches, batch => threadsAmong(ns, batch, signal))).flat().map(ofThread), sessions, hasMore };
 }
 
 /**
@@ -212,7 +215,8 @@ export async function findConversations(namespaces, filter, limit, signal) {
     ]);
     const listed = sessionLists.flat();
     const threads = threadLists.flatMap(list => list.items);
-    const unlisted = [...new Set(threads.map(thread => thread.id))].filter(id => !listed.some(session => session.id === id)).slice(0, LISTED_MAX);
+    // The listing is by creation time, so it lacks older sessions that were continued.
+    const unlisted = [...new Set([...threadLists.flatMap(list => list.sessions), ...threads.map(thread => thread.id)])].filter(id => !listed.some(session => session.id === id)).slice(0, LISTED_MAX);
     const recorded = await eachOf([...new Set(listed.map(session => session.ns))], ns => sessionsAmong(ns, unlisted, signal));
     const sessions = [...new Map([...listed, ...recorded.flat()].map(session => [`${session.ns}/${session.id}`, session])).values()];
     const all = [...sessions, ...threads.filter(thread => !sessions.some(session => session.id === thread.id))].filter(one => matches(one, filter));

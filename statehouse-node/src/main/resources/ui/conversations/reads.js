@@ -1,6 +1,7 @@
 /** Provenance for conversations: the values that a step read, and the conversations that read a value. */
 import { eachOf, orNull, read } from "../api.js";
 import { commitOf } from "../explain.js";
+import { brief, briefStart, isWhole, parseValue } from "../json.js";
 import { href } from "../router.js";
 import { EVENTS_AGENT } from "./events.js";
 import { asList, firstText, isObject } from "./messages.js";
@@ -24,6 +25,18 @@ import { isMessageWrite, threadsAmong } from "./threads.js";
 
 const START = "VALUE_FORMAT_START";
 const READERS_PAGE = 100;
+const VALUE_CHARS = 400;
+
+/**
+ * Formats a value on one line. A memory of LangGraph's store is shown without the fields that the adapter adds.
+ *
+ * @param {string} agentId
+ * @param {{ start: string, valueBytes: string }} state
+ */
+export function briefValue(agentId, state) {
+    const item = agentId === "store" && isWhole(state.start, Number(state.valueBytes)) ? parseValue(state.start) : null;
+    return item instanceof Map && item.has("value") ? brief(item.get("value") ?? null, VALUE_CHARS) : briefStart(state, VALUE_CHARS);
+}
 
 /** Keeps the first read of each version. */
 const distinct = (/** @type {Read[]} */ reads) => [...new Map(reads.toReversed().map(one => [JSON.stringify(one.ref), one])).values()];

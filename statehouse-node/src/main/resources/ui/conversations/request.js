@@ -27,7 +27,7 @@ export function requestBefore(events, sequence) {
     const isSameAgent = (/** @type {SessionEvent} */ event) => event.payload?.agent === own?.payload?.agent && event.payload?.parent === own?.payload?.parent;
     const plansCall = (/** @type {SessionEvent} */ event) => !own?.payload?.call_id || asList(event.payload?.message?.parts).some(part => part?.id === own.payload.call_id);
     const response = earlier.findLast(event => event.type === "llm_response" && isSameAgent(event) && plansCall(event));
-    const isItsRequest = (/** @type {SessionEvent} */ event) => !response?.payload?.key || response.payload.key === `${event.payload?.key}/response`;
+    const isItsRequest = (/** @type {SessionEvent} */ event) => !response?.payload?.key || String(response.payload.key).startsWith(`${event.payload?.key}/response`);
     const requests = earlier.filter(event => event.type === "llm_request" && isSameAgent(event));
     return own?.type === "error" ? requests.at(-1) : requests.findLast(event => response && event.sequence < response.sequence && isItsRequest(event));
 }

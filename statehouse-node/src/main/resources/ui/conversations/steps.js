@@ -33,7 +33,7 @@ import { firstText, isObject, messagesOf, partsOf, resultParts } from "./message
  * @property {Ref[]} refs what stores it, oldest first
  * @property {string} [name] the tool or the event type
  * @property {unknown} [input] the tool's arguments
- * @property {string} [status] the tool's outcome; absent while it has none
+ * @property {string} [status] the tool's outcome once it has one, or "duplicate" for a response that lost a race between workers
  * @property {string} [approvalId]
  * @property {{ status: string, by: string, reason: string }} [decision]
  * @property {string} [unknownKey] the ledger key of a call whose outcome was unknown
@@ -142,6 +142,7 @@ function describe({ type, payload, metadata }) {
             return {
                 role: "assistant",
                 parts: contentOf(payload),
+                status: payload?.duplicate === true ? "duplicate" : undefined,
                 model: firstText(metadata.model),
                 tokensIn: amount(metadata.tokens_in),
                 tokensOut: amount(metadata.tokens_out),

@@ -52,7 +52,7 @@ function Filters({ query, namespaces, agents }) {
     const input = useRef(/** @type {any} */ (null));
     useKeys({ f: { description: "filter conversations", run: () => input.current.focus() } });
     const set = (/** @type {string} */ name) => (/** @type {any} */ event) => setQuery({ [name]: event.currentTarget.value }, false);
-    return html`<div class="form toolbar" role="group" aria-label="Filters">
+    return html`<div class="form toolbar" role="group" aria-label="Filters"><h2>Conversations</h2>
         <input class="field" type="search" ref=${input} value=${query.q ?? ""} placeholder="Id, label value, or name=value" aria-label="Filter by id or label" onInput=${set("q")} />
         <${Choice} name="by" label="Agent" value=${query.by} options=${named("All agents", [query.by, ...agents])} />
         <${Choice} name="status" label="Status" value=${query.status} options=${Object.entries(STATUSES)} />

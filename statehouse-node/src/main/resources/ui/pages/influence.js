@@ -2,9 +2,9 @@
 import { Ago } from "../components/controls.js";
 import { Layout } from "../components/layout.js";
 import { Empty, Loaded } from "../components/states.js";
-import { influenced } from "../conversations/reads.js";
+import { briefValue, influenced } from "../conversations/reads.js";
 import { useCall, useRequest } from "../hooks.js";
-import { briefStart, printable } from "../json.js";
+import { printable } from "../json.js";
 import { href, namespaceOf } from "../router.js";
 import { plural } from "../time.js";
 import { html, useState } from "../vendor/preact.js";
@@ -36,6 +36,6 @@ export function Influence({ query }) {
                 ? html`<${Empty}>This key has never been written.<//>`
                 : html`<div class="influence"><section class="card panel"><header><h2>Versions</h2></header><div class="scroll"><ul>${versions.map(version => html`<li>
                     <a class="row-conversation" aria-current=${version.version === selected ? "true" : undefined} href=${href("influence", { ...query, version: version.version })}><b class="name">v${version.version}</b><span class="soft when"><${Ago} ms=${Number(version.wallTimeMs)} /></span>
-                        <span class="mono prose opening whole">${version.exists ? briefStart(version, 400) : "deleted"}</span></a></li>`)}</ul></div></section>
+                        <span class="mono prose opening whole">${version.exists ? briefValue(agent, version) : "deleted"}</span></a></li>`)}</ul></div></section>
                     <${Readers} key=${JSON.stringify([name, selected])} version=${{ ...name, version: selected }} /></div>`}<//><//>`;
 }

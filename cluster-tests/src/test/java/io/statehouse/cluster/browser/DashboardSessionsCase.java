@@ -59,6 +59,23 @@ class DashboardSessionsCase extends BrowserCase {
     }
 
     @Test
+    void continuedSessionMovesToTheTopOfTheHomePage() {
+        try (var client = connect()) {
+            var agents = client.inNamespace("busy").agentLayer();
+            for (int number = 0; number < 40; number++) {
+                agents.execute("events.create_session", Map.of("id", "chat-" + number));
+            }
+            agents.execute("events.append", Map.of("session_id", "chat-0", "type", "user_message", "payload", "again"));
+        }
+        open("?in=busy");
+        browser.awaitSettled();
+        assertThat(textOf(".row-conversation")).contains("chat-0", "again");
+
+        browser.click("button", "Show more");
+        browser.awaitTrue("document.querySelectorAll('.row-conversation').length === 40");
+    }
+
+    @Test
     void messagesWrapOnAPhone() {
         try (var client = connect()) {
             var agents = client.inNamespace("phone").agentLayer();
