@@ -25,26 +25,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Debian's Chromium without a window, told what to do by its own protocol: it needs no driver and no library. */
+/** Headless Chromium, controlled through the DevTools protocol, which needs no driver or library. */
 final class Browser implements AutoCloseable {
     private static final String PROGRAM = "/usr/bin/chromium";
-    /** The machine may do much else; whoever waits for so long would wait for ever. */
-    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("statehouse.browser.seconds", 300));
+    /** Long enough for a heavily loaded machine. */
+    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("statehouse.browser.seconds", 300));
 
-    /** Between two looks, each of which costs the page a layout. */
-    private static final Duration LOOK = Duration.ofMillis(100);
+    /** The polling interval; each poll makes the page compute its layout. */
+    private static final Duration POLL = Duration.ofMillis(100);
 
-    private static final Duration GENTLY = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
 
     private final Process process;
     private final HttpClient http = HttpClient.newHttpClient();
     private final Map<Integer, CompletableFuture<Map<?, ?>>> asked = new ConcurrentHashMap<>();
     private final AtomicInteger number = new AtomicInteger();
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final List<String> consoleMessages = new CopyOnWriteArrayList<>();
     private final WebSocket socket;
     private String before = "";
 
-    /** @param directory where it keeps what it needs */
+    /** @param directory holds the browser profile */
     Browser(Path directory) throws IOException {
         Path profile = Files.createTempDirectory(directory, "browser");
         process = new ProcessBuilder(
@@ -61,15 +61,15 @@ final class Browser implements AutoCloseable {
                 .redirectOutput(profile.resolve("output").toFile())
                 .start();
         Path port = profile.resolve("DevToolsActivePort");
-        String address = Await.value("the browser listens", PATIENCE, () -> firstLine(port));
+        String address = Await.value("the browser listens", TIMEOUT, () -> firstLine(port));
         socket = http.newWebSocketBuilder()
-                .buildAsync(URI.create(pageOf(address)), new Heard())
+                .buildAsync(URI.create(pageOf(address)), new MessageListener())
                 .join();
         List.of("Page.enable", "Runtime.enable", "Log.enable", "Network.enable")
-                .forEach(method -> tell(method, Map.of()));
+                .forEach(method -> send(method, Map.of()));
     }
 
-    /** What is missing here to run one; empty = nothing. */
+    /** Returns why no browser can run here, or an empty string. */
     static String obstacle() {
         return Files.isExecutable(Path.of(PROGRAM)) ? "" : "there is no browser: apt-get install chromium";
     }
@@ -102,8 +102,8 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Puts together what comes in pieces. */
-    private final class Heard implements WebSocket.Listener {
+    /** Reassembles fragmented WebSocket messages. */
+    private final class MessageListener implements WebSocket.Listener {
         private final StringBuilder text = new StringBuilder();
 
         @Override
@@ -131,11 +131,11 @@ final class Browser implements AutoCloseable {
                 || event.equals("Runtime.consoleAPICalled")
                 || event.equals("Log.entryAdded");
         if (isComplaint) {
-            complaints.add(String.valueOf(message.get("params")));
+            consoleMessages.add(String.valueOf(message.get("params")));
         }
     }
 
-    private Map<?, ?> tell(String method, Map<String, ?> params) {
+    private Map<?, ?> send(String method, Map<String, ?> params) {
         int id = number.incrementAndGet();
         var answer = new CompletableFuture<Map<?, ?>>();
         asked.put(id, answer);
@@ -145,92 +145,92 @@ final class Browser implements AutoCloseable {
                         true)
                 .join();
         Map<?, ?> message =
-                answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+                answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         if (message.get("result") instanceof Map<?, ?> result) {
             return result;
         }
         throw new AssertionError(method + ": " + message);
     }
 
-    /** Opens a page; what the one before it still says is forgotten. */
+    /** Opens a page and discards the previous page's console messages. */
     void open(String address) {
-        tell("Page.navigate", Map.of("url", "about:blank"));
-        complaints.clear();
-        tell("Page.navigate", Map.of("url", address));
+        send("Page.navigate", Map.of("url", "about:blank"));
+        consoleMessages.clear();
+        send("Page.navigate", Map.of("url", address));
     }
 
-    /** Runs a script in every page before the page's own; empty = none. */
+    /** Runs a script in every new page before the page's own scripts; empty for none. */
     void runBefore(String script) {
         if (!before.isEmpty()) {
-            tell("Page.removeScriptToEvaluateOnNewDocument", Map.of("identifier", before));
+            send("Page.removeScriptToEvaluateOnNewDocument", Map.of("identifier", before));
         }
         before = script.isEmpty()
                 ? ""
-                : String.valueOf(tell("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script))
+                : String.valueOf(send("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script))
                         .get("identifier"));
     }
 
-    /** Whether the browser has a network. */
+    /** Turns the browser's network on or off. */
     void connect(boolean isConnected) {
-        tell(
+        send(
                 "Network.emulateNetworkConditions",
                 Map.of("offline", !isConnected, "latency", 0, "downloadThroughput", -1, "uploadThroughput", -1));
     }
 
-    /** How wide the page is, and which theme the system has. */
+    /** Sets the viewport and the preferred color scheme. */
     void show(int width, int height, String theme) {
-        tell(
+        send(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
-        tell(
+        send(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
     }
 
-    /** What a script in the page comes to, as text. */
-    String ask(String script) {
-        return evaluate("String(" + script + ")");
+    /** Evaluates an expression in the page and returns its value as text. */
+    String eval(String script) {
+        return evalAsync("String(" + script + ")");
     }
 
     /** Runs a script, waits for its promise if it returns one, and returns the result as text. */
-    String evaluate(String script) {
+    String evalAsync(String script) {
         Map<?, ?> answer =
-                tell("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
+                send("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true, "returnByValue", true));
         if (answer.get("exceptionDetails") != null) {
             throw new AssertionError(script + ": " + answer);
         }
         return String.valueOf(((Map<?, ?>) Objects.requireNonNull(answer.get("result"))).get("value"));
     }
 
-    /** All that can be read; nothing while the page has only begun to arrive. */
+    /** Returns the visible text; empty until the body exists. */
     String text() {
-        return ask("document.body?.innerText ?? ''");
+        return eval("document.body?.innerText ?? ''");
     }
 
     void await(String text) {
         await("the page says " + text, () -> text().contains(text));
     }
 
-    /** Waits until a script in the page comes to true. */
+    /** Waits until an expression in the page is true. */
     void awaitTrue(String script) {
-        await(script, () -> ask(script).equals("true"));
+        await(script, () -> eval(script).equals("true"));
     }
 
     private void await(String what, Supplier<Boolean> condition) {
         try {
-            Await.until(what, PATIENCE, () -> {
+            Await.until(what, TIMEOUT, () -> {
                 boolean holds = holds(condition);
                 if (!holds) {
-                    Await.pause(LOOK);
+                    Await.pause(POLL);
                 }
                 return holds;
             });
         } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "; it says:\n" + text() + "\n" + complaints, e);
+            throw new AssertionError(e.getMessage() + "; it says:\n" + text() + "\n" + consoleMessages, e);
         }
     }
 
-    /** A page that is left while it is asked does not answer; then the next one is asked. */
+    /** A page that navigates during an evaluation does not respond, which counts as false. */
     private static boolean holds(Supplier<Boolean> condition) {
         try {
             return condition.get();
@@ -242,15 +242,15 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Waits until everything that is shown answers what the address asks for. */
+    /** Waits until nothing on the page is loading or stale. */
     void awaitSettled() {
         awaitTrue("document.querySelector('h1') !== null"
                 + " && document.querySelector('.loading, .old, [aria-busy=true]') === null");
     }
 
-    /** Waits until what was changed last is drawn. */
+    /** Waits until the last change is painted. */
     void awaitDrawn() {
-        tell(
+        send(
                 "Runtime.evaluate",
                 Map.of(
                         "expression",
@@ -266,7 +266,7 @@ final class Browser implements AutoCloseable {
                 + Json.of(text).text() + ")";
         awaitTrue("Boolean(" + element + ")");
         awaitSettled();
-        String middle = ask("(one => { one.scrollIntoView({ block: 'center' }); const box = one.getClientRects()[0];"
+        String middle = eval("(one => { one.scrollIntoView({ block: 'center' }); const box = one.getClientRects()[0];"
                 + " return JSON.stringify([box.x + box.width / 2, box.y + box.height / 2].map(Math.round)); })("
                 + element + ")");
         int[] point = Json.parse(middle).toList().stream()
@@ -276,10 +276,10 @@ final class Browser implements AutoCloseable {
     }
 
     void downloadTo(Path directory) {
-        tell("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+        send("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
-    /** Presses the mouse, moves it in steps from left to right or back, and lets go. */
+    /** Drags the mouse horizontally in steps. */
     void drag(int fromX, int toX, int y, int steps) {
         mouse("mousePressed", fromX, y);
         for (int step = 1; step <= steps; step++) {
@@ -289,7 +289,7 @@ final class Browser implements AutoCloseable {
     }
 
     private void mouse(String type, int x, int y) {
-        tell(
+        send(
                 "Input.dispatchMouseEvent",
                 Map.of("type", type, "x", x, "y", y, "button", "left", "buttons", 1, "clickCount", 1));
     }
@@ -299,7 +299,7 @@ final class Browser implements AutoCloseable {
         letters.codePoints().mapToObj(Character::toString).forEach(this::press);
     }
 
-    /** A letter, or a key such as Enter or ArrowLeft. */
+    /** Presses a letter, or a named key such as Enter. */
     void press(String key) {
         boolean isLetter = key.codePointCount(0, key.length()) == 1;
         String text = isLetter ? key : key.equals("Enter") ? "\r" : "";
@@ -312,18 +312,18 @@ final class Browser implements AutoCloseable {
             default -> 0;
         };
         Map<String, ?> down = Map.of("type", "keyDown", "key", key, "text", text, "windowsVirtualKeyCode", code);
-        tell("Input.dispatchKeyEvent", down);
-        tell("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
+        send("Input.dispatchKeyEvent", down);
+        send("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
     }
 
-    /** Errors and warnings of this page, and what broke its policy. */
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    /** Returns the page's console messages, exceptions and policy violations. */
+    List<String> consoleMessages() {
+        return List.copyOf(consoleMessages);
     }
 
-    void photograph(Path file) throws IOException {
+    void screenshot(Path file) throws IOException {
         String picture = String.valueOf(
-                tell("Page.captureScreenshot", Map.of("format", "png")).get("data"));
+                send("Page.captureScreenshot", Map.of("format", "png")).get("data"));
         Files.write(file, Base64.getDecoder().decode(picture));
     }
 
@@ -332,7 +332,7 @@ final class Browser implements AutoCloseable {
         http.shutdownNow();
         process.destroy();
         try {
-            if (!process.waitFor(GENTLY.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(SHUTDOWN_GRACE.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException e) {

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that look at the dashboard of a node of their own in a browser. */
+/** Base class for browser tests of the dashboard, each with its own node. */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BrowserCase {
-    /** A name or value that would run a script, were it taken for markup. */
+    /** A string that would run a script if it were treated as markup. */
     static final String HOSTILE = "<img src=x onerror=document.title='hit'>";
 
     /** The state of a page whose requests all succeed. */
@@ -35,7 +35,7 @@ abstract class BrowserCase {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         assumeTrue(Browser.obstacle().isEmpty(), Browser.obstacle());
-        // The page names the port in its commands, so it has to be known before.
+        // The page's commands include the port, so it must be chosen in advance.
         node = TestNode.start(Map.of(Setting.ADDR, "127.0.0.1:" + Ports.freeRun(1)));
         browser = new Browser(directory);
         browser.show(1280, 800, "light");
@@ -50,10 +50,10 @@ abstract class BrowserCase {
     }
 
     StatehouseClient connect() {
-        return StatehouseClient.connect(ClientOptions.of(node.address()).callTimeout(Browser.PATIENCE));
+        return StatehouseClient.connect(ClientOptions.of(node.address()).callTimeout(Browser.TIMEOUT));
     }
 
-    /** Opens a page of the dashboard; the path begins behind {@code /ui/}. */
+    /** Opens a page of the dashboard; the path is relative to {@code /ui/}. */
     void open(String path) {
         open(node, path);
     }
@@ -70,33 +70,33 @@ abstract class BrowserCase {
     }
 
     String textOf(String selector) {
-        return browser.ask("document.querySelector('" + selector + "').innerText");
+        return browser.eval("document.querySelector('" + selector + "').innerText");
     }
 
     int count(String selector) {
-        return Integer.parseInt(browser.ask("document.querySelectorAll('" + selector + "').length"));
+        return Integer.parseInt(browser.eval("document.querySelectorAll('" + selector + "').length"));
     }
 
     /** Checks the layout and accessibility of the open page, most thoroughly if it is healthy. */
-    void look(String page, String state) throws IOException {
+    void checkPage(String page, String state) throws IOException {
         PageChecks.check(browser, state + " " + page, state.equals(HEALTHY));
     }
 
-    /** The command that the page offers for what it shows. */
+    /** Returns the shell command in the page's footer. */
     String command() {
-        return browser.ask("document.querySelector('footer code').title");
+        return browser.eval("document.querySelector('footer code').title");
     }
 
-    /** What the first button of a kind copies. */
+    /** Returns the text that the first matching button copies. */
     String copiedBy(String selector) {
-        browser.ask("navigator.clipboard.writeText = async text => { window.copied = text; }");
-        browser.ask("document.querySelector('" + selector + "').click()");
+        browser.eval("navigator.clipboard.writeText = async text => { window.copied = text; }");
+        browser.eval("document.querySelector('" + selector + "').click()");
         browser.awaitTrue("Boolean(window.copied)");
-        return browser.ask("copied");
+        return browser.eval("copied");
     }
 
-    /** Runs a command that the page offers as whoever has copied it does, and returns what it prints. */
-    static String typed(String command) throws IOException, InterruptedException {
+    /** Runs a copied command in bash and returns its output. */
+    static String runInShell(String command) throws IOException, InterruptedException {
         Distribution programs = Distribution.assemble();
         var shell =
                 programs.command("statehousectl").command("bash", "-c", command).redirectErrorStream(true);

@@ -45,7 +45,7 @@ class DashboardActionsCase extends BrowserCase {
 
     private static StatehouseClient connect(TestNode to, Access access) {
         return StatehouseClient.connect(
-                ClientOptions.of(to.address()).access(access).callTimeout(Browser.PATIENCE));
+                ClientOptions.of(to.address()).access(access).callTimeout(Browser.TIMEOUT));
     }
 
     /** Returns a script that approves "order" from the current page and resolves to the HTTP status, or to "blocked". */
@@ -64,12 +64,12 @@ class DashboardActionsCase extends BrowserCase {
             Approval shown = request(client, "order");
             open("?in=race");
             browser.await("needs approval");
-            browser.ask(STALL);
+            browser.eval(STALL);
             client.agentLayer().approvals("dana").approve(shown, "dana", "looks right");
 
             browser.click("button", "Reject");
             browser.awaitTrue("document.querySelector('.request [role=alert]') !== null");
-            browser.ask("release()");
+            browser.eval("release()");
 
             browser.await("Your decision was not recorded");
             assertThat(textOf(".request")).contains("Approved by dana", "looks right");
@@ -87,7 +87,7 @@ class DashboardActionsCase extends BrowserCase {
                     .request("other", "refund", Json.of(Map.of("amount", 9_000)), "", Duration.ofHours(8));
             open("approvals?ns=swapped&id=order");
             browser.await("\"amount\": 410");
-            browser.ask(STALL);
+            browser.eval(STALL);
             client.put(
                     "@approvals",
                     "request/order",
@@ -130,13 +130,13 @@ class DashboardActionsCase extends BrowserCase {
             open(secured, "");
             signIn(reader);
             assertThat(count(".request .form")).isZero();
-            assertThat(browser.evaluate(approveBy(secured, headers(reader)))).isEqualTo("403");
+            assertThat(browser.evalAsync(approveBy(secured, headers(reader)))).isEqualTo("403");
 
             browser.click("button", "Sign out");
             signIn(operator);
             browser.open(other.url());
             browser.await("another site");
-            assertThat(browser.evaluate(approveBy(secured, headers(operator)))).isEqualTo("blocked");
+            assertThat(browser.evalAsync(approveBy(secured, headers(operator)))).isEqualTo("blocked");
             assertThat(approval(admin, "order")).contains("\"status\":\"pending\"");
 
             open(secured, "");
@@ -157,7 +157,7 @@ class DashboardActionsCase extends BrowserCase {
 
     private void signIn(String token) {
         browser.await("This node requires an access token");
-        browser.ask("document.querySelector('.signin input').focus()");
+        browser.eval("document.querySelector('.signin input').focus()");
         browser.type(token);
         browser.press("Enter");
         browser.await("needs approval");
@@ -172,13 +172,13 @@ class DashboardActionsCase extends BrowserCase {
             browser.await("another site");
             String json = "headers: { 'Content-Type': 'application/json' }";
 
-            assertThat(browser.evaluate(approveBy(node, json))).isEqualTo("blocked");
-            browser.evaluate(approveBy(node, "mode: 'no-cors'"));
+            assertThat(browser.evalAsync(approveBy(node, json))).isEqualTo("blocked");
+            browser.evalAsync(approveBy(node, "mode: 'no-cors'"));
             assertThat(approval(client, "order")).contains("\"status\":\"pending\"");
 
             open("");
             browser.awaitSettled();
-            assertThat(browser.evaluate(approveBy(node, json)))
+            assertThat(browser.evalAsync(approveBy(node, json)))
                     .as("the same request from the dashboard")
                     .isEqualTo("200");
         }
@@ -191,12 +191,12 @@ class DashboardActionsCase extends BrowserCase {
             open(readOnly, "");
             browser.await("No conversations yet");
             browser.awaitSettled();
-            look("first-run", HEALTHY);
+            checkPage("first-run", HEALTHY);
 
             request(client, "order");
             browser.await("Copy approve command");
             assertThat(count(".request .buttons")).isZero();
-            assertThat(browser.evaluate(approveBy(readOnly, "headers: { 'Content-Type': 'application/json' }")))
+            assertThat(browser.evalAsync(approveBy(readOnly, "headers: { 'Content-Type': 'application/json' }")))
                     .isEqualTo("403");
             assertThat(approval(client, "order")).contains("\"status\":\"pending\"");
         }
@@ -246,12 +246,12 @@ class DashboardActionsCase extends BrowserCase {
             browser.click(".role-tool button", "Why?");
             browser.await("Model request");
             browser.awaitSettled();
-            look("hostile", HEALTHY);
+            checkPage("hostile", HEALTHY);
 
             assertThat(browser.text())
                     .contains("\\u202eabc", "Image, not loaded: " + image, "Image, not loaded: " + svg);
             assertThat(count("img, a:not([href^=\"/ui/\"])")).isZero();
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
             assertThat(other.requests).isEmpty();
         }
     }

@@ -24,18 +24,18 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** People find out by the dashboard what an agent knew, and nothing that agents write can do anything there. */
+/** The dashboard explains an agent's decisions, and treats everything that agents write as text. */
 class DashboardCase extends BrowserCase {
     private static final String BOOTSTRAP = "0123456789abcdef0123456789abcdef";
     private static final String AGENT = "purchase-agent";
 
-    /** How much the node has answered to the calls of the page. */
+    /** The total size of the API responses to the page. */
     private static final String ANSWERED_BYTES = """
         performance.getEntriesByType("resource").filter(one => one.name.includes("/statehouse.v1."))
           .reduce((sum, one) => sum + one.decodedBodySize, 0)
         """;
 
-    /** Holds back all calls of the page until {@code answer()}. */
+    /** Holds back the page's requests until {@code answer()}. */
     private static final String HOLD_BACK = """
         (() => {
           const real = window.fetch;
@@ -51,7 +51,7 @@ class DashboardCase extends BrowserCase {
 
     private static StatehouseClient connect(TestNode to, Access access) {
         return StatehouseClient.connect(
-                ClientOptions.of(to.address()).access(access).callTimeout(Browser.PATIENCE));
+                ClientOptions.of(to.address()).access(access).callTimeout(Browser.TIMEOUT));
     }
 
     private String run(String program, String... arguments) throws IOException, InterruptedException {
@@ -78,9 +78,9 @@ class DashboardCase extends BrowserCase {
 
         browser.awaitSettled();
 
-        // Its last commits are plans; the decision is before them.
+        // Its last commits are plans; the decision comes before them.
         for (int i = 0; i < 10 && !browser.text().contains("4500.00"); i++) {
-            String before = browser.ask("location.search");
+            String before = browser.eval("location.search");
             browser.press("ArrowLeft");
             browser.awaitTrue("location.search !== '" + before + "'");
             browser.awaitSettled();
@@ -93,8 +93,8 @@ class DashboardCase extends BrowserCase {
         assertThat(command)
                 .isEqualTo("statehousectl diff purchase-agent decision --from-version 1 --to-version 2"
                         + " --namespace default --timeline main --address " + node.address());
-        assertThat(typed(command)).contains("\"path\":\"/supplier\",\"value\":\"acme\"", "/ask_again");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(runInShell(command)).contains("\"path\":\"/supplier\",\"value\":\"acme\"", "/ask_again");
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
@@ -114,12 +114,12 @@ class DashboardCase extends BrowserCase {
                 .contains("first 3 readers")
                 .containsPattern("desk order\\s+v2\\s+.+ later, read price");
 
-        browser.ask("document.querySelector('.why header a').click()");
+        browser.eval("document.querySelector('.why header a').click()");
         browser.awaitTrue("document.querySelectorAll('a.node').length === 4");
         assertThat(browser.text()).doesNotContain("more than");
     }
 
-    /** Variables of the shell may name others. */
+    /** The shell's environment may name another cluster or namespace. */
     @Test
     void aCommandThatWritesNamesWhereItDoes() {
         open("budgets");
@@ -140,24 +140,24 @@ class DashboardCase extends BrowserCase {
         browser.type("desk-");
         browser.await("search all conversations");
 
-        browser.ask(HOLD_BACK);
+        browser.eval(HOLD_BACK);
         browser.type("2");
         browser.press("Enter");
-        browser.ask("answer()");
+        browser.eval("answer()");
 
         browser.awaitTrue("location.search.includes('agent=')");
-        assertThat(browser.ask("location.search")).contains("agent=desk-2");
+        assertThat(browser.eval("location.search")).contains("agent=desk-2");
 
-        // Who has gone on meanwhile is not led away.
+        // A late response must not navigate after the user has left the search box.
         browser.awaitSettled();
-        browser.ask(HOLD_BACK);
+        browser.eval(HOLD_BACK);
         browser.press("/");
         browser.type("desk-1");
         browser.press("Enter");
-        browser.ask("(document.activeElement.blur(), answer())");
+        browser.eval("(document.activeElement.blur(), answer())");
         browser.awaitTrue("document.getElementById('found') !== null");
         browser.awaitDrawn();
-        assertThat(browser.ask("location.search")).contains("agent=desk-2");
+        assertThat(browser.eval("location.search")).contains("agent=desk-2");
     }
 
     @Test
@@ -175,7 +175,7 @@ class DashboardCase extends BrowserCase {
         browser.press("f");
         browser.type("ad");
         browser.awaitTrue(list + ".includes('bob') === false");
-        browser.ask("document.querySelector('a.row-agent').click()");
+        browser.eval("document.querySelector('a.row-agent').click()");
 
         browser.awaitTrue(list + ".includes('mood')");
         browser.awaitSettled();
@@ -183,9 +183,9 @@ class DashboardCase extends BrowserCase {
         browser.type("pl");
         browser.awaitTrue(list + ".includes('mood') === false");
 
-        browser.ask("history.back()");
+        browser.eval("history.back()");
         browser.awaitTrue(filter + " === 'ad'");
-        browser.ask("history.forward()");
+        browser.eval("history.forward()");
         browser.awaitTrue(filter + " === 'pl'");
     }
 
@@ -198,28 +198,28 @@ class DashboardCase extends BrowserCase {
         }
         open("agents");
         browser.await(HOSTILE);
-        browser.ask("[...document.querySelectorAll('a')].find(link => link.textContent.startsWith('<img')).click()");
+        browser.eval("[...document.querySelectorAll('a')].find(link => link.textContent.startsWith('<img')).click()");
         browser.await("9007199254740993");
-        browser.ask("[...document.querySelectorAll('.key')].find(link => link.textContent.includes('<img')).click()");
+        browser.eval("[...document.querySelectorAll('.key')].find(link => link.textContent.includes('<img')).click()");
         browser.await("\\u202eabc");
 
-        assertThat(browser.ask("document.images.length")).isEqualTo("0");
-        assertThat(browser.ask("document.title")).doesNotStartWith("hit");
+        assertThat(browser.eval("document.images.length")).isEqualTo("0");
+        assertThat(browser.eval("document.title")).doesNotStartWith("hit");
 
         open("agent?agent=large&view=value");
         browser.await("All 878.9 KiB:");
         browser.await("get large text --version 1 --output text.json");
         browser.awaitSettled();
-        assertThat(browser.ask("document.querySelector('.lines').tabIndex"))
+        assertThat(browser.eval("document.querySelector('.lines').tabIndex"))
                 .as("it is scrolled by keyboard, too")
                 .isEqualTo("0");
-        assertThat(Integer.parseInt(browser.ask(ANSWERED_BYTES)))
+        assertThat(Integer.parseInt(browser.eval(ANSWERED_BYTES)))
                 .as("no more of it is sent than is shown")
                 .isLessThan(100_000);
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
-    /** It is kept in parts, of which the node reads the first. */
+    /** The value is stored in parts, and the node reads only the first. */
     @Test
     void ofAValueOfSixtyMegabytesTheBeginningIsShown() {
         try (var client = connect()) {
@@ -228,8 +228,8 @@ class DashboardCase extends BrowserCase {
         open("agent?agent=cinema&key=film");
         browser.await("All 57.2 MiB:");
         browser.await(HOSTILE + "xxx");
-        assertThat(browser.ask("document.images.length")).isEqualTo("0");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.eval("document.images.length")).isEqualTo("0");
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
@@ -271,8 +271,8 @@ class DashboardCase extends BrowserCase {
             long last = client.commit(
                             Commit.builder().put(kept, Json.of("as it was")).build())
                     .commitTs();
-            // What was the present in the last ten seconds stays readable.
-            Await.until("retention lets go", Browser.PATIENCE, () -> {
+            // The states of the last ten seconds always stay readable.
+            Await.until("retention lets go", Browser.TIMEOUT, () -> {
                 client.commit(Commit.builder().put(key, Json.of("still here")).build());
                 Await.pause(Duration.ofSeconds(1));
                 return client.history().retention("short").floorTs() > last;
@@ -280,23 +280,23 @@ class DashboardCase extends BrowserCase {
         }
         open("agent?ns=short&agent=forgetful&at=1");
         browser.await("was erased by retention");
-        // The oldest moment moves on meanwhile, and then the page leads to the next.
+        // The oldest commit keeps advancing, so the button may be needed several times.
         browser.awaitTrue("(document.querySelector('.trouble button')?.click(),"
                 + " document.body.innerText.includes('still here'))");
 
         open("agent?ns=short&agent=forgetful&at=999999");
         browser.await("This commit does not exist yet");
-        browser.ask("document.querySelector('.trouble button').click()");
+        browser.eval("document.querySelector('.trouble button').click()");
         browser.await("still here");
 
-        // Its commits are let go, and what it holds is not.
+        // Retention has erased its commits, but not its latest value.
         open("agent?ns=short&agent=idle");
         browser.await("as it was");
         browser.awaitSettled();
         assertThat(command()).contains(" get idle k --namespace short ");
         open("agent?ns=short&agent=idle&view=versions");
         browser.awaitTrue("document.querySelector('.versions')?.innerText.includes('as it was')");
-        browser.ask("document.querySelector('.versions + .steps button').click()");
+        browser.eval("document.querySelector('.versions + .steps button').click()");
         browser.await("No older versions are retained");
         open("agent?ns=short&agent=unknown");
         browser.await("There is no agent with this name in short");
@@ -308,22 +308,22 @@ class DashboardCase extends BrowserCase {
             String token = token(secured);
             browser.open("http://127.0.0.1:" + secured.httpPort() + "/ui/");
             browser.await("This node requires an access token");
-            browser.ask("document.querySelector('.signin input').focus()");
+            browser.eval("document.querySelector('.signin input').focus()");
             browser.type("sh1.viewer.wrong");
             browser.press("Enter");
             browser.await("the token is wrong, expired or revoked");
 
-            browser.ask("document.querySelector('.signin input').select()");
+            browser.eval("document.querySelector('.signin input').select()");
             browser.type(token);
             browser.press("Enter");
 
             browser.await("No conversations yet");
-            assertThat(browser.ask(
+            assertThat(browser.eval(
                             "location.href + document.cookie + JSON.stringify(localStorage) + document.body.innerHTML"))
                     .doesNotContain(token);
-            browser.ask("document.querySelector('a.health').click()");
+            browser.eval("document.querySelector('a.health').click()");
             browser.await("You are signed in as viewer: reader in billing.");
-            browser.ask("document.querySelector('nav a[href*=agents]').click()");
+            browser.eval("document.querySelector('nav a[href*=agents]').click()");
             browser.await("No agents in billing yet");
             browser.open("http://127.0.0.1:" + secured.httpPort() + "/ui/agents?ns=other");
             browser.await("This requires reader access to other; your token viewer is reader in billing");
@@ -350,24 +350,24 @@ class DashboardCase extends BrowserCase {
             var served = cluster.nodes().getFirst();
             browser.open("http://127.0.0.1:" + served.httpPort() + "/ui/cluster");
             browser.await("3 of 3 members responding");
-            // The links lead where the page's head has heard of others.
+            // The banner's links come from the header's member list.
             browser.await("3 of 3 nodes");
-            // Beside each follower.
+            // One for each follower.
             browser.awaitTrue("document.body.innerText.split('Copy transfer command').length === 3");
             served.kill();
             browser.await("This node has not responded since");
 
-            browser.ask("[...document.querySelectorAll('.banner a')].at(-1).click()");
+            browser.eval("[...document.querySelectorAll('.banner a')].at(-1).click()");
 
             browser.await("2 of 3 members responding");
             browser.await("cluster replace " + served.id());
 
-            String left = browser.ask("location.port");
+            String left = browser.eval("location.port");
             cluster.nodes().stream()
                     .filter(other -> other != served && !left.equals(Integer.toString(other.httpPort())))
                     .forEach(NodeProcess::kill);
             browser.await(" is serving local reads, as of commit ");
-            browser.ask("document.querySelector('nav a[href*=agents]').click()");
+            browser.eval("document.querySelector('nav a[href*=agents]').click()");
             browser.await("No agents in default yet");
         }
     }

@@ -9,7 +9,7 @@ import io.statehouse.cluster.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard leads back through all commits of a namespace, also where most of them are none that it shows. */
+/** The dashboard pages back through all commits of a namespace, even if most of them are hidden. */
 class DashboardCommitsCase extends BrowserCase {
     private static final String EARLIER = button("Earlier");
 
@@ -17,7 +17,7 @@ class DashboardCommitsCase extends BrowserCase {
         return "[...document.querySelectorAll('button')].find(button => button.textContent === '" + text + "')";
     }
 
-    /** Commits some values one after another, and returns the number of the last commit. */
+    /** Commits values one by one, and returns the number of the last commit. */
     private long commit(String namespace, String agent, String key, int count) {
         long last = 0;
         try (var client = connect()) {
@@ -35,16 +35,16 @@ class DashboardCommitsCase extends BrowserCase {
 
         open("live?ns=long");
         browser.await("step-250");
-        browser.ask(EARLIER + ".click()");
+        browser.eval(EARLIER + ".click()");
         browser.await("step-150");
         assertThat(browser.text()).doesNotContain("step-151");
-        browser.ask(EARLIER + ".click()");
+        browser.eval(EARLIER + ".click()");
         browser.await("step-50");
-        assertThat(browser.ask(EARLIER + ".disabled")).isEqualTo("true");
+        assertThat(browser.eval(EARLIER + ".disabled")).isEqualTo("true");
 
-        browser.ask("history.back()");
+        browser.eval("history.back()");
         browser.await("step-150");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
@@ -77,11 +77,11 @@ class DashboardCommitsCase extends BrowserCase {
         browser.press("n");
         browser.await("v1 → v3");
 
-        browser.ask(button("Back to now") + ".click()");
+        browser.eval(button("Back to now") + ".click()");
         browser.awaitTrue("!location.search.includes('from=')");
     }
 
-    /** The agent held then what it had written before. */
+    /** At that time, the agent's state is that of its last earlier commit. */
     @Test
     void aMomentBeforeAllBarsOfAPartOfTimeIsFound() {
         long before;
@@ -120,14 +120,14 @@ class DashboardCommitsCase extends BrowserCase {
         browser.awaitTrue("document.querySelector('.rail .between') !== null");
         browser.awaitSettled();
 
-        assertThat(browser.ask("document.elementFromPoint(4, " + (placeOfRail("top") + 40) + ").closest('.rail')"))
+        assertThat(browser.eval("document.elementFromPoint(4, " + (placeOfRail("top") + 40) + ").closest('.rail')"))
                 .as("what lies left of the card")
                 .isEqualTo("null");
     }
 
     private int placeOfRail(String side) {
         return Integer.parseInt(
-                browser.ask("Math.round(document.querySelector('.rail').getBoundingClientRect()." + side + ")"));
+                browser.eval("Math.round(document.querySelector('.rail').getBoundingClientRect()." + side + ")"));
     }
 
     @Test
@@ -154,7 +154,7 @@ class DashboardCommitsCase extends BrowserCase {
             client.commit(code.build());
             Await.until(
                     "it has expired",
-                    Browser.PATIENCE,
+                    Browser.TIMEOUT,
                     () -> client.history().versions("gus", "code").toList().size() == 2);
         }
 
@@ -177,13 +177,13 @@ class DashboardCommitsCase extends BrowserCase {
 
         open("agent?agent=bob&key=often&view=versions");
         browser.awaitTrue(versions + ".includes('v60')");
-        browser.ask(button("Older") + ".click()");
+        browser.eval(button("Older") + ".click()");
         browser.awaitTrue(versions + ".includes('v1\\t')");
         browser.press("j");
         browser.awaitTrue("location.search.includes('key=seldom')");
         browser.awaitSettled();
 
-        assertThat(browser.ask(versions)).contains("v12");
+        assertThat(browser.eval(versions)).contains("v12");
     }
 
     @Test
@@ -207,7 +207,7 @@ class DashboardCommitsCase extends BrowserCase {
 
         open("agents?ns=kept");
         browser.await("has only system agents");
-        browser.ask("document.querySelector('.empty input').click()");
+        browser.eval("document.querySelector('.empty input').click()");
         browser.await("@notes");
         assertThat(command()).contains(" agents --all --namespace kept ");
     }
@@ -224,14 +224,14 @@ class DashboardCommitsCase extends BrowserCase {
 
         open("agent?agent=dora&key=plan&view=versions&at=" + second);
         browser.awaitTrue(versions + ".includes('run')");
-        assertThat(browser.ask(versions)).contains("walk").doesNotContain("fly");
+        assertThat(browser.eval(versions)).contains("walk").doesNotContain("fly");
         assertThat(command()).contains(" history dora plan --at " + second + " ");
 
         browser.press("n");
         browser.awaitTrue(versions + ".includes('fly')");
     }
 
-    /** The page writes nothing, so it says what does. */
+    /** The dashboard has no restore action, so it offers the command. */
     @Test
     void anOlderVersionIsRestoredByTheCommandThatIsCopiedBesideIt() throws Exception {
         try (var client = connect()) {
@@ -241,24 +241,24 @@ class DashboardCommitsCase extends BrowserCase {
 
             open("agent?agent=cleo&key=plan&view=versions");
             browser.awaitTrue("document.querySelectorAll('.versions tr').length === 2");
-            // Its commands lead to this node as soon as it knows where that is.
+            // Commands include this node's address once the page has loaded it.
             browser.awaitTrue("document.querySelector('footer code').title.includes(' --address ')");
-            assertThat(browser.ask("document.querySelectorAll('.versions .button').length"))
+            assertThat(browser.eval("document.querySelectorAll('.versions .button').length"))
                     .as("the newest one is there already")
                     .isEqualTo("1");
-            assertThat(browser.ask(
+            assertThat(browser.eval(
                             "document.querySelector('.versions .button').getBoundingClientRect().right < innerWidth"))
                     .as("a long value leaves room for the button")
                     .isEqualTo("true");
 
             String command = copiedBy(".versions .button");
             assertThat(command).startsWith("statehousectl revert cleo plan --to-version 1 --namespace default ");
-            assertThat(typed(command)).contains("1 key changed");
+            assertThat(runInShell(command)).contains("1 key changed");
             assertThat(client.get("cleo", "plan").value()).isEqualTo(Json.of("walk"));
         }
     }
 
-    /** It would make an approval that was used usable again. */
+    /** Restoring could make a used approval usable again. */
     @Test
     void whatIsKeptForAgentsIsNotOfferedToBeRestored() {
         try (var client = connect()) {
@@ -269,7 +269,7 @@ class DashboardCommitsCase extends BrowserCase {
         open("agent?agent=@notes&key=note&view=versions");
         browser.awaitTrue("document.querySelectorAll('.versions tr').length === 2");
 
-        assertThat(browser.ask("document.querySelectorAll('.versions .button').length"))
+        assertThat(browser.eval("document.querySelectorAll('.versions .button').length"))
                 .isEqualTo("0");
     }
 }

@@ -6,9 +6,9 @@ import io.statehouse.client.Json;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A page that is left open for days neither stays as it was nor takes the past for the present. */
+/** A page that is left open for days keeps updating, and never presents stale data as current. */
 class DashboardLeftOpenCase extends BrowserCase {
-    /** Makes the pauses of a page ten times as short, and leaves a slow node its 15 s to answer. */
+    /** Makes the page's timers ten times faster, except the 15 s request timeout. */
     private static final String HURRY = """
         (() => {
           const real = window.setTimeout;
@@ -16,7 +16,7 @@ class DashboardLeftOpenCase extends BrowserCase {
         })()
         """;
 
-    /** Answers the next question about the members like a proxy whose node starts anew, and counts all of them. */
+    /** Fails the next ListMembers request as a proxy does while its node restarts, and counts the requests. */
     private static final String FAIL_ONCE = """
         (() => {
           const real = window.fetch;
@@ -26,14 +26,14 @@ class DashboardLeftOpenCase extends BrowserCase {
         })()
         """;
 
-    /** Answers nothing any more, like a machine without power. */
+    /** Never responds, like a machine that has lost power. */
     private static final String VANISH = """
         (() => {
           window.fetch = (address, how) => new Promise((_, fail) => how.signal.addEventListener("abort", () => fail(how.signal.reason)));
         })()
         """;
 
-    /** Opens watches in which nothing ever comes, and counts them. */
+    /** Opens watches that never deliver anything, and counts them. */
     private static final String FREEZE = """
         (() => {
           const real = window.fetch;
@@ -43,7 +43,7 @@ class DashboardLeftOpenCase extends BrowserCase {
         })()
         """;
 
-    /** Lets {@code cut()} break the watch that is open. */
+    /** Lets {@code cut()} break the open watch. */
     private static final String CUTTABLE = """
         (() => {
           const real = window.fetch;
@@ -69,7 +69,7 @@ class DashboardLeftOpenCase extends BrowserCase {
         open("agents");
         browser.await("1 of 1 node");
 
-        browser.ask(FAIL_ONCE);
+        browser.eval(FAIL_ONCE);
 
         browser.awaitTrue("asked > 1");
         browser.await("1 of 1 node");
@@ -80,7 +80,7 @@ class DashboardLeftOpenCase extends BrowserCase {
         open("agents");
         browser.await("1 of 1 node");
 
-        browser.ask(VANISH);
+        browser.eval(VANISH);
 
         browser.await("This node has not responded since");
         browser.await("cluster unknown");
@@ -109,18 +109,18 @@ class DashboardLeftOpenCase extends BrowserCase {
             client.put("ada", "step-2", Json.of(2));
             browser.await("step-2");
 
-            browser.ask("cut()");
+            browser.eval("cut()");
             client.put("ada", "step-3", Json.of(3));
             client.put("ada", "step-4", Json.of(4));
             browser.await("step-4");
         } finally {
             browser.runBefore(HURRY);
         }
-        assertThat(browser.ask("document.querySelector('.events').innerText.match(/step-./g).join()"))
+        assertThat(browser.eval("document.querySelector('.events').innerText.match(/step-./g).join()"))
                 .isEqualTo("step-1,step-2,step-3,step-4");
     }
 
-    /** As after an upgrade, whose files have other addresses. */
+    /** This happens after an upgrade, which changes the asset URLs. */
     @Test
     void aPartThatCannotBeLoadedSaysSoAndLeadsOn() {
         open("agents");
@@ -128,13 +128,13 @@ class DashboardLeftOpenCase extends BrowserCase {
 
         browser.connect(false);
         try {
-            browser.ask("[...document.querySelectorAll('nav a')].find(link => link.textContent === 'Leases').click()");
+            browser.eval("[...document.querySelectorAll('nav a')].find(link => link.textContent === 'Leases').click()");
             browser.await("This page could not be loaded");
         } finally {
             browser.connect(true);
         }
 
-        browser.ask("document.querySelector('.trouble button').click()");
+        browser.eval("document.querySelector('.trouble button').click()");
         browser.awaitTrue("document.querySelector('h1')?.textContent === 'Leases'");
     }
 

@@ -107,8 +107,10 @@ class DashboardRunsCase extends BrowserCase {
         assertThat(textOf(".attention"))
                 .contains("1 pending approval", "\"amount\": 410", "1 unknown outcome", "agent:support", "86% used");
         assertThat(textOf(".conversations")).contains("customer=customer-", "The vase from order A-840 leaks.", "$0.0");
-        assertThat(Integer.parseInt(browser.ask(CALLS + ".length"))).as("calls").isLessThan(150);
-        look("home", HEALTHY);
+        assertThat(Integer.parseInt(browser.eval(CALLS + ".length")))
+                .as("calls")
+                .isLessThan(150);
+        checkPage("home", HEALTHY);
 
         open("?status=paused&by=support&period=24");
         browser.awaitSettled();
@@ -131,7 +133,7 @@ class DashboardRunsCase extends BrowserCase {
     }
 
     private String listed() {
-        return browser.ask("[...document.querySelectorAll('.row-conversation b')].map(id => id.innerText).join()");
+        return browser.eval("[...document.querySelectorAll('.row-conversation b')].map(id => id.innerText).join()");
     }
 
     @Test
@@ -144,7 +146,7 @@ class DashboardRunsCase extends BrowserCase {
         browser.click("#found .mono", "ticket-1007 customer=hiro");
         browser.await("refunded $41 for A-507");
         browser.awaitSettled();
-        look("conversation", HEALTHY);
+        checkPage("conversation", HEALTHY);
         browser.click(".role-tool:nth-last-child(2) button", "Why?");
         browser.await("1 changed afterwards");
         browser.awaitSettled();
@@ -153,15 +155,15 @@ class DashboardRunsCase extends BrowserCase {
         assertThat(textOf(".explanation"))
                 .contains("3 messages", "2 tools: lookup_order, refund", "Follow the refund policy.", "cracked lid")
                 .doesNotContain("incomplete", "refunded $41");
-        look("why", HEALTHY);
+        checkPage("why", HEALTHY);
 
         browser.click("a", "Conversations that read this");
         browser.await("2 conversations read version 1");
         assertThat(browser.text()).contains("ticket-1007", "ticket-1012").doesNotContain("ticket-1015");
-        look("influence", HEALTHY);
+        checkPage("influence", HEALTHY);
         browser.click(".row-conversation b", "ticket-1012");
         browser.await("Why: Tool lookup_order");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
@@ -172,9 +174,9 @@ class DashboardRunsCase extends BrowserCase {
         search("ticket-1019");
         browser.awaitTrue("document.querySelector('.turn [aria-label=Reason]') !== null");
         browser.awaitSettled();
-        look("paused", HEALTHY);
+        checkPage("paused", HEALTHY);
         for (int tabs = 0;
-                tabs < 60 && !browser.ask("document.activeElement.ariaLabel").equals("Reason");
+                tabs < 60 && !browser.eval("document.activeElement.ariaLabel").equals("Reason");
                 tabs++) {
             browser.press("Tab");
         }
@@ -201,8 +203,8 @@ class DashboardRunsCase extends BrowserCase {
         browser.click("a", "ticket-1012");
         browser.await("the payment provider did not respond");
         browser.awaitSettled();
-        look("unknown", HEALTHY);
-        browser.ask("document.querySelector('.turn .field').focus()");
+        checkPage("unknown", HEALTHY);
+        browser.eval("document.querySelector('.turn .field').focus()");
         browser.type("refund 77 went through");
         browser.click("button", "It happened");
         browser.await("Settled by");
@@ -216,9 +218,9 @@ class DashboardRunsCase extends BrowserCase {
         open("conversation?id=ticket-1007");
         browser.click("button", "Download as test");
         browser.await("Recording.load(\"tests/ticket-1007.json\")");
-        look("download", HEALTHY);
+        checkPage("download", HEALTHY);
         Path file = downloads.resolve("ticket-1007.json");
-        Await.until("the download has finished", Browser.PATIENCE, () -> Files.exists(file));
+        Await.until("the download has finished", Browser.TIMEOUT, () -> Files.exists(file));
 
         // The rerun looks the order up again, and must see the policy as it was.
         assertThat(agent.send("rerun " + file)).contains("refunded $41 for A-507");
@@ -231,8 +233,8 @@ class DashboardRunsCase extends BrowserCase {
         browser.await("1 changed afterwards");
         browser.click("button", "Fork here");
         browser.await("Create timeline");
-        look("fork", HEALTHY);
-        String name = browser.ask("document.querySelector('dialog .field').value");
+        checkPage("fork", HEALTHY);
+        String name = browser.eval("document.querySelector('dialog .field').value");
         browser.click("button", "Create timeline");
         browser.await("Created timeline " + name + " in default, langgraph, langgraph-store.");
         browser.click("a", "Open this conversation on " + name);
@@ -267,11 +269,11 @@ class DashboardRunsCase extends BrowserCase {
             browser.runBefore("");
         }
         System.out.println(
-                turns * STEPS_PER_COPY + " steps: shown after " + browser.ask("Math.round(shownMs)") + " ms");
+                turns * STEPS_PER_COPY + " steps: shown after " + browser.eval("Math.round(shownMs)") + " ms");
 
         int shown = count(".turn");
         assertThat(shown).isBetween(100, 200);
-        assertThat(Integer.parseInt(browser.ask(CALLS + ".reduce((sum, one) => sum + one.decodedBodySize, 0)")))
+        assertThat(Integer.parseInt(browser.eval(CALLS + ".reduce((sum, one) => sum + one.decodedBodySize, 0)")))
                 .as("bytes")
                 .isLessThan(300_000);
         browser.click("button", "Show earlier steps");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The dashboard asks no more about a long past than about a short one.
+ * The dashboard's requests do not grow with the length of the history.
  *
  * <p>{@code -Dstatehouse.commits=1000000} makes it as long as that, and prints the times of the first view and of a drag.
  */
@@ -46,17 +46,17 @@ class DashboardScaleCase {
     private static final Duration WEEK = Duration.ofDays(7);
     private static final String AGENT = "crawler";
 
-    /** Notes when everything was shown first. */
+    /** Records when the whole page was first shown. */
     private static final String STOPWATCH = """
         (() => {
           const shown = () => document.querySelector(".rail .bar") && document.querySelector(".value .line") && document.querySelector(".graph")
             && !document.querySelector(".loading, .old, [aria-busy=true]");
-          const look = () => { if (shown()) window.shownMs = performance.now(); else requestAnimationFrame(look); };
-          look();
+          const poll = () => { if (shown()) window.shownMs = performance.now(); else requestAnimationFrame(poll); };
+          poll();
         })()
         """;
 
-    /** Notes how long each frame takes from now on. */
+    /** Records the duration of every frame from now on. */
     private static final String FRAMES = """
         (() => {
           window.frames_ = [];
@@ -102,12 +102,12 @@ class DashboardScaleCase {
             browser.show(1280, 800, "light");
             browser.runBefore(STOPWATCH);
             String cold = firstView(browser, node);
-            String wire = browser.ask(WIRE);
+            String wire = browser.eval(WIRE);
 
-            assertThat(Integer.parseInt(browser.ask(CALLS + ".length")))
+            assertThat(Integer.parseInt(browser.eval(CALLS + ".length")))
                     .as("calls of the first view")
                     .isLessThan(30);
-            assertThat(Integer.parseInt(browser.ask(CALLS + ".reduce((sum, one) => sum + one.decodedBodySize, 0)")))
+            assertThat(Integer.parseInt(browser.eval(CALLS + ".reduce((sum, one) => sum + one.decodedBodySize, 0)")))
                     .as("bytes of the first view")
                     .isLessThan(100_000);
 
@@ -116,7 +116,7 @@ class DashboardScaleCase {
                     .toList();
 
             dragBack(browser);
-            int at = Integer.parseInt(browser.ask("new URLSearchParams(location.search).get('at')"));
+            int at = Integer.parseInt(browser.eval("new URLSearchParams(location.search).get('at')"));
             assertThat(at).as("the moment that was dragged to").isBetween(COMMITS / 20, COMMITS / 2);
             System.out.printf(
                     Locale.ROOT,
@@ -128,7 +128,7 @@ class DashboardScaleCase {
                     spread(browser, "frames_"),
                     spread(browser, CALLS + ".map(one => one.duration)"));
             awaitSeenWithinItsHour(browser);
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 
@@ -136,33 +136,33 @@ class DashboardScaleCase {
     private static String firstView(Browser browser, TestNode node) {
         browser.open("http://127.0.0.1:" + node.httpPort() + "/ui/agent?agent=" + AGENT);
         browser.awaitTrue("window.shownMs > 0");
-        return browser.ask("Math.round(shownMs)");
+        return browser.eval("Math.round(shownMs)");
     }
 
-    /** Drags along the rail; the frames and calls that the page has noted afterwards are those of the drag. */
+    /** Drags along the time bar; the frames and requests recorded afterwards are those of the drag. */
     private static void dragBack(Browser browser) {
-        browser.ask("performance.clearResourceTimings()");
-        browser.ask(FRAMES);
+        browser.eval("performance.clearResourceTimings()");
+        browser.eval(FRAMES);
         int middle = Integer.parseInt(
-                browser.ask("Math.round(document.querySelector('.rail').getBoundingClientRect().top + 40)"));
+                browser.eval("Math.round(document.querySelector('.rail').getBoundingClientRect().top + 40)"));
         browser.drag(1200, 300, middle, 150);
         browser.awaitTrue("new URLSearchParams(location.search).has('at')");
         browser.awaitSettled();
     }
 
-    /** A part of time is one around the moment that is looked at, however long ago that was. */
+    /** A zoomed range surrounds the selected commit, however old it is. */
     private static void awaitSeenWithinItsHour(Browser browser) {
-        browser.ask("[...document.querySelectorAll('.time .segments button')]"
+        browser.eval("[...document.querySelectorAll('.time .segments button')]"
                 + ".find(one => one.textContent === 'Hour').click()");
         browser.awaitTrue("location.search.includes('span=hour')");
         browser.awaitSettled();
-        // The bars around it come when its time is known.
+        // The bars around it load once its time is known.
         browser.awaitTrue("[...document.querySelectorAll('.handle.at path')].map(one => one.getBoundingClientRect())"
                 + ".some(({ x }) => x > 0 && x < innerWidth)");
     }
 
     private static String spread(Browser browser, String millis) {
-        return browser.ask(SPREAD + "(" + millis + ")");
+        return browser.eval(SPREAD + "(" + millis + ")");
     }
 
     /** Commits of one put each, over a week. */

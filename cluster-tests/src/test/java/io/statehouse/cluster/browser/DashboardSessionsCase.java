@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard shows what sessions did, however long they are, what they cost and what failed. */
+/** The dashboard shows the events, cost and errors of sessions of any length. */
 class DashboardSessionsCase extends BrowserCase {
     private static final int IMPORTED_AT_ONCE = 150;
 
-    /** Notes from which event on the page reads a session. */
+    /** Records the first sequence number of each events.read request. */
     private static final String NOTE_READS = """
         (() => {
           const real = window.fetch;
@@ -87,7 +87,7 @@ class DashboardSessionsCase extends BrowserCase {
         try {
             open("session?ns=phone&id=chat");
             browser.await("teapot");
-            assertThat(browser.ask(
+            assertThat(browser.eval(
                             "(text => text.scrollWidth <= text.clientWidth && text.scrollHeight <= text.clientHeight)"
                                     + "(document.querySelector('.what'))"))
                     .isEqualTo("true");
@@ -108,7 +108,7 @@ class DashboardSessionsCase extends BrowserCase {
         }
         open("session?id=paid");
         browser.await("rye");
-        browser.ask("(history.pushState(null, '', '?id=unpaid'), dispatchEvent(new PopStateEvent('popstate')))");
+        browser.eval("(history.pushState(null, '', '?id=unpaid'), dispatchEvent(new PopStateEvent('popstate')))");
 
         browser.awaitTrue("document.querySelector('.trouble')?.innerText.includes('unpaid') === true");
         assertThat(browser.text()).doesNotContain("rye");
@@ -123,11 +123,11 @@ class DashboardSessionsCase extends BrowserCase {
             open("session?id=errand");
             browser.await("bread");
 
-            browser.ask(NOTE_READS);
+            browser.eval(NOTE_READS);
             agents.execute("events.append", Map.of("session_id", "errand", "type", "user_message", "payload", "milk"));
             browser.await("milk");
         }
-        assertThat(browser.ask("reads.join()"))
+        assertThat(browser.eval("reads.join()"))
                 .as("the first that was asked for")
                 .isEqualTo("2");
         assertThat(browser.text()).contains("bread");
@@ -142,13 +142,13 @@ class DashboardSessionsCase extends BrowserCase {
         open("session?id=marathon");
         browser.await("from event 10,001 on");
         browser.await("step 10001");
-        browser.ask("[...document.querySelectorAll('button')].find(one => one.textContent === 'Earlier').click()");
+        browser.eval("[...document.querySelectorAll('button')].find(one => one.textContent === 'Earlier').click()");
         browser.await("step 9999");
-        assertThat(browser.ask("location.search")).contains("event=10000");
+        assertThat(browser.eval("location.search")).contains("event=10000");
 
         open("session?id=marathon&event=7");
         browser.await("step 7");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     private static void imported(AgentClient agents, String id, int count) {
@@ -181,7 +181,7 @@ class DashboardSessionsCase extends BrowserCase {
 
         open("session?id=metered&event=3");
         browser.await("Payload");
-        assertThat(browser.ask("document.querySelector('.detail').innerText")).contains("1,014 tokens, $0.30\n");
+        assertThat(browser.eval("document.querySelector('.detail').innerText")).contains("1,014 tokens, $0.30\n");
     }
 
     @Test

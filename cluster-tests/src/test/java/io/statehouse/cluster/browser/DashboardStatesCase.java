@@ -34,7 +34,7 @@ class DashboardStatesCase extends BrowserCase {
             "budgets",
             "cluster");
 
-    /** What is shown of them when all is well. */
+    /** Further views, checked only in the healthy state. */
     private static final List<String> VIEWS = List.of(
             "agent?agent=ada&key=plan&view=versions",
             "agent?agent=ada&key=plan&at=1",
@@ -49,7 +49,7 @@ class DashboardStatesCase extends BrowserCase {
             "sessions?ns=empty",
             "agents?ns=empty");
 
-    /** Answers calls about data like a node that refuses them with an error; null = like one that takes its time. */
+    /** Fails every data request with an error, or never responds if the error is null. */
     private static final String REFUSING = """
         (() => {
           const error = ERROR;
@@ -70,7 +70,7 @@ class DashboardStatesCase extends BrowserCase {
         })()
         """;
 
-    /** Answers like a node that has lost its leader: what it has by itself, and nothing that takes one. */
+    /** Simulates a node without a leader: local reads work, and agent queries fail. */
     private static final String LEADERLESS = """
         (() => {
           const real = window.fetch;
@@ -85,7 +85,7 @@ class DashboardStatesCase extends BrowserCase {
         })()
         """;
 
-    /** Lets no call reach the node any more, and notes which were tried. */
+    /** Fails every request, and records the attempts. */
     private static final String SILENCE = """
         (() => {
           window.tried = [];
@@ -128,26 +128,26 @@ class DashboardStatesCase extends BrowserCase {
         for (String path : Stream.concat(PAGES.stream(), VIEWS.stream()).toList()) {
             visit(path);
             browser.awaitSettled();
-            look(path, HEALTHY);
-            assertThat(browser.ask("document.images.length + document.title"))
+            checkPage(path, HEALTHY);
+            assertThat(browser.eval("document.images.length + document.title"))
                     .as(path)
                     .startsWith("0")
                     .doesNotContain("hit");
-            assertThat(browser.complaints())
+            assertThat(browser.consoleMessages())
                     .as(path)
                     .filteredOn(text -> !path.contains("id=nobody"))
                     .isEmpty();
         }
     }
 
-    /** But for the one that follows what is committed, which does not end. */
+    /** Except the live page's command, which never exits. */
     @Test
     void everyCommandThatAPageOffersRuns() throws Exception {
         for (String path : PAGES.stream().filter(page -> !page.equals("live")).toList()) {
             visit(path);
             browser.awaitSettled();
             browser.awaitTrue("document.querySelector('footer code').title.includes(' --address ')");
-            assertThat(typed(command())).as(path).isNotBlank();
+            assertThat(runInShell(command())).as(path).isNotBlank();
         }
     }
 
@@ -195,7 +195,7 @@ class DashboardStatesCase extends BrowserCase {
             browser.connect(false);
             try {
                 browser.await("This node has not responded since");
-                look(path, "silent");
+                checkPage(path, "silent");
             } finally {
                 browser.connect(true);
             }
@@ -208,7 +208,7 @@ class DashboardStatesCase extends BrowserCase {
         browser.await("book a train");
         browser.awaitSettled();
 
-        browser.ask(SILENCE);
+        browser.eval(SILENCE);
         browser.awaitTrue("tried.some(address => address.endsWith('/Replay'))");
         browser.awaitDrawn();
         assertThat(browser.text()).contains("This node has not responded since", "book a train");
@@ -223,11 +223,12 @@ class DashboardStatesCase extends BrowserCase {
         visit("budgets");
         browser.awaitTrue("[...document.querySelectorAll('section')].at(-1)?.innerText.includes('0.19')");
 
-        browser.ask("(() => { const to = [...document.querySelectorAll('[type=date]')].at(-1); to.value = '2020-01-01';"
-                + " to.dispatchEvent(new Event('change')); })()");
+        browser.eval(
+                "(() => { const to = [...document.querySelectorAll('[type=date]')].at(-1); to.value = '2020-01-01';"
+                        + " to.dispatchEvent(new Event('change')); })()");
 
         browser.await("Nothing was charged");
-        assertThat(browser.ask("location.search")).isEqualTo("?to=2020-01-01");
+        assertThat(browser.eval("location.search")).isEqualTo("?to=2020-01-01");
     }
 
     @Test
@@ -238,22 +239,22 @@ class DashboardStatesCase extends BrowserCase {
         }
         visit(call);
         browser.await("mail-7, attempt 1 by worker-1");
-        look(call, "ambiguous");
-        assertThat(browser.ask("document.querySelector('.goals .scroll').innerText"))
+        checkPage(call, "ambiguous");
+        assertThat(browser.eval("document.querySelector('.goals .scroll').innerText"))
                 .as("one of two has ended")
                 .startsWith("1 call unfinished")
                 .contains("mail-6");
 
         visit("tool?key=mail-7");
         browser.await("outcome unknown");
-        look("tool", HEALTHY);
+        checkPage("tool", HEALTHY);
         browser.click("button", "It did not happen");
 
         browser.await("Settled by dashboard");
         assertThat(textOf(".request .chip")).isEqualTo("failed");
     }
 
-    /** Returns the page of a call whose worker has ended without a result. */
+    /** Returns the page of a call whose worker stopped without a result. */
     private static String ambiguousCall(AgentClient agents) {
         String user = id(agents.execute("create_user", Map.of("username", "mia")));
         String session = id(agents.execute("create_session", Map.of("user_id", user)));
@@ -280,7 +281,7 @@ class DashboardStatesCase extends BrowserCase {
         agents.execute("tools.claim", claim);
         Await.until(
                 "the claim has ended",
-                Browser.PATIENCE,
+                Browser.TIMEOUT,
                 () -> agents.query("tools.get", Map.of("key", "mail-7")).text().contains("ambiguous"));
         return "session?id=" + session + "&run=" + call;
     }
@@ -307,8 +308,8 @@ class DashboardStatesCase extends BrowserCase {
             for (String path : PAGES) {
                 visit(path);
                 browser.awaitTrue(condition);
-                look(path, state);
-                assertThat(browser.complaints()).as(path).isEmpty();
+                checkPage(path, state);
+                assertThat(browser.consoleMessages()).as(path).isEmpty();
             }
         } finally {
             browser.runBefore("");

@@ -34,13 +34,13 @@ class DashboardThreadsCase extends BrowserCase {
             assertThat(textOf(".turn.role-tool")).as(id).contains("check_seat", "\"seat\": \"7A\"", "free until noon");
             assertThat(browser.text()).as(id).contains("Is this seat free?").doesNotContain("retracted");
             browser.awaitTrue("document.querySelector('.turn img').naturalWidth === 1");
-            assertThat(browser.complaints()).as(id).isEmpty();
+            assertThat(browser.consoleMessages()).as(id).isEmpty();
         }
 
         browser.click(".role-tool button", "Why?");
         browser.await("The request was not recorded");
         browser.awaitSettled();
-        look("thread", HEALTHY);
+        checkPage("thread", HEALTHY);
         browser.click("a", "Raw keys");
         browser.await("What this commit read");
         browser.click("a", "View as conversation");
@@ -79,10 +79,10 @@ class DashboardThreadsCase extends BrowserCase {
 
         assertThat(roles()).as(namespace).isEqualTo(roles);
         assertThat(textOf(".transcript")).as(namespace).contains(texts).doesNotContain("retracted");
-        assertThat(browser.complaints()).as(namespace).isEmpty();
+        assertThat(browser.consoleMessages()).as(namespace).isEmpty();
     }
 
     private String roles() {
-        return browser.ask("[...document.querySelectorAll('.turn .role')].map(role => role.innerText).join()");
+        return browser.eval("[...document.querySelectorAll('.turn .role')].map(role => role.innerText).join()");
     }
 }

@@ -6,7 +6,7 @@ import io.statehouse.client.Json;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** People see what an agent tried on another timeline, and what that changed. */
+/** The dashboard shows an agent on another timeline, and that timeline's changes. */
 class DashboardTimelinesCase extends BrowserCase {
     @BeforeAll
     void branch() {
@@ -37,12 +37,12 @@ class DashboardTimelinesCase extends BrowserCase {
         browser.awaitSettled();
 
         assertThat(command()).contains(" diff planner goal ", " --namespace shop --timeline try ");
-        browser.ask("[...document.querySelectorAll('nav a')].find(link => link.textContent === 'Live').click()");
+        browser.eval("[...document.querySelectorAll('nav a')].find(link => link.textContent === 'Live').click()");
         browser.await("50");
         assertThat(browser.text()).doesNotContain("\"run\"");
         browser.press("t");
         browser.await("\"run\"");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
@@ -60,6 +60,6 @@ class DashboardTimelinesCase extends BrowserCase {
 
         browser.press("t");
         browser.await("again has no unmerged changes");
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 }

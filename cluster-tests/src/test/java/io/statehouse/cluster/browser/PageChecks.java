@@ -62,9 +62,9 @@ final class PageChecks {
 
     /** @param isThorough whether to check all four variants, and to run axe-core */
     static void check(Browser browser, String name, boolean isThorough) throws IOException {
-        if (isThorough && browser.ask("typeof axe").equals("undefined")) {
+        if (isThorough && browser.eval("typeof axe").equals("undefined")) {
             try (InputStream axe = Objects.requireNonNull(PageChecks.class.getResourceAsStream("/axe.min.js"))) {
-                browser.evaluate(new String(axe.readAllBytes(), UTF_8) + ";0");
+                browser.evalAsync(new String(axe.readAllBytes(), UTF_8) + ";0");
             }
         }
         for (Variant variant : isThorough || !PHOTOGRAPHS.isEmpty() ? VARIANTS : VARIANTS.subList(0, 2)) {
@@ -72,19 +72,21 @@ final class PageChecks {
             browser.show(variant.width(), 800, variant.theme());
             browser.awaitDrawn();
             if (!PHOTOGRAPHS.isEmpty()) {
-                browser.photograph(Files.createDirectories(Path.of(PHOTOGRAPHS)).resolve(where + ".png"));
+                browser.screenshot(Files.createDirectories(Path.of(PHOTOGRAPHS)).resolve(where + ".png"));
             }
-            assertThat(browser.ask(FAINT_TEXTS)).as(where).isEmpty();
-            assertThat(browser.ask(CHATTER)).as(where + " live regions").isEmpty();
-            assertThat(browser.ask("document.documentElement.scrollWidth <= innerWidth"))
+            assertThat(browser.eval(FAINT_TEXTS)).as(where).isEmpty();
+            assertThat(browser.eval(CHATTER)).as(where + " live regions").isEmpty();
+            assertThat(browser.eval("document.documentElement.scrollWidth <= innerWidth"))
                     .as(where + " fits")
                     .isEqualTo("true");
-            assertThat(browser.ask(
+            assertThat(browser.eval(
                             "[...document.querySelectorAll('nav')].every(nav => nav.scrollWidth <= nav.clientWidth)"))
                     .as(where + " shows the links to all pages")
                     .isEqualTo("true");
             if (isThorough && VARIANTS.indexOf(variant) < 2) {
-                assertThat(browser.evaluate(VIOLATIONS)).as(where + " axe-core").isEmpty();
+                assertThat(browser.evalAsync(VIOLATIONS))
+                        .as(where + " axe-core")
+                        .isEmpty();
             }
         }
         browser.show(1280, 800, "light");

@@ -47,7 +47,7 @@ class ProxyCase {
                 .start();
         Await.until(
                 "nginx listens",
-                Browser.PATIENCE,
+                Browser.TIMEOUT,
                 () -> Files.exists(directory.resolve("nginx.pid")) || !nginx.isAlive());
         assertThat(nginx.isAlive())
                 .as(Files.readString(directory.resolve("nginx.log")))
@@ -86,16 +86,16 @@ class ProxyCase {
         assumeTrue(Browser.obstacle().isEmpty(), Browser.obstacle());
         try (var client = cluster.client();
                 var browser = new Browser(Files.createDirectory(directory.resolve("browser")))) {
-            client.withTimeout(Browser.PATIENCE).put("proxied-agent", "k", Json.of(1));
+            client.withTimeout(Browser.TIMEOUT).put("proxied-agent", "k", Json.of(1));
             browser.open("http://127.0.0.1:" + plainPort + "/statehouse/ui");
             browser.click("nav a", "Agents");
             browser.await("proxied-agent");
-            browser.ask("[1, 2, 3, 4, 5].map(n => document.cookie = `sso${n}=${'c'.repeat(4000)}; path=/`).length");
+            browser.eval("[1, 2, 3, 4, 5].map(n => document.cookie = `sso${n}=${'c'.repeat(4000)}; path=/`).length");
 
-            browser.ask("document.querySelector('a[href*=\"/cluster\"]').click()");
+            browser.eval("document.querySelector('a[href*=\"/cluster\"]').click()");
 
             browser.await("3 of 3 members responding");
-            assertThat(browser.ask("location.pathname")).isEqualTo("/statehouse/ui/cluster");
+            assertThat(browser.eval("location.pathname")).isEqualTo("/statehouse/ui/cluster");
         }
     }
 

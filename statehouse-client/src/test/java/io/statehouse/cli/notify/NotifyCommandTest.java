@@ -129,7 +129,8 @@ class NotifyCommandTest {
     @Test
     void backlogGetsThroughARateLimit() throws Exception {
         StatehouseClient limited = client.inNamespace("limited");
-        List.of("a", "b").forEach(id -> limited.agentLayer().approvals("support").request(id, id, Json.of(1), "", DAY));
+        List.of("a", "b")
+                .forEach(id -> limited.agentLayer().approvals("support").request(id, id, Json.of(1), "", DAY));
         List<Object> delivered = new CopyOnWriteArrayList<>();
         AtomicInteger attempts = new AtomicInteger();
         Notifier.Delivery everyOther = notification -> {
