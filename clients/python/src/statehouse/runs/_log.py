@@ -64,6 +64,8 @@ class Log:
         """The number of responses by request digest."""
         self.open_turns: defaultdict[Lane, list[str]] = defaultdict(list)
         """The keys of the responses since the lane's last one without tool calls."""
+        self.last_turns: defaultdict[Lane, list[str]] = defaultdict(list)
+        """The keys of the responses of the lane's last turn, which stay after its end until the next request."""
         self.pauses: dict[str, Lane] = {}
         """The tool calls that have paused and have no result."""
         self.last_nested: dict[str, str] = {}
@@ -84,6 +86,8 @@ class Log:
         if event.type == "llm_request":
             self.setups.update(payload.get("setups", {}))
             self.last_request[event.lane] = key
+            if not self.open_turns[event.lane]:
+                self.last_turns[event.lane].clear()
             self.pauses = {call: lane for call, lane in self.pauses.items() if lane != event.lane}
         elif event.type == "llm_response" and not payload.get("duplicate"):
             self._add_response(event)
@@ -94,6 +98,7 @@ class Log:
 
     def _add_response(self, event: Event) -> None:
         self.responses[event.payload["request"]] += 1
+        self.last_turns[event.lane].append(event.key)
         calls = event.call_digests
         for call in dict.fromkeys(calls):
             self._plans[call].append(event.key)
@@ -117,8 +122,8 @@ class Log:
         return any(f"{self.call_key(call)}/called" in self.events for call in response.call_digests)
 
     def started_plan(self, lane: Lane, names: list[str]) -> Event | None:
-        """Returns a started response of the open turn to these messages under any setup: a prompt may include the time."""
-        for key in reversed(self.open_turns[lane]):
+        """Returns a started response of the last turn to these messages under any setup: a prompt may include the time."""
+        for key in reversed(self.last_turns[lane]):
             request = self.events.get(step_of(key))
             pieces = request.payload["input"] if request else ()
             length = sum(1 if isinstance(piece, str) else piece[1] - piece[0] for piece in pieces)

@@ -128,10 +128,11 @@ class ModelCall:
         is_unfinished = response.key in log.open_turns[self._lane] and (
             response.key not in journal.returned or log.is_started(response)
         )
+        # A framework without checkpoints resumes from the turn's first request, even if the turn had ended.
         is_resumed = (
             self._resumed is not None
             and response.key not in self._resumed
-            and log.last_request.get(self._lane) == request
+            and response.key in log.last_turns[self._lane]
         )
         if not (is_unfinished or is_resumed):
             return None
