@@ -2,6 +2,7 @@ package io.statehouse.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.statehouse.client.ClientOptions;
 import io.statehouse.client.Commit;
 import io.statehouse.client.CommitResult;
 import io.statehouse.client.Condition;
@@ -99,6 +100,20 @@ class ReleasedDataTest {
             assertThat(left.map(path -> path.getFileName().toString()).toList())
                     .containsExactlyInAnyOrder("CURRENT", "db-1");
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void dataOfAnEarlierReleaseCanBeErased(Path archive) throws IOException {
+        unpack(archive);
+
+        try (var node = EmbeddedStatehouse.at(directory);
+                var client = StatehouseClient.connect(
+                        ClientOptions.of(node.address()).namespace(NAMESPACE))) {
+            ReleasedErasure.eraseAgent(client, node.address(), COUNTER.agentId());
+        }
+
+        assertThat(OfflineRebuild.run(directory).difference()).isNull();
     }
 
     /** With a clock of the day when it was recorded, for answers are kept for a day. */

@@ -342,7 +342,8 @@ final class ResponseMapper {
                 verdict.getFirstBadTs(),
                 verdict.getReason(),
                 hex.formatHex(verdict.getChainHash().toByteArray()),
-                hex.formatHex(verdict.getDigest().toByteArray()));
+                hex.formatHex(verdict.getDigest().toByteArray()),
+                verdict.getRewritten());
     }
 
     private static ClusterMember member(io.statehouse.proto.v1.ClusterMember member) {

@@ -135,6 +135,11 @@ public final class StatehouseClient implements AutoCloseable {
         return new AccessClient(caller, ids);
     }
 
+    /** {@return a client for erasing data of this client's namespace from all history} */
+    public ErasureClient erasures() {
+        return new ErasureClient(caller, ids, caller.options().namespace());
+    }
+
     /** {@return a client for managing namespace quotas} */
     public QuotaClient quotas() {
         return new QuotaClient(caller, ids);

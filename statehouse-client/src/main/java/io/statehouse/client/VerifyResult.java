@@ -9,6 +9,28 @@ package io.statehouse.client;
  * @param reason a description of the inconsistency, or empty if there is none
  * @param chainHash the hexadecimal hash of the event chain at {@code verifiedTs}, equal on consistent replicas
  * @param digest the hexadecimal hash of the state, equal on consistent replicas at the same commit
+ * @param rewritten how many of the verified commits an erasure has rewritten
  */
 public record VerifyResult(
-        boolean intact, long verifiedTs, long firstBadTs, String reason, String chainHash, String digest) {}
+        boolean intact,
+        long verifiedTs,
+        long firstBadTs,
+        String reason,
+        String chainHash,
+        String digest,
+        long rewritten) {
+    /**
+     * Creates a result without rewritten commits.
+     *
+     * @param intact whether the store is consistent
+     * @param verifiedTs the last commit that passed verification
+     * @param firstBadTs the first inconsistent commit, or 0
+     * @param reason a description of the inconsistency, or empty
+     * @param chainHash the hexadecimal hash of the event chain
+     * @param digest the hexadecimal hash of the state
+     */
+    public VerifyResult(
+            boolean intact, long verifiedTs, long firstBadTs, String reason, String chainHash, String digest) {
+        this(intact, verifiedTs, firstBadTs, reason, chainHash, digest, 0);
+    }
+}

@@ -2,6 +2,7 @@ package io.statehouse.node;
 
 import io.statehouse.node.audit.AuditProof;
 import io.statehouse.node.config.OfflineCommand;
+import io.statehouse.node.erasure.ErasureList;
 import io.statehouse.proto.file.FileProblem;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.raft.ExitCode;
@@ -11,10 +12,14 @@ import io.statehouse.raft.backup.Restore;
 import io.statehouse.raft.backup.Salvage;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.state.Applied;
+import io.statehouse.statemachine.state.ErasureReceipt;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the offline commands of {@code statehoused} on the data directory of a stopped node, and reports the result. */
 final class OfflineWork {
@@ -35,13 +40,28 @@ final class OfflineWork {
     }
 
     private ExitCode restore(OfflineCommand.Restore wish) {
-        Restore.Restored restored = Restore.run(wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point());
+        Restore.Restored restored = Restore.run(
+                wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point(), erasures(wish.erasures()));
         Applied holds = restored.holds();
         say("Restored " + wish.nodeId() + " in " + wish.dataDirectory() + " up to commit_ts " + restored.at()
                 + " of " + Instant.ofEpochMilli(holds.wallMillis()) + ", chain "
                 + HexFormat.of().formatHex(holds.chainHash()) + ", state " + holds.digest());
+        if (wish.erasures() != null) {
+            say("Later erasures that found data in the backup: " + restored.erasures());
+        }
         say("Restore every founding member like this, then start them all.");
         return ExitCode.OK;
+    }
+
+    private static List<ErasureReceipt> erasures(@Nullable Path file) {
+        try {
+            return file == null ? List.of() : ErasureList.read(file);
+        } catch (IOException e) {
+            throw new StartRefusedException(
+                    ExitCode.BAD_CONFIGURATION,
+                    "cannot read the erasures in " + file + ": " + FileProblem.of(e) + "; nothing was written",
+                    e);
+        }
     }
 
     private ExitCode salvage(OfflineCommand.Salvage wish) {

@@ -45,7 +45,13 @@ public record Limits(
     public static final String AGENTS_QUOTA = "quotaAgents";
 
     /** The most targets of one erasure. */
-    public static final int ERASURE_TARGETS_MAX = 1_000;
+    public static final int ERASURE_TARGETS_MAX = 10_000;
+
+    /** The most prefixes and whole agents among them; each is compared with every key of its agent. */
+    public static final int ERASURE_RANGES_MAX = 1_000;
+
+    /** The most bytes of the targets of one erasure. */
+    public static final int ERASURE_BYTES_MAX = 2 << 20;
 
     /** The most erasures that may be running at once. */
     public static final int RUNNING_ERASURES_MAX = 100;

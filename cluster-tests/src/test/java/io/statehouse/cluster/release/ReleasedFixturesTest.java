@@ -9,25 +9,31 @@ import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.cluster.ReleasedErasure;
 import io.statehouse.node.BuildInfo;
 import io.statehouse.node.EmbeddedStatehouse;
 import io.statehouse.node.StatehouseNode;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
+import io.statehouse.node.erasure.ErasureList;
 import io.statehouse.raft.backup.OfflineRebuild;
 import io.statehouse.raft.backup.Restore;
+import io.statehouse.raft.backup.RestorePoint;
 import io.statehouse.raft.server.SoloLog;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.storage.RocksStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +87,31 @@ class ReleasedFixturesTest {
         var unused = Restore.run(release.unpack("backup", directory.resolve("backup")), data, "n1");
 
         assertOpensWithAllData(data);
+    }
+
+    @Test
+    @Tag("cluster")
+    void erasureAppliesToTheReleasesDataAndToItsBackup() throws Exception {
+        Path backup = release.unpack("backup", directory.resolve("backup"));
+        var unused = Restore.run(backup, directory.resolve("first"), "n1");
+        List<String> exported = new ArrayList<>();
+        try (var node = EmbeddedStatehouse.at(directory.resolve("first"));
+                var client = StatehouseClient.connect(largeValues(node.address()))) {
+            ReleasedErasure.eraseAgent(client, node.address(), "ada");
+            assertThat(client.erasures().awaitClean(1, TIMEOUT).clean()).isTrue();
+            assertThat(client.erasures().export(exported::add)).isTrue();
+        }
+        var list = ErasureList.read(Files.write(directory.resolve("erasures"), exported));
+
+        assertThat(Restore.run(backup, directory.resolve("second"), "n1", new RestorePoint.End(), list)
+                        .erasures())
+                .isEqualTo(1);
+
+        try (var node = EmbeddedStatehouse.at(directory.resolve("second"));
+                var client = StatehouseClient.connect(largeValues(node.address()))) {
+            ReleasedErasure.assertErased(client, node.address(), "ada");
+            assertThat(client.erasures().awaitClean(1, TIMEOUT).clean()).isTrue();
+        }
     }
 
     @Test

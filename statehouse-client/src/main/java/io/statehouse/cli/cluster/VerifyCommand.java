@@ -4,6 +4,7 @@ import io.statehouse.cli.command.CliCommand;
 import io.statehouse.cli.command.CommandExit;
 import io.statehouse.cli.input.UsageError;
 import io.statehouse.cli.output.JsonLine;
+import io.statehouse.cli.output.Plural;
 import io.statehouse.client.StatehouseException.Unavailable;
 import io.statehouse.client.VerifyResult;
 import picocli.CommandLine.Command;
@@ -46,7 +47,10 @@ public final class VerifyCommand extends CliCommand {
                 output.line(json(endpoint, result));
             } else if (result.intact()) {
                 output.success(endpoint + " is intact up to commit_ts " + result.verifiedTs() + ", chain "
-                        + result.chainHash() + ", state " + result.digest());
+                        + result.chainHash() + ", state " + result.digest()
+                        + (result.rewritten() == 0
+                                ? ""
+                                : "; erasures rewrote " + Plural.of(result.rewritten(), "commit")));
             } else {
                 output.failure(endpoint + " is not intact: commit_ts " + result.firstBadTs() + ": " + result.reason());
             }
@@ -72,6 +76,7 @@ public final class VerifyCommand extends CliCommand {
                 .number("first_bad_ts", result.firstBadTs())
                 .text("reason", result.reason())
                 .text("chain_hash", result.chainHash())
-                .text("digest", result.digest());
+                .text("digest", result.digest())
+                .number("rewritten", result.rewritten());
     }
 }

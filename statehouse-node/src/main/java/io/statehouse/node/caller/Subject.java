@@ -30,6 +30,11 @@ public record Subject(String text) {
         return new Subject(text + " " + name + "=" + value);
     }
 
+    /** Returns this subject with one more part. */
+    public Subject and(String name, String value) {
+        return new Subject(text + " " + name + "=" + word(value));
+    }
+
     /** A token that is made. */
     public static Subject made(AccessToken token) {
         String expires = token.expiresMillis() == 0 ? "never" : Instant.ofEpochMilli(token.expiresMillis()) + "";

@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** An offline command of {@code statehoused}. */
 public sealed interface OfflineCommand {
     /** Makes an empty directory into one of a founding member that begins with a backup. */
-    record Restore(Path backup, Path dataDirectory, String nodeId, RestorePoint point) implements OfflineCommand {}
+    record Restore(
+            Path backup,
+            Path dataDirectory,
+            String nodeId,
+            RestorePoint point,
+            @Nullable Path erasures) implements OfflineCommand {}
 
     /** Derives the state of a directory anew from its events, and compares. */
     record Rebuild(Path dataDirectory) implements OfflineCommand {}

@@ -26,6 +26,7 @@ final class OfflineFlags {
     private static final String CONTAINS = "--contains";
     private static final String TO_COMMIT_TS = "--to-commit-ts";
     private static final String TO_TIME = "--to-time";
+    private static final String ERASURES = "--erasures";
 
     private OfflineFlags() {}
 
@@ -56,6 +57,11 @@ final class OfflineFlags {
                         "Restores a backup into an empty data directory, for a founding member of a new cluster.",
                         "Restore every founding member from the same backup to the same point.")
                 .addPositional(path("1", "BACKUP", "The directory that statehousectl backup wrote."))
+                .addOption(option(
+                        ERASURES,
+                        Path.class,
+                        "FILE",
+                        "Apply the later erasures in this file, which statehousectl erasure export wrote."))
                 .addOption(option(TO_COMMIT_TS, Long.class, "COMMIT_TS", "Restore up to and including this commit."))
                 .addOption(option(
                         TO_TIME,
@@ -126,7 +132,13 @@ final class OfflineFlags {
                         result.matchedPositionalValue(0, dataDirectory.resolve(AuditPlace.DIRECTORY)),
                         result.matchedOptionValue(CONTAINS, null));
             case SALVAGE -> new OfflineCommand.Salvage(backup, dataDirectory);
-            default -> new OfflineCommand.Restore(backup, dataDirectory, settings.text(Setting.NODE_ID), point(result));
+            default ->
+                new OfflineCommand.Restore(
+                        backup,
+                        dataDirectory,
+                        settings.text(Setting.NODE_ID),
+                        point(result),
+                        result.matchedOptionValue(ERASURES, null));
         };
     }
 

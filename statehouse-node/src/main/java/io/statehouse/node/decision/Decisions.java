@@ -52,6 +52,8 @@ public final class Decisions {
     /** How often a decision is taken anew before its caller hears of the conflict. */
     public static final int TRIES_MAX = 64;
 
+    private static final String PARAMS_LABEL = "statehouse.params";
+
     private final StateService state;
     private final KeyRemovals removals;
     private final ValueStarts starts;
@@ -102,7 +104,7 @@ public final class Decisions {
         private List<CommitOrigin.Label> labels() {
             List<CommitOrigin.Label> labels = new ArrayList<>(List.of(
                     new CommitOrigin.Label("statehouse.method", contents.method()),
-                    new CommitOrigin.Label("statehouse.params", contents.params())));
+                    new CommitOrigin.Label(PARAMS_LABEL, contents.params())));
             if (!timeline.equals(TimelineId.MAIN)) {
                 labels.add(new CommitOrigin.Label("statehouse.timeline", Integer.toString(timeline.id())));
             }
@@ -303,7 +305,9 @@ public final class Decisions {
         if (fate instanceof Reply.Committed committed) {
             KeyEvent first = firstOwn(past, asked, committed);
             JsonBytes value = first instanceof KeyEvent.EntryPut put ? put.value() : null;
-            CompactedException erased = first instanceof KeyEvent.EntryErased
+            boolean isErased = first instanceof KeyEvent.EntryErased
+                    || (first instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut());
+            CompactedException erased = isErased
                     ? new CompactedException(
                             asked.namespace(),
                             past.floor(
@@ -318,8 +322,14 @@ public final class Decisions {
     /** What a commit wrote first in the namespace, if this very call made it; another caller may use the same id. */
     private static KeyEvent firstOwn(PastViews past, Asked asked, Reply.Committed committed) {
         // The whole journal has no floor, below which a repetition would not be known.
-        CommittedTransaction whole = past.machine().journal().find(committed.commitTs());
-        if (whole == null || !whole.origin().labels().equals(asked.labels())) {
+        CommittedTransaction whole =
+                past.machine().journal().record(committed.commitTs()).commit();
+        // An erasure removes the hash of the parameters.
+        List<CommitOrigin.Label> afterErasure = asked.labels().stream()
+                .filter(label -> !label.name().equals(PARAMS_LABEL))
+                .toList();
+        if (!whole.origin().labels().equals(asked.labels())
+                && !whole.origin().labels().equals(afterErasure)) {
             throw TransactionRefusals.reused(asked.txnId());
         }
         return whole.events().stream()

@@ -182,7 +182,7 @@ record ChangesTool(HistoryService history) {
         }
         return switch (event) {
             case KeyEvent.EntryPut put -> ShownValue.add(ask, change, put.key(), put.value());
-            case KeyEvent.EntryDeleted deleted -> change.with("forgotten", true);
+            case KeyEvent.EntryDeleted deleted -> change.with(deleted.isErasedPut() ? "erased" : "forgotten", true);
             case KeyEvent.EntryErased erased -> change.with("erased", true);
         };
     }

@@ -11,6 +11,7 @@ import io.statehouse.proto.v1.BackupRequest;
 import io.statehouse.proto.v1.ChangeMembersRequest;
 import io.statehouse.proto.v1.CreateTokenRequest;
 import io.statehouse.proto.v1.DiffRequest;
+import io.statehouse.proto.v1.EraseRequest;
 import io.statehouse.proto.v1.GetActivityRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
 import io.statehouse.proto.v1.GetStateRequest;
@@ -56,6 +57,7 @@ public final class ProtoAccessRules {
             ChangeMembersRequest.getDescriptor().getFile(),
             StreamedCommit.getDescriptor().getFile(),
             DiffRequest.getDescriptor().getFile(),
+            EraseRequest.getDescriptor().getFile(),
             PutPartRequest.getDescriptor().getFile(),
             SetQuotaRequest.getDescriptor().getFile(),
             StreamedRead.getDescriptor().getFile(),

@@ -76,6 +76,10 @@ public final class PastViews {
         if (since.equals(present.at())) {
             return true;
         }
+        // An erasure of names leaves no commits of the agent that would tell.
+        if (present.lastErasure().isAfter(since)) {
+            return false;
+        }
         var later = new JournalQuery(new JournalQuery.Scope.OfAgent(agent), since.next(), present.at(), false);
         try {
             JournalPage page = read(later, 1, 1);

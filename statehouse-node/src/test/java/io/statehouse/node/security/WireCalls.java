@@ -25,6 +25,7 @@ import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.CreateTokenRequest;
 import io.statehouse.proto.v1.DiffRequest;
 import io.statehouse.proto.v1.DiffSide;
+import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.ExplainRequest;
 import io.statehouse.proto.v1.GetCommitRequest;
 import io.statehouse.proto.v1.GetPartRequest;
@@ -69,6 +70,7 @@ final class WireCalls {
             AccessServiceGrpc.getServiceDescriptor(),
             AgentServiceGrpc.getServiceDescriptor(),
             QuotaServiceGrpc.getServiceDescriptor(),
+            ErasureServiceGrpc.getServiceDescriptor(),
             LargeValueServiceGrpc.getServiceDescriptor(),
             TimelineServiceGrpc.getServiceDescriptor(),
             ActivityServiceGrpc.getServiceDescriptor(),

@@ -14,11 +14,13 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StoreFailedException;
+import io.statehouse.statemachine.apply.OfflineErasure;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.erasure.Cleanups;
 import io.statehouse.statemachine.journal.Journal;
 import io.statehouse.statemachine.rebuild.Rewind;
 import io.statehouse.statemachine.state.Applied;
+import io.statehouse.statemachine.state.ErasureReceipt;
 import io.statehouse.statemachine.storage.RocksStore;
 import java.io.Closeable;
 import java.io.IOException;
@@ -40,8 +42,11 @@ public final class Restore {
     private final Path data;
     private final SnapshotDirectory state;
     private final RestorePoint point;
+    private final List<ErasureReceipt> erasures;
+    private int appliedErasures;
 
-    private Restore(Path data, RestorePoint point) {
+    private Restore(Path data, RestorePoint point, List<ErasureReceipt> erasures) {
+        this.erasures = erasures;
         this.data = data;
         this.state = new SnapshotDirectory(DiskGuard.stateDirectory(data), Limits.DEFAULT, Halt.ofProcess());
         this.point = point;
@@ -52,8 +57,9 @@ public final class Restore {
      *
      * @param holds how far the restored state has come
      * @param clusterId the cluster that the backup was made of
+     * @param erasures how many of the listed erasures found data in the backup
      */
-    public record Restored(Applied holds, String clusterId, int files) {
+    public record Restored(Applied holds, String clusterId, int files, int erasures) {
         /** The last commit it holds. */
         public CommitTs at() {
             return holds.commitTs();
@@ -71,12 +77,18 @@ public final class Restore {
      * @throws StartRefusedException with the exit code and the sentence for the operator
      */
     public static Restored run(Path backup, Path dataDirectory, String nodeId, RestorePoint point) {
+        return run(backup, dataDirectory, nodeId, point, List.of());
+    }
+
+    /** Like {@link #run(Path, Path, String, RestorePoint)}, and applies the erasures of a list that the backup does not have. */
+    public static Restored run(
+            Path backup, Path dataDirectory, String nodeId, RestorePoint point, List<ErasureReceipt> erasures) {
         Path data = dataDirectory.toAbsolutePath().normalize();
         try {
             DiskGuard.requireNodeId(nodeId);
             requireUnused(data);
             BackupDirectory proven = BackupDirectory.prove(backup, room(data));
-            return new Restore(data, point).run(proven, nodeId);
+            return new Restore(data, point, erasures).run(proven, nodeId);
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
                     ExitCode.STORAGE_FAILED,
@@ -109,7 +121,7 @@ public final class Restore {
             Applied holds = fill(backup);
             DiskGuard.seed(data, nodeId, seedOf(backup, holds), holds.position());
             isDone = true;
-            return new Restored(holds, backup.clusterId(), backup.sums().size());
+            return new Restored(holds, backup.clusterId(), backup.sums().size(), appliedErasures);
         } finally {
             if (!isDone) {
                 SnapshotDirectory.remove(isMadeHere ? data : DiskGuard.stateDirectory(data));
@@ -141,6 +153,7 @@ public final class Restore {
         Path staging = state.newStaging();
         backup.copyDatabase(staging);
         CommitTs at = findPoint(backup, staging);
+        erase(staging);
         if (!(point instanceof RestorePoint.End)) {
             takeBack(staging, at);
         }
@@ -184,6 +197,15 @@ public final class Restore {
                 "there is no such point in the backup; it contains " + held + "; nothing was written");
     }
 
+    /** Runs before the rewind, because the list finds names through commits that the rewind may remove. */
+    private void erase(Path staging) {
+        try (var whole = StateMachine.open(RocksStore.open(staging), Limits.DEFAULT)) {
+            appliedErasures = OfflineErasure.apply(whole, erasures);
+        } catch (IllegalArgumentException e) {
+            throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, e.getMessage() + "; nothing was written", e);
+        }
+    }
+
     private static void takeBack(Path staging, CommitTs at) {
         try (RocksStore store = RocksStore.open(staging)) {
             rewind(store, at);
@@ -202,12 +224,13 @@ public final class Restore {
         }
     }
 
-    /** Founders that begin with different commits of one backup must not meet. */
+    /** Founders that begin with different commits or erasures of one backup must not meet. */
     private String seedOf(BackupDirectory backup, Applied holds) {
-        if (point instanceof RestorePoint.End) {
+        if (point instanceof RestorePoint.End && appliedErasures == 0) {
             return backup.id();
         }
-        byte[] text = (backup.id() + "@" + holds.commitTs()).getBytes(StandardCharsets.UTF_8);
+        String erased = appliedErasures == 0 ? "" : "/" + HexFormat.of().formatHex(holds.chainHash());
+        byte[] text = (backup.id() + "@" + holds.commitTs() + erased).getBytes(StandardCharsets.UTF_8);
         return HexFormat.of().formatHex(Sha256.of(text));
     }
 }

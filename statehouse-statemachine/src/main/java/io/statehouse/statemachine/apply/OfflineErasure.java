@@ -57,8 +57,9 @@ public final class OfflineErasure {
     private ErasureScope scopeOf(ErasureReceipt receipt, CommitTs last) {
         List<ErasureTarget> targets = new ArrayList<>();
         for (ErasureReceipt.Anchor anchor : receipt.anchors()) {
-            Key key = anchor.commitTs().isAfter(last) ? null : keyOf(anchor, receipt.number());
-            if (key != null) {
+            if (!anchor.commitTs().isAfter(last)) {
+                KeyEvent event = eventOf(anchor, receipt.number());
+                Key key = event.key();
                 String agent = key.agent().id();
                 targets.add(
                         switch (anchor.kind()) {
@@ -73,6 +74,7 @@ public final class OfflineErasure {
                                                         Math.min(
                                                                 anchor.prefixLength(),
                                                                 key.name().length())));
+                            case VERSION -> ErasureTarget.version(key, event.version(), anchor.commitTs());
                             case KEY -> ErasureTarget.key(agent, key.name());
                             case PAST -> ErasureTarget.past(agent, key.name()).sparing(anchor.sparedVersion());
                         });
@@ -84,7 +86,7 @@ public final class OfflineErasure {
                 receipt.request().namespace(), targets, receipt.request().withNames());
     }
 
-    private Key keyOf(ErasureReceipt.Anchor anchor, long number) {
+    private KeyEvent eventOf(ErasureReceipt.Anchor anchor, long number) {
         JournalRecord record = state.journal().record(anchor.commitTs());
         List<KeyEvent> events = record.commit().events();
         if (!HexFormat.of().formatHex(record.chainHash()).equals(anchor.chainHash())
@@ -92,7 +94,7 @@ public final class OfflineErasure {
             throw new IllegalArgumentException("erasure " + number + " refers to a commit " + anchor.commitTs()
                     + " that differs from the backup's; use the list of the cluster that the backup was taken from");
         }
-        return events.get(anchor.operation()).key();
+        return events.get(anchor.operation());
     }
 
     private void erase(ErasureReceipt.Request request, ErasureScope scope) {

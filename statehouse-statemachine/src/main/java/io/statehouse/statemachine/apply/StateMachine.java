@@ -356,6 +356,11 @@ public final class StateMachine implements AutoCloseable {
         return Timelines.all(store);
     }
 
+    /** Returns the last timeline number that was assigned, in any namespace; 0 = none. */
+    public int lastTimeline() {
+        return Timelines.lastNumber(store);
+    }
+
     /** The timelines of a namespace beside main, by name. */
     public List<LivingTimeline> timelines(String namespace) {
         return Timelines.all(store, namespace);

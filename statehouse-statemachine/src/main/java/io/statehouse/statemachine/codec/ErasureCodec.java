@@ -8,6 +8,7 @@ import io.statehouse.proto.storage.v1.LoggedErase;
 import io.statehouse.proto.storage.v1.LoggedErasureScope;
 import io.statehouse.proto.storage.v1.LoggedErasureTarget;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.ErasureScope;
@@ -195,7 +196,9 @@ public final class ErasureCodec {
                     .setKind(numberOf(target.kind()))
                     .setAgent(target.agent())
                     .setName(target.name())
-                    .setSparedVersion(target.sparedVersion()));
+                    .setVersion(target.version())
+                    .setTimeline(target.timeline().id())
+                    .setCommitTs(target.commitTs().value()));
         }
         return stored.build();
     }
@@ -206,7 +209,9 @@ public final class ErasureCodec {
                         constant(ErasureTarget.Kind.values(), target.getKind()),
                         target.getAgent(),
                         target.getName(),
-                        target.getSparedVersion()))
+                        target.getVersion(),
+                        new TimelineId(target.getTimeline()),
+                        new CommitTs(target.getCommitTs())))
                 .toList();
         return new ErasureScope(stored.getNamespace(), targets, stored.getWithNames());
     }

@@ -23,10 +23,6 @@ public record Erase(TxnId txnId, ErasureScope scope, String reason, String actor
 
     @Override
     public long bytes() {
-        long bytes = Sizes.of(scope.namespace()) + Sizes.of(reason) + Sizes.of(actor);
-        for (ErasureTarget target : scope.targets()) {
-            bytes += Sizes.PART + Sizes.of(target.agent()) + Sizes.of(target.name());
-        }
-        return bytes;
+        return scope.bytes() + Sizes.of(reason) + Sizes.of(actor);
     }
 }

@@ -1,16 +1,21 @@
 package io.statehouse.statemachine.command;
 
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 
 /**
- * A set of keys that an erasure covers, on all timelines of a namespace.
+ * A set of keys that an erasure covers, within a namespace. All kinds but {@link Kind#VERSION} cover every timeline.
  *
  * @param agent empty for {@link Kind#NAMESPACE}
  * @param name the key or prefix; empty for a namespace or an agent
- * @param sparedVersion for {@link Kind#PAST}, the first version on main that stays; 0 = the current one when the erasure begins
+ * @param version for {@link Kind#VERSION}, its number; for {@link Kind#PAST}, the first version on main that stays, or 0 for the
+ *     current one when the erasure begins
+ * @param timeline for {@link Kind#VERSION}, where it was written
+ * @param commitTs for {@link Kind#VERSION}, the commit that wrote it
  */
-public record ErasureTarget(Kind kind, String agent, String name, long sparedVersion) {
+public record ErasureTarget(
+        Kind kind, String agent, String name, long version, TimelineId timeline, CommitTs commitTs) {
     /** Stored by ordinal, so new kinds go at the end. */
     public enum Kind {
         NAMESPACE,
@@ -18,7 +23,13 @@ public record ErasureTarget(Kind kind, String agent, String name, long sparedVer
         PREFIX,
         KEY,
         /** All versions of a key, except the current and later ones on main. */
-        PAST
+        PAST,
+        /** One version on one timeline. Finding it does not require a walk over the agent's history. */
+        VERSION
+    }
+
+    private ErasureTarget(Kind kind, String agent, String name, long version) {
+        this(kind, agent, name, version, TimelineId.MAIN, CommitTs.ZERO);
     }
 
     public static ErasureTarget namespace() {
@@ -41,12 +52,26 @@ public record ErasureTarget(Kind kind, String agent, String name, long sparedVer
         return new ErasureTarget(Kind.PAST, agent, key, 0);
     }
 
+    public static ErasureTarget version(Key key, long version, CommitTs commitTs) {
+        return new ErasureTarget(
+                Kind.VERSION, key.agent().id(), key.name(), version, key.agent().timeline(), commitTs);
+    }
+
+    /** Whether the target covers all versions of its keys, so that their names can go too. */
+    public boolean isWholeHistory() {
+        return kind != Kind.PAST && kind != Kind.VERSION;
+    }
+
     public ErasureTarget sparing(long version) {
         return new ErasureTarget(kind, agent, name, version);
     }
 
+    public boolean isOneKey() {
+        return kind == Kind.KEY || kind == Kind.PAST || kind == Kind.VERSION;
+    }
+
     /** Whether the target covers a version of a key in its namespace. */
-    public boolean covers(Key key, long version) {
+    public boolean covers(Key key, long number) {
         if (kind != Kind.NAMESPACE && !agent.equals(key.agent().id())) {
             return false;
         }
@@ -54,9 +79,13 @@ public record ErasureTarget(Kind kind, String agent, String name, long sparedVer
             case NAMESPACE, AGENT -> true;
             case PREFIX -> key.name().startsWith(name);
             case KEY -> key.name().equals(name);
+            case VERSION ->
+                key.name().equals(name)
+                        && number == version
+                        && key.agent().timeline().equals(timeline);
             case PAST ->
                 key.name().equals(name)
-                        && (version < sparedVersion || !key.agent().timeline().equals(TimelineId.MAIN));
+                        && (number < version || !key.agent().timeline().equals(TimelineId.MAIN));
         };
     }
 

@@ -204,9 +204,9 @@ final class CommitRewriter {
     private void anchor(JournalRecord record, int position) {
         KeyEvent event = record.commit().events().get(position);
         CommitTs at = record.commit().commitTs();
-        for (int index = 0; index < scope.targets().size(); index++) {
+        for (int index : scope.covering(event.key(), event.version())) {
             ErasureTarget target = scope.targets().get(index);
-            if (target.covers(event.key(), event.version()) && isBeforeAnchor(index, at)) {
+            if (isBeforeAnchor(index, at)) {
                 int prefixLength = target.kind() == ErasureTarget.Kind.PREFIX
                         ? target.name().length()
                         : 0;
@@ -214,7 +214,7 @@ final class CommitRewriter {
                 anchors.put(
                         index,
                         new ErasureReceipt.Anchor(
-                                index, target.kind(), at, chainHash, position, prefixLength, target.sparedVersion()));
+                                index, target.kind(), at, chainHash, position, prefixLength, target.version()));
             }
         }
     }

@@ -101,7 +101,7 @@ public final class Eraser {
     static ErasureScope resolve(ErasureScope scope, KeyHeads heads) {
         List<ErasureTarget> targets = new ArrayList<>();
         for (ErasureTarget target : scope.targets()) {
-            boolean isOpen = target.kind() == ErasureTarget.Kind.PAST && target.sparedVersion() == 0;
+            boolean isOpen = target.kind() == ErasureTarget.Kind.PAST && target.version() == 0;
             Key key = new Agent(scope.namespace(), target.agent()).key(target.name());
             targets.add(isOpen ? target.sparing(Math.max(1, heads.headOf(key).version())) : target);
         }

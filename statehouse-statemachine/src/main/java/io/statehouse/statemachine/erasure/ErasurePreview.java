@@ -7,6 +7,7 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.JournalRecord;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Rows;
@@ -14,12 +15,10 @@ import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.view.HeadCache;
 import io.statehouse.statemachine.view.PendingHeads;
 import io.statehouse.statemachine.view.Timelines;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * An estimate of what an erasure would remove.
@@ -66,12 +65,13 @@ public record ErasurePreview(
             List<String> agents = scope.agents();
             for (int timeline = 0; timeline <= lastTimeline && budget.hasRoom(); timeline++) {
                 for (String agent : agents) {
-                    Lane lane = Lane.of(scope, timeline, agent);
-                    forEach(
-                            lane.index(),
-                            lane.commits(CommitTs.ZERO, last),
-                            row -> count(KeyCodec.commitTsOfListed(row), lane));
-                    forEach(Table.READERS, KeyRange.ofPrefix(lane.prefix()), this::countReader);
+                    Lane lane = Lane.of(scope, timeline, agent, rows, budget);
+                    budget.operations().spend(1);
+                    CommitTs at = lane.next(CommitTs.ZERO, last, rows);
+                    while (at != null && budget.hasRoom()) {
+                        count(at, lane);
+                        at = lane.next(at, last, rows);
+                    }
                 }
             }
             timelines.remove(TimelineId.MAIN);
@@ -83,16 +83,6 @@ public record ErasurePreview(
                     versions, commits.size(), legacyCommits, timelines.size(), others, budget.hasRoom());
         }
 
-        private void forEach(Table table, KeyRange range, Consumer<byte[]> action) {
-            budget.operations().spend(1);
-            try (Cursor cursor = rows.ascending(table, range)) {
-                while (budget.hasRoom() && cursor.advance()) {
-                    budget.operations().spend(1);
-                    action.accept(cursor.key());
-                }
-            }
-        }
-
         private void count(CommitTs at, Lane lane) {
             JournalRecord record = JournalRecord.of(at, rows);
             budget.spend(record);
@@ -101,13 +91,17 @@ public record ErasurePreview(
                 versions += covered.stream().filter(record::hasCommitment).count();
                 legacyCommits += commits.add(at) && record.isLegacy() ? 1 : 0;
                 timelines.add(lane.agent().timeline());
+                covered.forEach(position -> addReaders(record.commit().events().get(position)));
             }
         }
 
-        private void countReader(byte[] row) {
-            long version = ByteBuffer.wrap(row).getLong(row.length - KeyCodec.VERSION_BYTES);
-            if (version > 0 && scope.covers(KeyCodec.keyAt(row, 0), version)) {
-                readers.add(KeyCodec.commitTsOfListed(row));
+        private void addReaders(KeyEvent event) {
+            byte[] version = KeyCodec.ofReaders(KeyCodec.ofKey(event.key()), event.version());
+            try (Cursor cursor = rows.ascending(Table.READERS, KeyRange.ofPrefix(version))) {
+                while (budget.hasRoom() && cursor.advance()) {
+                    budget.operations().spend(1);
+                    readers.add(KeyCodec.commitTsOfListed(cursor.key()));
+                }
             }
         }
     }

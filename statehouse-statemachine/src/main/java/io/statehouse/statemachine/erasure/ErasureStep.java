@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * it sweeps the rows that no commit leads to.
  */
 final class ErasureStep {
+
     private final ErasureContext context;
     private final WriteUnit unit;
     private final ErasureBudget budget;
@@ -97,11 +98,7 @@ final class ErasureStep {
         Leftovers leftovers = new Leftovers(scope, rewriter, unit);
         switch (position.stage()) {
             case COMMITS -> eraseCommits();
-            case READERS -> {
-                if (scan(Table.READERS, KeyRange.ofPrefix(lane().prefix()), this::eraseRead)) {
-                    nextLane();
-                }
-            }
+            case READERS -> eraseReads();
             case RELEASED_PARTS ->
                 sweep(
                         Table.READERS,
@@ -122,7 +119,7 @@ final class ErasureStep {
     }
 
     private Lane lane() {
-        return Lane.of(scope, position.timeline(), agents.get(position.agent()));
+        return Lane.of(scope, position.timeline(), agents.get(position.agent()), unit, budget);
     }
 
     /** Deletes come first, so that quotas and the key index see the values that they have counted. */
@@ -130,15 +127,24 @@ final class ErasureStep {
         Lane lane = lane();
         List<CommitTs> commits = new ArrayList<>();
         List<KeyEvent> deletes = new ArrayList<>();
-        boolean isComplete = scan(lane.index(), lane.commits(round.from(), round.to()), row -> {
-            JournalRecord record = JournalRecord.of(KeyCodec.commitTsOfListed(row.key()), unit);
+        CommitTs reached =
+                position.cursor().length == 0 ? round.from() : new CommitTs(KeyCodec.number(position.cursor()));
+        CommitTs next = lane.next(reached, round.to(), unit);
+        while (next != null) {
+            JournalRecord record = JournalRecord.of(next, unit);
             budget.spend(record);
             List<Integer> covered = lane.covered(record.commit(), scope);
             covered.forEach(index -> addDelete(record.commit().events().get(index), deletes));
             if (!covered.isEmpty()) {
-                commits.add(record.commit().commitTs());
+                commits.add(next);
             }
-        });
+            position = position.after(KeyCodec.ofNumber(next.value()));
+            if (!budget.hasRoom()) {
+                break;
+            }
+            next = lane.next(next, round.to(), unit);
+        }
+        boolean isComplete = next == null;
         if (!deletes.isEmpty()) {
             commit(null, deletes, List.of());
         }
@@ -168,11 +174,13 @@ final class ErasureStep {
         }
     }
 
-    private void eraseRead(Row row) {
-        // Rewriting a commit deletes all its rows in the scope, including those that the scan has yet to reach.
-        if (scope.coversName(KeyCodec.keyAt(row.key(), 0)) && unit.get(Table.READERS, row.key()) != null) {
-            rewriter.eraseReads(KeyCodec.commitTsOfListed(row.key()));
+    private void eraseReads() {
+        for (KeyRange range : lane().readers(scope)) {
+            if (!scan(Table.READERS, range, row -> rewriter.eraseReads(KeyCodec.commitTsOfListed(row.key())))) {
+                return;
+            }
         }
+        nextLane();
     }
 
     private void nextLane() {

@@ -1,39 +1,109 @@
 package io.statehouse.statemachine.erasure;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.CommitTs;
+import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.ErasureTarget;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.journal.JournalIndex;
+import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
+import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
+import io.statehouse.statemachine.view.Floors;
+import io.statehouse.statemachine.view.Timelines;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The history of one agent, or of the whole namespace, on one timeline. An erasure processes each lane in commit order.
  *
  * @param agent has an empty id for the whole namespace
+ * @param only the commits to visit if they are known without a walk over the agent's history; null = all
  */
-record Lane(Agent agent) {
-    static Lane of(ErasureScope scope, int timeline, String agentId) {
-        return new Lane(new Agent(new TimelineId(timeline), scope.namespace(), agentId));
+record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
+    /** The most rows of the version table that are read to find the commits of single keys. */
+    private static final int VERSION_ROWS_MAX = 10_000;
+
+    /** Reading such a row costs much less than processing an operation. */
+    private static final int ROWS_PER_OPERATION = 5;
+
+    static Lane of(ErasureScope scope, int timeline, String agentId, Rows rows, ErasureBudget budget) {
+        Agent agent = new Agent(new TimelineId(timeline), scope.namespace(), agentId);
+        List<ErasureTarget> targets = scope.targetsOf(agentId);
+        Allowance read = Allowance.of(VERSION_ROWS_MAX);
+        NavigableSet<CommitTs> only = commitsOf(targets, agent, rows, read);
+        budget.operations().spend((read.spent() + targets.size() / ROWS_PER_OPERATION) / ROWS_PER_OPERATION);
+        return new Lane(agent, only);
     }
 
-    /** Returns the table that lists the lane's commits under {@link #prefix}. */
-    Table index() {
-        return agent.id().isEmpty() ? Table.NAMESPACE_EVENTS : Table.AGENT_EVENTS;
+    private static @Nullable NavigableSet<CommitTs> commitsOf(
+            List<ErasureTarget> targets, Agent agent, Rows rows, Allowance read) {
+        NavigableSet<CommitTs> commits = new TreeSet<>();
+        if (JournalIndex.next(agent, CommitTs.ZERO, rows) == null) {
+            return commits;
+        }
+        // Retention and the deletion of a timeline remove version rows, and leave the events.
+        boolean hasAllVersions = Timelines.isThere(rows, agent.timeline(), agent.namespace())
+                && Floors.find(rows, agent.timeline(), agent.namespace())
+                        .floor()
+                        .equals(CommitTs.ZERO);
+        for (ErasureTarget target : targets) {
+            if (target.kind() == ErasureTarget.Kind.VERSION) {
+                if (target.timeline().equals(agent.timeline())) {
+                    commits.add(target.commitTs());
+                }
+            } else if (!hasAllVersions
+                    || !target.isOneKey()
+                    || !addCommits(agent.key(target.name()), commits, rows, read)) {
+                return null;
+            }
+        }
+        return commits;
     }
 
-    byte[] prefix() {
-        return agent.id().isEmpty() ? KeyCodec.ofNamespace(agent) : KeyCodec.ofAgent(agent);
+    private static boolean addCommits(Key key, Set<CommitTs> commits, Rows rows, Allowance read) {
+        read.spend(1);
+        try (Cursor versions = rows.ascending(Table.VERSIONS, KeyRange.ofPrefix(KeyCodec.ofKey(key)))) {
+            while (read.hasRoom() && versions.advance()) {
+                read.spend(1);
+                commits.add(KeyCodec.commitTsOfVersion(versions.key()));
+            }
+        }
+        return read.hasRoom();
     }
 
-    /** Returns the index rows of the commits after one commit through another. */
-    KeyRange commits(CommitTs after, CommitTs through) {
-        return KeyRange.between(KeyCodec.ofListed(prefix(), after.next()), KeyCodec.ofListed(prefix(), through.next()));
+    /** Returns the ranges of {@link Table#READERS} with the reads of the lane's keys in the scope, ascending. */
+    List<KeyRange> readers(ErasureScope scope) {
+        return scope.targetsOf(agent.id()).stream()
+                .filter(ErasureTarget::isWholeHistory)
+                .map(target -> target.isOneKey() ? KeyCodec.ofKey(agent.key(target.name())) : prefixOf(target))
+                .sorted(Arrays::compareUnsigned)
+                .map(KeyRange::ofPrefix)
+                .toList();
+    }
+
+    private byte[] prefixOf(ErasureTarget target) {
+        return agent.id().isEmpty()
+                ? KeyCodec.ofNamespace(agent)
+                : KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), target.name());
+    }
+
+    /** Returns the next commit to visit after one commit through another; null if there is none. */
+    @Nullable
+    CommitTs next(CommitTs after, CommitTs through, Rows rows) {
+        CommitTs next = only == null ? JournalIndex.next(agent, after, rows) : only.higher(after);
+        return next == null || next.isAfter(through) ? null : next;
     }
 
     /** Returns the positions of a commit's events that are in this lane and in the scope. */

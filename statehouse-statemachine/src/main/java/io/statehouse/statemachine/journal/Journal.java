@@ -1,5 +1,6 @@
 package io.statehouse.statemachine.journal;
 
+import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.TxnId;
@@ -168,6 +169,12 @@ public final class Journal {
     /** Returns a commit that has happened, with its hashes and with the placeholders of erased names. */
     public JournalRecord record(CommitTs at) {
         return JournalRecord.of(at, store);
+    }
+
+    /** Returns the whole commit that {@link JournalIndex#next} finds; null if there is none. */
+    public @Nullable CommittedTransaction next(Agent agent, CommitTs after) {
+        CommitTs at = JournalIndex.next(agent, after, store);
+        return at == null ? null : find(at);
     }
 
     TxnId txnId(CommitTs at) {

@@ -1,17 +1,22 @@
 package io.statehouse.statemachine.journal;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.part.Parts;
+import io.statehouse.statemachine.storage.Cursor;
+import io.statehouse.statemachine.storage.KeyRange;
+import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The rows by which a commit is found in the journal: by agent, by namespace, by transaction id, by what it had read, by parts of its values. */
 public final class JournalIndex {
@@ -35,6 +40,20 @@ public final class JournalIndex {
         }
         unit.put(Table.TRANSACTIONS, KeyCodec.ofTransaction(commit.txnId(), commit.commitTs()), EMPTY);
         Parts.use(commit, unit);
+    }
+
+    /**
+     * Returns the next commit that wrote to an agent on its own timeline, also below the retention floor; null if there is none.
+     *
+     * @param agent with an empty id, any agent of the namespace
+     */
+    public static @Nullable CommitTs next(Agent agent, CommitTs after, Rows rows) {
+        boolean isAny = agent.id().isEmpty();
+        byte[] parent = isAny ? KeyCodec.ofNamespace(agent) : KeyCodec.ofAgent(agent);
+        KeyRange later = KeyRange.ofPrefix(parent).startingAt(KeyCodec.ofListed(parent, after.next()));
+        try (Cursor cursor = rows.ascending(isAny ? Table.NAMESPACE_EVENTS : Table.AGENT_EVENTS, later)) {
+            return cursor.advance() ? KeyCodec.commitTsOfListed(cursor.key()) : null;
+        }
     }
 
     /** Each once. */

@@ -6,6 +6,7 @@ import io.statehouse.statemachine.CompactedException;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.EntryCodec;
+import io.statehouse.statemachine.codec.ErasureCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.KeyHead;
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state as of one commit, read from the rows that are not newer than it. The present is the latest view; a view never changes
+ * The state as of one commit, read from the rows that are not newer than it. The present is the latest view; a view changes only by an erasure
  * and may be read by any thread.
  *
  * <p>Versions never change, so the number alone is the picture: nothing is pinned, and a view may be kept for ever. Retention
@@ -73,6 +74,12 @@ public final class StateView {
             wallMillis = wallTime.getAsLong();
         }
         return wallMillis;
+    }
+
+    /** Returns the commit at which the store's latest erasure finished; 0 = none. Results cached before it may hold erased data. */
+    public CommitTs lastErasure() {
+        byte[] row = store.get(Table.META, ErasureCodec.lastFinishedKey());
+        return row == null ? CommitTs.ZERO : new CommitTs(KeyCodec.number(row));
     }
 
     private Lineage lineage(Agent agent) {

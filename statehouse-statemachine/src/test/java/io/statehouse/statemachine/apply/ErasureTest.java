@@ -122,6 +122,43 @@ class ErasureTest {
         assertThat(session.value(on(fork, NOTE))).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneKeyIsErasedWithoutReadingTheAgentsHistory(boolean withNames) {
+        for (int index = 0; index < 500; index++) {
+            session.commit(
+                    CommitOrigin.NONE,
+                    List.of(new RecordedRead(ADA.key("other"), index)),
+                    new KeyOperation.Put(
+                            index % 250 == 0 ? NOTE : ADA.key("other"), json(index % 250 == 0 ? "secret" : "kept")));
+        }
+        session.store.reset();
+
+        session.begin(withNames, ErasureTarget.key("ada", "note"));
+
+        assertThat(session.store.rowsRead()).isLessThan(200);
+        assertThat(tablesWith(session.store, withNames ? "note" : "secret")).isEmpty();
+        assertConsistent(session.store);
+    }
+
+    @Test
+    void oneVersionIsErasedWithoutReadingTheAgentsHistory() {
+        TimelineId fork = session.commands.fork(NAMESPACE, TimelineId.MAIN, null);
+        session.put(on(fork, NOTE), "same version on a timeline");
+        CommitTs at = session.put(NOTE, "secret");
+        for (int index = 0; index < 500; index++) {
+            session.put(ADA.key("other"), "value");
+        }
+        session.store.reset();
+
+        session.begin(false, ErasureTarget.version(NOTE, 1, at));
+
+        assertThat(session.store.rowsRead()).isLessThan(100);
+        assertThat(tablesWith(session.store, "secret")).isEmpty();
+        assertThat(session.value(on(fork, NOTE))).isEqualTo(json("same version on a timeline"));
+        assertConsistent(session.store);
+    }
+
     @Test
     void namesLeaveEveryTable() {
         Agent person = new Agent(NAMESPACE, "secret-agent");

@@ -75,6 +75,7 @@ final class NaiveErasure {
                 && switch (target.kind()) {
                     case NAMESPACE -> true;
                     case AGENT -> isAgent;
+                    case VERSION -> throw new IllegalArgumentException("the model erases whole keys");
                     case PREFIX -> isAgent && key.name().startsWith(target.name());
                     case KEY, PAST -> isAgent && key.name().equals(target.name());
                 };

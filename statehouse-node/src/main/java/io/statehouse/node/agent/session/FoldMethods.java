@@ -12,7 +12,9 @@ import io.statehouse.proto.agent.EventContract.FoldEvents;
 import io.statehouse.proto.agent.EventContract.FoldInfo;
 import io.statehouse.proto.agent.EventContract.ListReducers;
 import io.statehouse.proto.agent.EventContract.ReducerInfo;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.view.StateView;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -51,9 +53,9 @@ public final class FoldMethods {
      * @param last the number of the event to fold to
      * @param end in terms of {@link System#nanoTime}
      */
-    private record Fold(MethodCall call, String id, LoadedReducer reducer, long last, long end) {
+    private record Fold(MethodCall call, String id, LoadedReducer reducer, long last, long end, CommitTs lastErasure) {
         StateCache.Key key() {
-            return new StateCache.Key(EventKeys.of(call, id).agent(), reducer.name(), reducer.version());
+            return new StateCache.Key(EventKeys.of(call, id).agent(), reducer.name(), reducer.version(), lastErasure);
         }
     }
 
@@ -63,7 +65,9 @@ public final class FoldMethods {
         EventKeys keys = EventKeys.of(call, id);
         long end = call.endOfWait(reducers.config().timeMax().toMillis());
         long last = call.look(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
-        Fold fold = new Fold(call, id, reducer, last, end);
+        // States that were cached before an erasure may hold erased events.
+        CommitTs lastErasure = call.look(ReadPoint.HERE, StateView::lastErasure);
+        Fold fold = new Fold(call, id, reducer, last, end, lastErasure);
         FoldedState folded = cache.find(fold.key());
         while (folded == null || folded.sequence() < last) {
             folded = page(fold, folded);

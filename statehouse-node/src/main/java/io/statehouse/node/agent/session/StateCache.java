@@ -1,6 +1,7 @@
 package io.statehouse.node.agent.session;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,10 @@ final class StateCache {
     }
 
     /** Of which session and by which reducer; another version is another reducer. */
-    record Key(Agent session, String reducer, String version) {
+    record Key(Agent session, String reducer, String version, CommitTs lastErasure) {
         /** By the usual reducer. No other is without a name. */
         static Key ofUsual(Agent session) {
-            return new Key(session, "", "");
+            return new Key(session, "", "", CommitTs.ZERO);
         }
 
         private int length() {

@@ -10,6 +10,7 @@ import io.statehouse.node.agent.method.MethodCall;
 import io.statehouse.node.agent.session.Recording;
 import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.RunContract.Recorded;
 import io.statehouse.proto.agent.ToolContract.ClaimTool;
 import io.statehouse.proto.agent.ToolContract.ToolClaim;
@@ -104,7 +105,9 @@ final class ToolClaims {
         if (record == null || !record.tool().equals(request.tool())) {
             throw otherInput();
         }
-        if (!record.inputHash().equals(inputHash)) {
+        // An erasure removes the hash. The call then matches any input, so that it is answered and not run again.
+        boolean isErased = record.inputHash().isEmpty() && record.status() != ToolStatus.FAILED;
+        if (!isErased && !record.inputHash().equals(inputHash)) {
             if (record.status() != ToolStatus.FAILED || !Defaults.isTrue(request.replaceFailed())) {
                 throw otherInput();
             }
@@ -163,6 +166,12 @@ final class ToolClaims {
         }
         operations.addFirst(record.put(call));
         operations.add(heartbeat(call, key, request.holder(), request.ttlMs()));
+        if (request.session() != null && !request.session().isEmpty()) {
+            // Lists this commit in the session's history, where an erasure finds the call. A delete leaves no key
+            // behind.
+            operations.add(new KeyOperation.Delete(
+                    call.agent(LayerKeys.SESSION + request.session()).key("tool-claim")));
+        }
         return recording.propose(view, operations, conditions);
     }
 

@@ -2,6 +2,7 @@ package io.statehouse.node.grpc.endpoint;
 
 import io.grpc.ServerServiceDefinition;
 import io.statehouse.node.config.NodeLimits;
+import io.statehouse.node.erasure.ErasureService;
 import io.statehouse.node.grpc.call.CallDependencies;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.HomeForwarding;
@@ -25,6 +26,7 @@ import io.statehouse.proto.v1.AgentServiceGrpc;
 import io.statehouse.proto.v1.CallerServiceGrpc;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
+import io.statehouse.proto.v1.ErasureServiceGrpc;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.LargeValueServiceGrpc;
 import io.statehouse.proto.v1.McpServiceGrpc;
@@ -71,6 +73,8 @@ public record Endpoints(
                 AdminServiceGrpc.bindService(new AdminEndpoint(services.backups(), limits, threads)),
                 AccessServiceGrpc.bindService(new AccessEndpoint(calls, leader, services.tokens())),
                 QuotaServiceGrpc.bindService(new QuotaEndpoint(calls, leader, past.namespaces())),
+                ErasureServiceGrpc.bindService(new ErasureEndpoint(
+                        calls, leader, new ErasureService(state, log, dependencies.policy(), guard))),
                 LargeValueServiceGrpc.bindService(new LargeValueEndpoint(calls, leader, parts, api)),
                 TimelineServiceGrpc.bindService(
                         new TimelineEndpoint(calls, leader, past.timelines(), past.merges(), json)),

@@ -112,7 +112,8 @@ public record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytes
         }
         switch (event) {
             case KeyEvent.EntryPut put -> setValue(operation, put);
-            case KeyEvent.EntryDeleted deleted -> operation.setExpired(deleted.isExpiry());
+            case KeyEvent.EntryDeleted deleted ->
+                operation.setExpired(deleted.isExpiry()).setErased(deleted.isErasedPut());
             case KeyEvent.EntryErased erased -> operation.setErased(true);
         }
         return operation.build();

@@ -249,6 +249,7 @@ public final class HistoryMapper {
                     .setIntact(verdict.isIntact())
                     .setFirstBadTs(firstBad == null ? 0 : firstBad.value())
                     .setReason(verdict.reason())
+                    .setRewritten(verdict.rewritten())
                     .setChainHash(ByteString.copyFrom(verdict.chainHash()))
                     .setDigest(ByteString.copyFrom(verdict.digest())));
         }

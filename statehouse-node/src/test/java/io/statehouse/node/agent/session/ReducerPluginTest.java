@@ -11,12 +11,17 @@ import io.statehouse.node.config.Setting;
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonWriter;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -122,6 +127,27 @@ class ReducerPluginTest {
     @AfterEach
     void close() {
         rpc.close();
+    }
+
+    @Test
+    void cachedFoldIsNotUsedAfterAnEventIsErased() throws Exception {
+        imported(rpc, 1, 200);
+        assertThat(state(rpc, "held")).isEqualTo("200");
+        String erase = """
+            {"namespace":"%s","reason":"test","txnId":"%s",
+             "targets":[{"kind":"KEY","agentId":"@events:s","name":"events/0000000000000000007"}]}
+            """.formatted(rpc.namespace(), UUID.randomUUID());
+        var request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node.httpPort() + "/statehouse.v1.ErasureService/Erase"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(erase));
+        try (var http = HttpClient.newHttpClient()) {
+            assertThat(http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .contains("\"versions\":\"1\"");
+        }
+
+        assertThat(rpc.error("events.fold", fold("held"))).contains("event 7");
     }
 
     private static void imported(Rpc to, int from, int last) {

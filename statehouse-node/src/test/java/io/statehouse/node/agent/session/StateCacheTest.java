@@ -3,6 +3,7 @@ package io.statehouse.node.agent.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.json.JsonNode.JsonString;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class StateCacheTest {
     private final StateCache kept = new StateCache(10_000);
 
     private static StateCache.Key key(String session, String reducer, String version) {
-        return new StateCache.Key(new Agent("default", session), reducer, version);
+        return new StateCache.Key(new Agent("default", session), reducer, version, CommitTs.ZERO);
     }
 
     private static FoldedState state(String text, long sequence) {
@@ -28,9 +29,10 @@ class StateCacheTest {
         assertThat(kept.find(key("s", "sums", "2"))).isNull();
         assertThat(kept.find(key("s", "counts", "1"))).isNull();
         assertThat(kept.find(key("t", "sums", "1"))).isNull();
-        assertThat(kept.find(new StateCache.Key(new Agent("other", "s"), "sums", "1")))
+        assertThat(kept.find(new StateCache.Key(new Agent("other", "s"), "sums", "1", CommitTs.ZERO)))
                 .isNull();
-        assertThat(kept.find(new StateCache.Key(new Agent(new TimelineId(1), "default", "s"), "sums", "1")))
+        assertThat(kept.find(
+                        new StateCache.Key(new Agent(new TimelineId(1), "default", "s"), "sums", "1", CommitTs.ZERO)))
                 .isNull();
     }
 

@@ -1,0 +1,216 @@
+package io.statehouse.cli.erasure;
+
+import io.statehouse.cli.command.CliCommand;
+import io.statehouse.cli.input.InputText;
+import io.statehouse.cli.input.UsageError;
+import io.statehouse.cli.output.JsonLine;
+import io.statehouse.cli.output.Plural;
+import io.statehouse.client.Erasure;
+import io.statehouse.client.ErasureClient;
+import io.statehouse.client.ErasurePreview;
+import io.statehouse.client.ErasureTarget;
+import io.statehouse.client.TextMatch;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "erase",
+        description =
+                "Removes data from all history, on all timelines, and from the members' disks. This cannot be undone. Without --yes, shows what would be erased.",
+        footer = {
+            "",
+            "Examples:",
+            "  statehousectl erase --session research-7 --reason 'request 4411' --yes",
+            "  statehousectl erase config api-key --past --reason 'leaked key' --yes --now",
+            "  statehousectl find --text - --json < secret > found",
+            "  statehousectl erase --from found --reason 'leaked key' --yes"
+        })
+public final class EraseCommand extends CliCommand {
+    private static final int READERS_SHOWN_MAX = 10;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "AGENT", description = "The agent.")
+    @Nullable
+    String agent;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
+    @Nullable
+    String key;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Erase the agent's keys with this prefix.")
+    @Nullable
+    String prefix;
+
+    @Option(names = "--all", description = "Erase all keys of the agent.")
+    boolean isAll;
+
+    @Option(
+            names = "--session",
+            paramLabel = "ID",
+            description = "Erase an event session, with its tool results and approvals.")
+    @Nullable
+    String sessionId;
+
+    @Option(
+            names = "--tool-call",
+            paramLabel = "KEY",
+            description = "Erase the result of a tool call. The tool does not run again.")
+    @Nullable
+    String toolCall;
+
+    @Option(names = "--approval", paramLabel = "ID", description = "Erase an approval request and its decision.")
+    @Nullable
+    String approval;
+
+    @Option(names = "--whole-namespace", description = "Erase everything in the namespace.")
+    boolean isWholeNamespace;
+
+    @Option(
+            names = "--from",
+            paramLabel = "FILE",
+            description = "Erase the versions that find --json listed; - is standard input.")
+    @Nullable
+    String from;
+
+    @Option(names = "--past", description = "Keep the key's current version on main.")
+    boolean isPast;
+
+    @Option(
+            names = "--names",
+            description = "Also erase the names of the keys and agents. A reused name starts at version 1.")
+    boolean withNames;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Required with --yes. It stays in the receipt, so do not name the person.")
+    String reason = "";
+
+    @Option(names = "--yes", description = "Erase instead of previewing.")
+    boolean isConfirmed;
+
+    @Option(names = "--now", description = "Clean the disks at once, and wait until all members have.")
+    boolean isNow;
+
+    @Override
+    public void run() throws IOException {
+        session.requireMain();
+        List<ErasureTarget> targets = targets();
+        if (isConfirmed && reason.isBlank()) {
+            throw new UsageError("--yes requires --reason, such as a ticket number");
+        }
+        if (targets.isEmpty()) {
+            session.output().remark("Nothing to erase: the list is empty");
+        } else if (isConfirmed) {
+            erase(targets);
+        } else {
+            preview(session.client().erasures().preview(targets));
+        }
+    }
+
+    private List<ErasureTarget> targets() throws IOException {
+        long ofAgent = Stream.of(key != null, prefix != null, isAll)
+                .filter(given -> given)
+                .count();
+        long others = Stream.of(sessionId != null, toolCall != null, approval != null, isWholeNamespace, from != null)
+                .filter(given -> given)
+                .count();
+        if (ofAgent + others != 1 || (agent != null) != (ofAgent == 1)) {
+            throw new UsageError(
+                    "specify one of AGENT KEY, AGENT --prefix, AGENT --all, --session, --tool-call, --approval, --whole-namespace or --from");
+        }
+        if (isPast && (key == null || withNames)) {
+            throw new UsageError("--past requires AGENT KEY, and cannot be combined with --names");
+        }
+        if (from != null) {
+            return listed(from);
+        }
+        return List.of(agent == null ? targetWithoutAgent() : targetOf(agent));
+    }
+
+    private ErasureTarget targetOf(String agentId) {
+        if (key != null) {
+            return isPast ? ErasureTarget.past(agentId, key) : ErasureTarget.key(agentId, key);
+        }
+        return prefix == null ? ErasureTarget.agent(agentId) : ErasureTarget.prefix(agentId, prefix);
+    }
+
+    private ErasureTarget targetWithoutAgent() {
+        if (sessionId != null) {
+            return ErasureTarget.session(sessionId);
+        }
+        if (toolCall != null) {
+            return ErasureTarget.toolCall(toolCall);
+        }
+        return approval == null ? ErasureTarget.wholeNamespace() : ErasureTarget.approval(approval);
+    }
+
+    private List<ErasureTarget> listed(String file) throws IOException {
+        List<TextMatch> matches = InputText.read(file, session.in())
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> MatchLines.parse(line, session.namespace()))
+                .toList();
+        if (!withNames && matches.stream().anyMatch(match -> match.place().equals("name"))) {
+            throw new UsageError(
+                    "the text is in the name of a key or agent; add --names, and erase such an agent with --all");
+        }
+        return matches.stream().map(TextMatch::target).toList();
+    }
+
+    private void erase(List<ErasureTarget> targets) {
+        ErasureClient erasures = session.client().erasures();
+        Erasure erasure = erasures.erase(reason, targets, withNames);
+        if (!session.isJson()) {
+            session.output()
+                    .success("Erasure " + erasure.number() + ": " + Plural.of(erasure.versions(), "version")
+                            + " unreadable since commit " + erasure.finishedTs());
+            ReceiptText.caveats(erasure).forEach(session.output()::remark);
+        }
+        if (isNow) {
+            erasure = ErasureCommand.awaitClean(session, erasure);
+        }
+        if (session.isJson()) {
+            session.output().line(ReceiptText.json(erasure));
+        } else {
+            session.output().line(ReceiptText.disks(erasure));
+        }
+    }
+
+    private void preview(ErasurePreview preview) {
+        if (session.isJson()) {
+            session.output()
+                    .line(new JsonLine()
+                            .number("versions", preview.versions())
+                            .number("commits", preview.commits())
+                            .number("legacy_commits", preview.legacyCommits())
+                            .number("timelines", preview.timelines())
+                            .array("readers", preview.readers())
+                            .truth("complete", preview.complete()));
+            return;
+        }
+        session.output()
+                .line("Would erase " + (preview.complete() ? "" : "at least ")
+                        + Plural.of(preview.versions(), "version") + " in " + Plural.of(preview.commits(), "commit")
+                        + (preview.timelines() == 0 ? "" : ", some on " + Plural.of(preview.timelines(), "timeline"))
+                        + ".");
+        if (!preview.readers().isEmpty()) {
+            String shown = preview.readers().stream()
+                    .limit(READERS_SHOWN_MAX)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", "));
+            session.output()
+                    .line("Other commits read them and may hold copies: " + shown
+                            + (preview.readers().size() > READERS_SHOWN_MAX ? ", ..." : ""));
+        }
+        if (preview.legacyCommits() > 0) {
+            session.output().line(ReceiptText.legacy(preview.legacyCommits()));
+        }
+        session.output().line("Repeat with --yes and --reason to erase.");
+    }
+}

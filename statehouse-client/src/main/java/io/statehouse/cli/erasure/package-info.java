@@ -1,0 +1,5 @@
+/** The commands that find and erase data. */
+@NullMarked
+package io.statehouse.cli.erasure;
+
+import org.jspecify.annotations.NullMarked;

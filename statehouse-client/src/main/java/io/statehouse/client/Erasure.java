@@ -1,0 +1,82 @@
+package io.statehouse.client;
+
+import io.statehouse.proto.v1.ErasureReceipt;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The receipt of an erasure. It holds no agent or key names.
+ *
+ * @param number counts the erasures of the cluster from 1
+ * @param namespace the namespace
+ * @param reason the requester's reason
+ * @param actor the name of the requester's token, or empty without tokens
+ * @param names whether names are erased too
+ * @param requested when it was requested
+ * @param finishedTs the commit since which no API returns the data, or 0 while the erasure is running
+ * @param versions the values erased so far
+ * @param commits the commits rewritten so far
+ * @param legacyCommits those among them from before feature level 11, whose hashes on disk can still confirm a guess
+ * @param sharedParts how often a part of a large value stayed because a value outside the erasure has the same content
+ * @param members the state of each member's disk
+ * @param clean whether the erasure has finished and all members have removed the bytes from their disks
+ */
+public record Erasure(
+        long number,
+        String namespace,
+        String reason,
+        String actor,
+        boolean names,
+        Instant requested,
+        long finishedTs,
+        long versions,
+        long commits,
+        long legacyCommits,
+        long sharedParts,
+        List<Disk> members,
+        boolean clean) {
+    /** Copies the list of members. */
+    public Erasure {
+        members = List.copyOf(members);
+    }
+
+    /** {@return whether no API returns the data any more} */
+    public boolean finished() {
+        return finishedTs > 0;
+    }
+
+    /**
+     * The disk of one member.
+     *
+     * @param nodeId the member
+     * @param cleanAt when the bytes were removed, or null if they were not
+     * @param removed whether the member has left the cluster
+     * @param waitingFor why it is not clean yet; may be empty
+     */
+    public record Disk(String nodeId, @Nullable Instant cleanAt, boolean removed, String waitingFor) {}
+
+    static Erasure of(ErasureReceipt wire) {
+        List<Disk> members = wire.getMembersList().stream()
+                .map(member -> new Disk(
+                        member.getNodeId(),
+                        member.getCleanMs() == 0 ? null : Instant.ofEpochMilli(member.getCleanMs()),
+                        member.getRemoved(),
+                        member.getWaitingFor()))
+                .toList();
+        return new Erasure(
+                wire.getNumber(),
+                wire.getNamespace(),
+                wire.getReason(),
+                wire.getActor(),
+                wire.getNames(),
+                Instant.ofEpochMilli(wire.getRequestedMs()),
+                wire.getFinishedTs(),
+                wire.getVersions(),
+                wire.getCommits(),
+                wire.getLegacyCommits(),
+                wire.getSharedParts(),
+                members,
+                wire.getClean());
+    }
+}

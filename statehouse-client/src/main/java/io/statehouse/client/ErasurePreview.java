@@ -1,0 +1,21 @@
+package io.statehouse.client;
+
+import java.util.List;
+
+/**
+ * An estimate of what an erasure would remove.
+ *
+ * @param versions the values
+ * @param commits the commits that wrote them
+ * @param legacyCommits those among them from before feature level 11, whose hashes on disk can still confirm a guess
+ * @param timelines the timelines other than main with data to erase, including deleted ones
+ * @param readers up to 100 other commits that recorded a read of the data, and so may hold copies
+ * @param complete false if counting stopped at its limit, so that the numbers are lower bounds
+ */
+public record ErasurePreview(
+        long versions, long commits, long legacyCommits, int timelines, List<Long> readers, boolean complete) {
+    /** Copies the list of readers. */
+    public ErasurePreview {
+        readers = List.copyOf(readers);
+    }
+}

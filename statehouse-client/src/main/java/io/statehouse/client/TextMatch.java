@@ -1,0 +1,25 @@
+package io.statehouse.client;
+
+import io.statehouse.proto.v1.ErasureTarget.Kind;
+
+/**
+ * A version in which {@link ErasureClient#find} found a text.
+ *
+ * @param timelineId the number of the timeline on which it was written; 0 is main
+ * @param agentId the agent
+ * @param key the key
+ * @param version the version
+ * @param commitTs the commit that wrote it
+ * @param place {@code value}; {@code name} for the key or the agent id; or {@code label} for the commit's labels, actor or trace id
+ */
+public record TextMatch(int timelineId, String agentId, String key, long version, long commitTs, String place) {
+    /** {@return the target that erases this version and its commit's labels, or the whole key if the text is in its name} */
+    public ErasureTarget target() {
+        return place.equals("name")
+                ? ErasureTarget.key(agentId, key)
+                : new ErasureTarget(ErasureTarget.of(Kind.VERSION, agentId, key)
+                        .setVersion(version)
+                        .setTimelineId(timelineId)
+                        .setCommitTs(commitTs));
+    }
+}

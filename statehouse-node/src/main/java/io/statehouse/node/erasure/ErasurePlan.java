@@ -1,0 +1,327 @@
+package io.statehouse.node.erasure;
+
+import java.util.Objects;
+import io.statehouse.node.agent.method.IdempotencyKey;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.JsonGuard;
+import io.statehouse.node.reserved.LayerKeys;
+import io.statehouse.node.reserved.SharedAgents;
+import io.statehouse.node.reserved.StoredApproval;
+import io.statehouse.node.service.PastViews;
+import io.statehouse.node.timeline.SessionIndexKeys;
+import io.statehouse.proto.agent.ReservedKeys;
+import io.statehouse.statemachine.Agent;
+import io.statehouse.statemachine.JsonBytes;
+import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.CommitCondition;
+import io.statehouse.statemachine.command.CommitOrigin;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.ErasureTarget;
+import io.statehouse.statemachine.command.KeyOperation;
+import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.KeyEvent;
+import io.statehouse.statemachine.json.JsonNode;
+import io.statehouse.statemachine.json.JsonNode.JsonArray;
+import io.statehouse.statemachine.json.JsonNode.JsonObject;
+import io.statehouse.statemachine.json.JsonNode.JsonString;
+import io.statehouse.statemachine.state.StoredEntry;
+import io.statehouse.statemachine.view.ListPage;
+import io.statehouse.statemachine.view.NamedEntry;
+import io.statehouse.statemachine.view.PageRequest;
+import io.statehouse.statemachine.view.StateView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates requested targets into the keys to erase, as of one view.
+ *
+ * <p>Tool calls are not erased but overwritten with a record that has no result, because a tool whose record is gone would run again.
+ */
+final class ErasurePlan {
+    /** Recorded runs keep a paused framework's state under this agent and the session id. */
+    private static final String RUN_STATES = "run-states";
+
+    private static final String TOOL_RESULTS = "tool-results";
+    private static final int PAGE_KEYS = 1_000;
+    private static final long PAGE_BYTES = 4 << 20;
+
+    private final StateMachine machine;
+    private final StateView view;
+    private final String namespace;
+    private final boolean withNames;
+    private boolean isPartial;
+    private final Set<ErasureTarget> targets = new LinkedHashSet<>();
+    private final Map<Key, CommitTransaction> blankings = new LinkedHashMap<>();
+
+    private ErasurePlan(PastViews past, String namespace, boolean withNames) {
+        this.machine = past.machine();
+        this.view = past.present();
+        this.namespace = namespace;
+        this.withNames = withNames;
+    }
+
+    /** Makes a plan. With {@code isSplit}, it covers only the first entries of a large index. */
+    static ErasurePlan of(
+            PastViews past, String namespace, List<RequestedTarget> requested, boolean withNames, boolean isSplit) {
+        ErasurePlan plan = new ErasurePlan(past, namespace, withNames);
+        List<ErasureTarget> entries = indexEntries(past, namespace, requested, withNames);
+        plan.targets.addAll(entries);
+        if (isSplit && entries.size() == IndexEntries.ENTRIES_MAX) {
+            plan.isPartial = true;
+            return plan;
+        }
+        Set<String> sessions = new HashSet<>();
+        for (RequestedTarget target : requested) {
+            switch (target) {
+                case RequestedTarget.Keys keys -> plan.addKeys(keys.target());
+                case RequestedTarget.Index index -> {}
+                case RequestedTarget.ToolCall call -> plan.addToolCall(call.key());
+                case RequestedTarget.Approval approval -> plan.addApproval(approval.id());
+                case RequestedTarget.Session session -> {
+                    sessions.add(session.id());
+                    plan.addSession(session.id());
+                }
+            }
+        }
+        if (!sessions.isEmpty()) {
+            plan.addApprovalsOf(sessions);
+        }
+        return plan;
+    }
+
+    private static List<ErasureTarget> indexEntries(
+            PastViews past, String namespace, List<RequestedTarget> requested, boolean withNames) {
+        Set<String> indexes = new HashSet<>();
+        List<ErasureTarget> conversation = new ArrayList<>();
+        for (RequestedTarget target : requested) {
+            if (target instanceof RequestedTarget.Index index) {
+                requireUnshared(index.agentId());
+                indexes.add(index.agentId());
+            } else if (target instanceof RequestedTarget.Keys keys) {
+                conversation.add(keys.target());
+            }
+        }
+        return indexes.isEmpty() ? List.of() : new IndexEntries(past, namespace, indexes, withNames).of(conversation);
+    }
+
+    private static void requireUnshared(String agentId) {
+        if (SharedAgents.IDS.contains(agentId)) {
+            throw new ServiceException(
+                    ErrorKind.RULE_BROKEN,
+                    "the current keys of " + agentId + " guard side effects and cannot be erased directly; erase the"
+                            + " session, tool call or approval, or only the past of the key",
+                    Map.of());
+        }
+    }
+
+    /** Whether the caller must repeat the request after this erasure has finished. */
+    boolean isPartial() {
+        return isPartial;
+    }
+
+    ErasureScope scope() {
+        return new ErasureScope(namespace, List.copyOf(targets), withNames);
+    }
+
+    /** Returns the commits that must overwrite current tool results first. After them, the plan must be made again. */
+    List<CommitTransaction> blankings() {
+        return List.copyOf(blankings.values());
+    }
+
+    private void addKeys(ErasureTarget target) {
+        Key key = key(target.agent(), target.name());
+        boolean isVersion = target.kind() == ErasureTarget.Kind.VERSION;
+        if (isVersion && target.agent().equals(SharedAgents.TOOLS)) {
+            addToolRecord(key, null);
+            return;
+        }
+        StoredEntry current = isVersion ? view.find(key) : null;
+        boolean losesCurrent = target.isWholeHistory() || (current != null && current.version() == target.version());
+        boolean isApproval = isVersion
+                && Set.of(StoredApproval.REQUESTS, StoredApproval.DECISIONS).contains(target.agent());
+        if (losesCurrent && !isApproval) {
+            requireUnshared(target.agent());
+        }
+        targets.add(target);
+    }
+
+    /** Whatever belongs to a session outside its own agent was written in one of the session's commits. */
+    private void addSession(String id) {
+        String agentId = LayerKeys.SESSION + id;
+        targets.add(ErasureTarget.agent(agentId));
+        targets.add(ErasureTarget.key(RUN_STATES, id));
+        Set<Key> tools = new LinkedHashSet<>();
+        AgentCommits.forEach(machine, namespace, agentId, commit -> {
+            addCompanions(commit, id, tools);
+            return true;
+        });
+        tools.forEach(key -> addToolRecord(key, id));
+        addIndexEntries(id);
+    }
+
+    private void addCompanions(CommittedTransaction commit, String id, Set<Key> tools) {
+        for (KeyEvent event : commit.events()) {
+            Agent agent = event.key().agent();
+            if (!agent.namespace().equals(namespace)) {
+                continue;
+            }
+            if (agent.id().equals(SharedAgents.TOOLS)) {
+                tools.add(event.key());
+            } else if (event instanceof KeyEvent.EntryPut put && !put.value().isInParts()) {
+                if (agent.id().equals(LayerKeys.SESSION_CATALOGUE) && isId(put.value(), id)) {
+                    // By version, because the same list position holds other sessions on other timelines.
+                    targets.add(ErasureTarget.version(put.key(), put.version(), commit.commitTs()));
+                } else if (agent.id().equals(ReservedKeys.PAUSES) && isId(put.value(), id)) {
+                    targets.add(ErasureTarget.key(ReservedKeys.PAUSES, put.key().name()));
+                }
+            }
+        }
+    }
+
+    private static boolean isId(JsonBytes value, String id) {
+        return JsonGuard.stored(value).equals(new JsonString(id));
+    }
+
+    /** The names of index entries are hashes of the session's id and labels. */
+    private void addIndexEntries(String id) {
+        Agent catalogue = new Agent(namespace, LayerKeys.SESSION_CATALOGUE);
+        Key reference = SessionIndexKeys.backReference(catalogue, id);
+        Set<Key> entries = new LinkedHashSet<>();
+        for (StoredEntry version : versions(reference)) {
+            if (version.value() != null && JsonGuard.stored(version.value()) instanceof JsonArray names) {
+                entries.add(reference);
+                names.items().forEach(name -> entries.add(catalogue.key(((JsonString) name).value())));
+            }
+        }
+        for (Key entry : entries) {
+            if (withNames && !entry.name().startsWith("all/")) {
+                targets.add(ErasureTarget.key(catalogue.id(), entry.name()));
+            } else {
+                addVersions(entry);
+            }
+        }
+    }
+
+    private void addToolCall(String callKey) {
+        Key key = key(SharedAgents.TOOLS, IdempotencyKey.hash(callKey));
+        if (view.find(key) == null) {
+            throw new ServiceException(
+                    ErrorKind.NOT_FOUND, "no tool call has this key", Map.of("thing", "tool effect"));
+        }
+        addToolRecord(key, null);
+    }
+
+    /** Adds the versions of a tool call's record; with a session, not those of a later call by another session under the same key. */
+    private void addToolRecord(Key key, @Nullable String session) {
+        List<StoredEntry> versions = versions(key);
+        boolean isAll = true;
+        for (StoredEntry version : versions) {
+            Map<String, JsonNode> record = document(version.value());
+            String owner = text(record, "session");
+            if (session != null && !owner.isEmpty() && !owner.equals(session)) {
+                isAll = false;
+            } else if (version.version() == versions.getFirst().version() && version.value() != null) {
+                addCurrentRecord(key, version, record);
+            } else {
+                targets.add(ErasureTarget.version(key, version.version(), version.commitTs()));
+                addLargeResult(record);
+            }
+        }
+        // Versions that retention has removed keep their commitments and labels, which only a walk finds.
+        if (targets.isEmpty()
+                || (isAll && !versions.isEmpty() && versions.getLast().version() > 1)) {
+            targets.add(ErasureTarget.past(SharedAgents.TOOLS, key.name()));
+        }
+    }
+
+    private void addCurrentRecord(Key key, StoredEntry current, Map<String, JsonNode> record) {
+        JsonBytes blank = ToolRecords.blank(record);
+        if (!Objects.equals(blank, current.value())) {
+            KeyOperation put = new KeyOperation.Put(key, blank, PastViews.lifetime(current));
+            CommitCondition unchanged = new CommitCondition.VersionEquals(key, current.version());
+            TxnId id = new TxnId("erase-result-" + current.commitTs() + "-" + key.name());
+            blankings.put(
+                    key, new CommitTransaction(id, List.of(put), List.of(unchanged), List.of(), CommitOrigin.NONE));
+            // For the preview. Before the erasure starts, the blanking has made it a past version.
+            targets.add(ErasureTarget.version(key, current.version(), current.commitTs()));
+            addLargeResult(record);
+        }
+    }
+
+    /** Clients store a large result in pieces, and a reference to them in the record. */
+    private void addLargeResult(Map<String, JsonNode> record) {
+        if (record.get("output") instanceof JsonObject output
+                && output.members().size() == 1
+                && output.members().get("@result") instanceof JsonString name) {
+            for (int piece = 0; view.find(key(TOOL_RESULTS, name.value() + "/" + piece)) != null; piece++) {
+                addVersions(key(TOOL_RESULTS, name.value() + "/" + piece));
+            }
+        }
+    }
+
+    private void addApprovalsOf(Set<String> sessions) {
+        String prefix = StoredApproval.requestKey(namespace, "").name();
+        String after = null;
+        do {
+            ListPage<NamedEntry> page = view.scan(
+                    new Agent(namespace, StoredApproval.REQUESTS),
+                    new PageRequest(prefix, after, PAGE_KEYS, PAGE_BYTES));
+            for (NamedEntry request : page.items()) {
+                if (sessions.contains(text(document(request.entry().value()), "session"))) {
+                    addApproval(request.name().substring(prefix.length()));
+                }
+            }
+            after = page.next();
+        } while (after != null);
+    }
+
+    /** An erased approval grants nothing, so it can go entirely. */
+    private void addApproval(String id) {
+        List<Key> keys = new ArrayList<>(List.of(
+                StoredApproval.requestKey(namespace, id),
+                StoredApproval.openKey(namespace, id),
+                StoredApproval.decisionKey(namespace, id)));
+        for (StoredEntry request : versions(keys.getFirst())) {
+            String digest = text(document(request.value()), "digest");
+            if (!digest.isEmpty()) {
+                keys.add(StoredApproval.grantKey(namespace, id, digest));
+            }
+        }
+        keys.forEach(key -> targets.add(ErasureTarget.key(key.agent().id(), key.name())));
+    }
+
+    private void addVersions(Key key) {
+        versions(key)
+                .forEach(version -> targets.add(ErasureTarget.version(key, version.version(), version.commitTs())));
+    }
+
+    /** Returns the versions of a key on main, newest first. */
+    private List<StoredEntry> versions(Key key) {
+        return view.versions(key, Long.MAX_VALUE, Limits.ERASURE_TARGETS_MAX + 1, Long.MAX_VALUE);
+    }
+
+    private Key key(String agent, String name) {
+        return new Agent(namespace, agent).key(name);
+    }
+
+    private static Map<String, JsonNode> document(@Nullable JsonBytes value) {
+        return value != null && !value.isInParts() && JsonGuard.stored(value) instanceof JsonObject object
+                ? object.members()
+                : Map.of();
+    }
+
+    private static String text(Map<String, JsonNode> document, String name) {
+        return document.get(name) instanceof JsonString text ? text.value() : "";
+    }
+}

@@ -1,0 +1,217 @@
+package io.statehouse.node.erasure;
+
+import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.caller.CallContext;
+import io.statehouse.node.caller.CommitSource;
+import io.statehouse.node.caller.Subject;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.Refusals;
+import io.statehouse.node.error.ServiceException;
+import io.statehouse.node.limit.LimitGuard;
+import io.statehouse.node.service.ReadPoint;
+import io.statehouse.node.service.StateService;
+import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.statemachine.FeatureLevel;
+import io.statehouse.statemachine.Grant;
+import io.statehouse.statemachine.Limits;
+import io.statehouse.statemachine.Role;
+import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.Erase;
+import io.statehouse.statemachine.command.ErasureScope;
+import io.statehouse.statemachine.command.Reply;
+import io.statehouse.statemachine.decide.RequestRules;
+import io.statehouse.statemachine.erasure.ErasurePreview;
+import io.statehouse.statemachine.state.ErasureReceipt;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Authorizes, audits and starts erasures, and reads their receipts. Neither errors nor audit lines name the erased data. */
+public final class ErasureService {
+    private static final int PAGE_RECEIPTS = 100;
+    private static final int EXPORTED_RECEIPTS = 4;
+
+    /** How often tool results are overwritten again because their calls changed meanwhile. */
+    private static final int BLANKING_ROUNDS_MAX = 8;
+
+    private final StateService state;
+    private final ReplicatedLog log;
+    private final AccessPolicy policy;
+    private final LimitGuard guard;
+
+    public ErasureService(StateService state, ReplicatedLog log, AccessPolicy policy, LimitGuard guard) {
+        this.state = state;
+        this.log = log;
+        this.policy = policy;
+        this.guard = guard;
+    }
+
+    /** A request to erase data in one namespace. */
+    public record Request(
+            TxnId txnId, String namespace, List<RequestedTarget> targets, boolean withNames, String reason) {
+        public Request {
+            targets = List.copyOf(targets);
+        }
+    }
+
+    /** An erasure after its first step; with {@code isPartial}, the caller must repeat the request once it has finished. */
+    public record Started(Receipts.Receipt receipt, boolean isPartial) {}
+
+    /** One page of receipts; {@code next} is 0 on the last. */
+    public record Page(List<Receipts.Receipt> receipts, long next) {
+        public Page {
+            receipts = List.copyOf(receipts);
+        }
+    }
+
+    /** Starts an erasure on the leader, and returns its receipt after the first step. */
+    public CompletableFuture<Started> erase(CallContext caller, Request request) {
+        requireOperator(caller, request.namespace());
+        guard.check(request.txnId());
+        return state.leading().thenCompose(leading -> erase(caller, request, BLANKING_ROUNDS_MAX));
+    }
+
+    private CompletableFuture<Started> erase(CallContext caller, Request request, int rounds) {
+        return state.look(
+                        caller,
+                        request.namespace(),
+                        ReadPoint.NOW,
+                        past -> ErasurePlan.of(past, request.namespace(), request.targets(), request.withNames(), true))
+                .thenCompose(plan -> {
+                    // A retry may find that the rest now fits, and must not get the receipt of the first part for it.
+                    TxnId own = plan.isPartial() ? new TxnId(request.txnId().value() + "/part") : request.txnId();
+                    TxnId id = state.owners().owned(own, request.namespace());
+                    Erase erase = new Erase(
+                            id,
+                            plan.scope(),
+                            request.reason(),
+                            caller.authority().name());
+                    requireValid(erase);
+                    if (plan.blankings().isEmpty() || state.featureLevel() < FeatureLevel.ERASURE) {
+                        return propose(caller, erase).thenApply(receipt -> new Started(receipt, plan.isPartial()));
+                    }
+                    if (rounds == 0) {
+                        throw Refusals.notReady("the tool calls to erase keep changing; stop their workers and retry");
+                    }
+                    return blank(caller, plan.blankings()).thenCompose(done -> erase(caller, request, rounds - 1));
+                });
+    }
+
+    /** One after the other, because each may be as large as a transaction. A conflict shows in the next plan. */
+    private CompletableFuture<Void> blank(CallContext caller, List<CommitTransaction> blankings) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (CommitTransaction blanking : blankings) {
+            done = done.thenComposeAsync(
+                    before -> state.commitHere(caller, blanking, CommitSource.CLIENT)
+                            .<Void>handle((committed, failure) -> {
+                                if (failure != null && Refusals.of(failure).kind() != ErrorKind.CONFLICT) {
+                                    throw new CompletionException(Refusals.unwrap(failure));
+                                }
+                                return null;
+                            }),
+                    caller.threads());
+        }
+        return done;
+    }
+
+    private CompletableFuture<Receipts.Receipt> propose(CallContext caller, Erase erase) {
+        Subject subject = Subject.of("namespace", erase.scope().namespace())
+                .and("targets", erase.scope().targets().size())
+                .and("names", Boolean.toString(erase.scope().withNames()))
+                .and("reason", erase.reason());
+        return policy.administered(caller, erase.txnId(), subject)
+                .thenComposeAsync(written -> log.propose(erase), caller.threads())
+                .thenApplyAsync(
+                        reply -> {
+                            if (!(reply instanceof Reply.Committed committed)) {
+                                throw Refusals.of(erase.txnId(), reply);
+                            }
+                            return log.query(machine -> require(
+                                    machine,
+                                    erase.scope().namespace(),
+                                    committed.versions().getFirst()));
+                        },
+                        caller.threads());
+    }
+
+    public CompletableFuture<ErasurePreview> preview(
+            CallContext caller, String namespace, List<RequestedTarget> targets) {
+        requireOperator(caller, namespace);
+        return state.look(caller, namespace, ReadPoint.NOW, past -> {
+            ErasureScope scope =
+                    ErasurePlan.of(past, namespace, targets, false, false).scope();
+            requireValid(new Erase(new TxnId("preview"), scope, "preview", ""));
+            return past.machine().previewErasure(scope);
+        });
+    }
+
+    public CompletableFuture<Receipts.Receipt> get(CallContext caller, String namespace, long number) {
+        requireOperator(caller, namespace);
+        return state.look(caller, namespace, ReadPoint.NOW, past -> require(past.machine(), namespace, number));
+    }
+
+    public CompletableFuture<Page> list(CallContext caller, String namespace, long after) {
+        requireOperator(caller, namespace);
+        return state.look(caller, namespace, ReadPoint.NOW, past -> {
+            List<ErasureReceipt> all = past.machine().erasures().list(after, PAGE_RECEIPTS);
+            List<Receipts.Receipt> own = all.stream()
+                    .filter(erasure -> erasure.request().namespace().equals(namespace))
+                    .map(erasure -> Receipts.of(past.machine(), erasure))
+                    .toList();
+            return new Page(own, all.size() < PAGE_RECEIPTS ? 0 : all.getLast().number());
+        });
+    }
+
+    /** Returns the next erasures of all namespaces; few, because each may list thousands of targets. */
+    public CompletableFuture<List<ErasureReceipt>> export(CallContext caller, long after) {
+        policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
+        return state.look(
+                caller,
+                Grant.EVERYWHERE,
+                ReadPoint.NOW,
+                past -> past.machine().erasures().list(after, EXPORTED_RECEIPTS));
+    }
+
+    /** Asks all members to clean their disks now. Runs on the leader. */
+    public CompletableFuture<Void> cleanNow(CallContext caller, String namespace) {
+        requireOperator(caller, namespace);
+        return state.leading().thenRun(log::requestScrub);
+    }
+
+    public CompletableFuture<TextSearch.Page> find(
+            CallContext caller, String namespace, String text, TextSearch.Position from) {
+        requireOperator(caller, namespace);
+        TextPattern pattern = new TextPattern(text);
+        return state.look(
+                caller,
+                namespace,
+                ReadPoint.NOW,
+                past -> new TextSearch(past.machine(), namespace, pattern).page(from));
+    }
+
+    private void requireOperator(CallContext caller, String namespace) {
+        guard.checkNamespace(namespace);
+        policy.require(caller, Role.OPERATOR, namespace);
+    }
+
+    private static void requireValid(Erase erase) {
+        Reply broken = new RequestRules(Limits.DEFAULT).firstBroken(erase);
+        if (broken != null) {
+            throw Refusals.of(erase.txnId(), broken);
+        }
+    }
+
+    private static Receipts.Receipt require(StateMachine machine, String namespace, long number) {
+        ErasureReceipt found = machine.erasures().find(number);
+        if (found == null || !found.request().namespace().equals(namespace)) {
+            throw new ServiceException(
+                    ErrorKind.NOT_FOUND,
+                    "namespace " + namespace + " has no erasure " + number,
+                    Map.of("thing", "erasure"));
+        }
+        return Receipts.of(machine, found);
+    }
+}
