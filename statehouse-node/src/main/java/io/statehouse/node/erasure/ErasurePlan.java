@@ -1,6 +1,5 @@
 package io.statehouse.node.erasure;
 
-import java.util.Objects;
 import io.statehouse.node.agent.method.IdempotencyKey;
 import io.statehouse.node.error.ErrorKind;
 import io.statehouse.node.error.ServiceException;
@@ -40,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
