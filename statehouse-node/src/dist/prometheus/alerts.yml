@@ -110,6 +110,13 @@ groups:
         annotations:
           summary: "The namespace {{ $labels.namespace }} of {{ or $labels.cluster $labels.job }} has taken more than 90 % of its quota"
           action: "Delete there what is not needed, or raise the quota: statehousectl quota set."
+      - alert: StatehouseErasureNotClean
+        expr: max by (job, cluster) (statehouse_erasure_cleanup_age_seconds) > 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Data that was erased more than 24 hours ago is still on a disk of {{ or $labels.cluster $labels.job }}"
+          action: "statehousectl doctor names the erasure, and statehousectl erasure show lists what each member waits for."
       - alert: StatehouseCertificateEnds
         expr: statehouse_certificate_end_timestamp_seconds - time() < 14 * 86400
         for: 5m

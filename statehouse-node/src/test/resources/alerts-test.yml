@@ -27,3 +27,14 @@ tests:
         eval_time: 9m
         exp_samples:
           - { labels: '{alertname="StatehouseFollowerBehind", cluster="b"}', value: 1 }
+  - name: an erasure that stays on disk for a day alerts once per cluster
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_erasure_cleanup_age_seconds{job="statehouse", cluster="a", instance="a1"}', values: 86460+60x20 }
+      - { series: 'statehouse_erasure_cleanup_age_seconds{job="statehouse", cluster="a", instance="a2"}', values: 86460+60x20 }
+      - { series: 'statehouse_erasure_cleanup_age_seconds{job="statehouse", cluster="b", instance="b1"}', values: 3000+60x20 }
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="StatehouseErasureNotClean", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{cluster="a"}', value: 1 }

@@ -9,6 +9,7 @@ import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.LogFigures;
 import io.statehouse.raft.ReplicatedLog;
+import io.statehouse.raft.UncleanErasure;
 import io.statehouse.statemachine.storage.StoreFigures;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class ClusterMetrics {
     private final MultiGauge followerLags;
     private volatile @Nullable ClusterView cluster;
     private volatile LogFigures statistics = LogFigures.NONE;
+    private volatile UncleanErasure unclean = UncleanErasure.NONE;
 
     ClusterMetrics(MeterRegistry registry, ReplicatedLog log) {
         this.registry = registry;
@@ -30,6 +32,10 @@ final class ClusterMetrics {
         showCluster();
         showLog();
         showStore();
+        Gauge.builder("statehouse.erasure.cleanup.age", () -> unclean.ageMillis() / 1000.0)
+                .baseUnit("seconds")
+                .description("Age of the oldest erasure that is not yet removed from every disk; 0 = none")
+                .register(registry);
     }
 
     private void showCluster() {
@@ -143,6 +149,7 @@ final class ClusterMetrics {
         try {
             ClusterView view = log.cluster();
             statistics = log.figures();
+            unclean = UncleanErasure.of(log);
             cluster = view;
             followerLags.register(
                     view.followerLagEntries().entrySet().stream()
