@@ -18,6 +18,7 @@ final class Laws {
     private static final String STORAGE = "io.statehouse.statemachine.storage..";
     private static final String RAFT = "io.statehouse.raft..";
     private static final String[] RAFT_PARTS = {
+        "io.statehouse.raft.cleanup..",
         "io.statehouse.raft.membership..",
         "io.statehouse.raft.read..",
         "io.statehouse.raft.clock..",
@@ -29,6 +30,7 @@ final class Laws {
     /** From top to bottom, as in docs/architecture.md. */
     private static final List<String> RAFT_LAYERS = List.of(
             "server",
+            "cleanup",
             "membership",
             "read",
             "clock",
