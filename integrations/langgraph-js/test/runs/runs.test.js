@@ -53,11 +53,11 @@ test("the items that the store returns to a tool or a middleware explain a call"
     beforeAgent: async (_, runtime) => void (await runtime.store.get(["notes"], "tone")),
   });
   const { house, ask } = build({ ...given, store, later: [tone] });
-  await ask("s", "A");
+  await house.within("s", () => ask("s", "A"));
   const { payload } = (await eventsOf(db, "s")).findLast(({ type }) => type === "tool_called");
   assert.deepEqual(
     (await house.explain("s", payload.call_id)).map(({ key, tool }) => `${key} ${tool}`),
-    ["notes/promo lookup", "notes/tone "],
+    ["notes/=promo lookup", "notes/=tone "],
   );
 });
 
