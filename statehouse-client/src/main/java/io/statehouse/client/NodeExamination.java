@@ -21,6 +21,8 @@ import java.util.TreeMap;
  *     its file; 0 if the file is no longer readable
  * @param diskCompactionRoomBytes the free space that compaction may need at once, or 0 from a node of an earlier
  *     release
+ * @param uncleanErasure the number of the earliest finished erasure that some member has not removed from its disk, or 0
+ * @param uncleanErasureAge how long ago that erasure finished
  */
 public record NodeExamination(
         ClusterStatus status,
@@ -33,7 +35,9 @@ public record NodeExamination(
         long diskReserveBytes,
         Map<String, String> settings,
         Map<String, Long> certificateEndsMillis,
-        long diskCompactionRoomBytes) {
+        long diskCompactionRoomBytes,
+        long uncleanErasure,
+        Duration uncleanErasureAge) {
     /** Creates an instance with immutable copies of the given collections. */
     public NodeExamination {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
@@ -41,7 +45,7 @@ public record NodeExamination(
     }
 
     /**
-     * Creates an instance whose {@code diskCompactionRoomBytes} is 0.
+     * Creates an instance whose {@code diskCompactionRoomBytes} and {@code uncleanErasure} are 0.
      *
      * @param status the cluster's status as seen by the node
      * @param notReadyReason why the node cannot serve requests, or empty if it is ready
@@ -77,7 +81,9 @@ public record NodeExamination(
                 diskReserveBytes,
                 settings,
                 certificateEndsMillis,
-                0);
+                0,
+                0,
+                Duration.ZERO);
     }
 
     /**

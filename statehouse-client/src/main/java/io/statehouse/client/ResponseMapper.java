@@ -331,7 +331,9 @@ final class ResponseMapper {
                 answer.getDiskReserveBytes(),
                 settings,
                 certificates,
-                answer.getDiskCompactionRoomBytes());
+                answer.getDiskCompactionRoomBytes(),
+                answer.getUncleanErasure(),
+                Duration.ofMillis(answer.getUncleanErasureAgeMs()));
     }
 
     static VerifyResult verifyResult(long verifiedTs, VerifyVerdict verdict) {

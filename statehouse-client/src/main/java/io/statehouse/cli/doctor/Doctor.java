@@ -42,6 +42,9 @@ final class Doctor {
             "raft.tls.cert",
             "raft.tls.key");
 
+    /** A cleanup starts within an hour, so after this long it is stuck. */
+    static final Duration CLEANUP_WARNING = Duration.ofHours(24);
+
     private static final String CLUSTER = "cluster";
 
     private final List<NodeReport> reports;
@@ -70,6 +73,7 @@ final class Doctor {
                 doctor.findings.addAll(NodeChecks.of(report.name(), node));
             }
         }
+        doctor.erasures();
         if (isWhole && !doctor.received.isEmpty()) {
             doctor.leadership();
             doctor.quorum();
@@ -273,6 +277,26 @@ final class Doctor {
         if (nodesByValue.size() > 1) {
             found(severity, CLUSTER, check, what + " differs: " + nodesByValue, advice);
         }
+    }
+
+    /** Asks the node that has applied the most, because one that lags may not know that a receipt has closed. */
+    private void erasures() {
+        received.stream()
+                .max(Comparator.comparingLong(node -> node.status().appliedCommitTs()))
+                .filter(node -> node.uncleanErasure() > 0)
+                .ifPresent(node -> {
+                    boolean isStuck = reports.stream().anyMatch(NodeReport::isSilent)
+                            || node.uncleanErasureAge().compareTo(CLEANUP_WARNING) >= 0;
+                    found(
+                            isStuck ? Severity.WARNING : Severity.NOTICE,
+                            CLUSTER,
+                            Check.ERASURE,
+                            "erasure " + node.uncleanErasure() + " finished "
+                                    + node.uncleanErasureAge().toMinutes()
+                                    + " min ago, and not every member has removed its data from disk",
+                            "statehousectl erasure show " + node.uncleanErasure()
+                                    + " lists what each member waits for; start or remove members that are down");
+                });
     }
 
     private void found(Severity severity, String about, Check check, String what, String advice) {

@@ -38,6 +38,8 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         /** Those that keep more of the past than their namespace does. */
         TIMELINES,
         /** Tool calls whose outcome is unknown. */
-        TOOLS
+        TOOLS,
+        /** Erased data that is still on a disk. */
+        ERASURE
     }
 }

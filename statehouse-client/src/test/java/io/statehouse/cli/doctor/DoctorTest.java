@@ -84,6 +84,40 @@ class DoctorTest {
     }
 
     @Test
+    void anOpenErasureIsAWarningWhenAMemberIsDownOrAfterADay() {
+        var up = report("n2", Patient.WELL);
+
+        assertThat(erasureFinding(Duration.ofMinutes(5), up).severity()).isEqualTo(Severity.NOTICE);
+        assertThat(erasureFinding(Duration.ofHours(24), up).severity()).isEqualTo(Severity.WARNING);
+        assertThat(erasureFinding(Duration.ofMinutes(5), silent("n2"))).satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(Severity.WARNING);
+            assertThat(finding.advice()).contains("erasure show 7");
+        });
+    }
+
+    private static DoctorFinding erasureFinding(Duration age, NodeReport other) {
+        var well = Objects.requireNonNull(report("n1", Patient.WELL).examination());
+        var unclean = new NodeExamination(
+                well.status(),
+                "",
+                well.clockMillis(),
+                well.ownClockMillis(),
+                well.callTime(),
+                well.diskFreeBytes(),
+                well.diskTotalBytes(),
+                well.diskReserveBytes(),
+                well.settings(),
+                well.certificateEndsMillis(),
+                0,
+                7,
+                age);
+        return Doctor.findings(List.of(NodeReport.responded("n1:1", unclean), other), true).stream()
+                .filter(finding -> finding.check() == Check.ERASURE)
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
     void aLostMajorityIsCritical() {
         var findings = Doctor.findings(List.of(report("n1", Patient.WELL), silent("n2"), silent("n3")), true);
 
@@ -200,7 +234,9 @@ class DoctorTest {
                 GIB / 2,
                 Map.of("calls.max", patient.value(), "node.id", id),
                 Map.of("tls.cert", certificateEnd),
-                20 * GIB);
+                20 * GIB,
+                0,
+                Duration.ZERO);
         return NodeReport.responded(id + ":1", heard);
     }
 

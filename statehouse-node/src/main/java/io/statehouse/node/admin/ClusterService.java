@@ -15,6 +15,7 @@ import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.SnapshotTaken;
+import io.statehouse.raft.UncleanErasure;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.apply.StateMachine;
@@ -61,6 +62,7 @@ public final class ClusterService {
             long clockMillis,
             DiskGauge.Space disk,
             long compactionRoomBytes,
+            UncleanErasure uncleanErasure,
             Map<String, String> settings,
             Map<String, @Nullable Instant> certificateEnds) {}
 
@@ -76,6 +78,7 @@ public final class ClusterService {
                 clock.millis(),
                 disk.space(),
                 log.figures().store().compactionRoomBytes(),
+                UncleanErasure.of(log),
                 config.shown(),
                 config.security().certificateEnds());
     }

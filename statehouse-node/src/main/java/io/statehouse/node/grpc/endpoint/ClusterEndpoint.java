@@ -103,7 +103,9 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
                 .setDiskFreeBytes(node.disk().freeBytes())
                 .setDiskTotalBytes(node.disk().totalBytes())
                 .setDiskReserveBytes(node.disk().reserveBytes())
-                .setDiskCompactionRoomBytes(node.compactionRoomBytes());
+                .setDiskCompactionRoomBytes(node.compactionRoomBytes())
+                .setUncleanErasure(node.uncleanErasure().number())
+                .setUncleanErasureAgeMs(node.uncleanErasure().ageMillis());
         new TreeMap<>(node.settings())
                 .forEach((name, value) -> response.addSettings(
                         NodeSetting.newBuilder().setName(name).setValue(value)));
