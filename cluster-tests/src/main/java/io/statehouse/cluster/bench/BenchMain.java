@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             BatchCommand.class,
             BuildsCommand.class,
+            CleanupCommand.class,
             CompareCommand.class,
             CoreCommand.class,
             FailoverCommand.class,
