@@ -13,10 +13,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.rocksdb.Options;
@@ -25,7 +25,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** Searches every file below a directory for markers: in its raw bytes, in hexadecimal, and in the decoded rows of SST files. */
+/** Searches every file below a directory for markers: as text, hexadecimal or Base64, in its bytes and in the decoded rows of SST files. */
 public final class MarkerSearch {
     /** Reported for an SST file with overwritten rows, which RocksDB's reader skips and which could hold any marker. */
     public static final String HIDDEN_ROWS = "rows that cannot be searched";
@@ -51,9 +51,7 @@ public final class MarkerSearch {
         for (Path file : filesIn(directory)) {
             String content = content(file);
             for (String marker : markers) {
-                // RocksDB's info log prints keys in hexadecimal.
-                String hex = HexFormat.of().formatHex(marker.getBytes(StandardCharsets.UTF_8));
-                if (content.contains(marker) || content.contains(hex.toUpperCase(Locale.ROOT))) {
+                if (forms(marker).stream().anyMatch(content::contains)) {
                     found.computeIfAbsent(marker, unused -> new ArrayList<>()).add(directory.relativize(file));
                 }
             }
@@ -62,6 +60,17 @@ public final class MarkerSearch {
             }
         }
         return found;
+    }
+
+    /** RocksDB's info log prints keys in hexadecimal, and adapters store binary values in Base64 at any alignment. */
+    private static List<String> forms(String marker) {
+        List<String> forms = new ArrayList<>(List.of(marker));
+        forms.add(HexFormat.of().withUpperCase().formatHex(marker.getBytes(StandardCharsets.UTF_8)));
+        for (int skipped = 0; skipped < 3; skipped++) {
+            String groups = marker.substring(skipped, skipped + (marker.length() - skipped) / 3 * 3);
+            forms.add(Base64.getEncoder().encodeToString(groups.getBytes(StandardCharsets.UTF_8)));
+        }
+        return forms;
     }
 
     private static List<Path> filesIn(Path directory) {

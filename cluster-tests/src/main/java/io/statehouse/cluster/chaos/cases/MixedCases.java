@@ -44,7 +44,7 @@ final class MixedCases {
     private MixedCases() {}
 
     static List<ChaosCase> all() {
-        return List.of(overlapping(), oneAfterTheOther(), whatAgentsShare());
+        return List.of(overlapping(), oneAfterTheOther(), whatAgentsShare(), erasures());
     }
 
     private static ChaosCase overlapping() {
@@ -71,6 +71,19 @@ final class MixedCases {
                 .on(Shape.PLAIN.withNetwork())
                 .under(TimelineLoad::new, ApprovalLoad::new, BudgetLoad::new)
                 .demanding(Demands.faultsAtLeast(2), CutOff.knowsNothing(), Demands.gaps(GAP_MEDIAN_MAX, GAP_MAX));
+    }
+
+    private static ChaosCase erasures() {
+        return ChaosCase.of(
+                        "F65",
+                        "leader kills and power cuts while members clean their disks after erasures",
+                        ErasureFaults.during(
+                                ProcessFaults.kill(Victim.LEADER),
+                                DiskFaults.powerCut(Victim.ALL),
+                                DiskFaults.powerCut(Victim.LEADER)))
+                .on(DiskCases.DISKS)
+                .under(RegisterLoad::new, BankLoad::new)
+                .demanding(Demands.faultsAtLeast(3), ErasureFaults.ALL_CLEAN);
     }
 
     /** One cluster for what every change must survive: three would take three times as long to start, to warm up and to read. */

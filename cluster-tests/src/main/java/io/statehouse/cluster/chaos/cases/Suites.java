@@ -14,7 +14,7 @@ public final class Suites {
     /** What a change to Raft, storage, log formats or gRPC must survive: each kind of fault once. */
     private static final List<String> PR = List.of(
             "F01", "F02", "F03", "F05", "F07", "F08", "F10", "F16", "F22", "F25", "F26", "F33", "F35", "F36", "F39",
-            "F40", "F42", "F43", "F44", "F47", "F52", "F53", "F58", "F59", "F61", "F62", "F64");
+            "F40", "F42", "F43", "F44", "F47", "F52", "F53", "F58", "F59", "F61", "F62", "F64", "F65");
 
     private static final List<String> SOAKED = List.of("F56");
 

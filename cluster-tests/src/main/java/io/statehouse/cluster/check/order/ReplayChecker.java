@@ -145,7 +145,7 @@ public final class ReplayChecker implements Checker {
             if (refused != null && saysNothingWasApplied(refused)) {
                 findings.add(Anomaly.FAILED_BUT_APPLIED, "  " + CallText.of(refused) + "\n" + CommitOrder.text(commit));
             }
-            if (!attempted.contains(commit.txnId()) && !agents.explain(commit)) {
+            if (!attempted.contains(commit.txnId()) && !agents.explain(commit) && !ErasedAgents.explain(commit)) {
                 findings.add(Anomaly.GARBAGE, "no call asked for\n" + CommitOrder.text(commit));
             }
         }
