@@ -94,11 +94,8 @@ class ErasedBytesCase {
                                 "payload",
                                 Map.of("content", marker("session event" + where))));
         var tools = client.agentLayer().tools("worker");
-        var unusedSmall = tools.once(
-                "small-" + id,
-                "search",
-                Json.of(id),
-                () -> Json.of(marker("tool result" + where)));
+        var unusedSmall =
+                tools.once("small-" + id, "search", Json.of(id), () -> Json.of(marker("tool result" + where)));
         var unusedLarge = tools.once(
                 "large-" + id, "search", Json.of(id), () -> padded("large tool result" + where, ABOVE_ONE_PIECE));
         return new ArrayList<>(List.of(
