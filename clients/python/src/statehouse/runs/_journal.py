@@ -50,13 +50,15 @@ class Journals:
     """The recently used sessions of one agent, and the background thread that retries their buffered writes."""
 
     def __init__(self, db: Client, agent: str, labels: Mapping[str, str], is_strict: bool) -> None:
-        self.db, self.agent, self.is_strict = db, agent, is_strict
-        self.labels = {**labels, "agent": agent}
+        self.db: Client = db
+        self.agent: str = agent
+        self.is_strict: bool = is_strict
+        self.labels: dict[str, str] = {**labels, "agent": agent}
         self._cached: OrderedDict[str, Journal] = OrderedDict()
         self._behind: dict[str, Journal] = {}
         self._buffered = 0
         self._retrying: threading.Thread | None = None
-        self.is_down = False
+        self.is_down: bool = False
         """Whether the last attempt failed. Runs do not wait for the cluster then, unless a guard or a budget needs it."""
         self._lock = threading.Lock()
 
@@ -112,10 +114,10 @@ class Journal:
     """One session's log and its unsent writes. Callers hold `lock`."""
 
     def __init__(self, owner: Journals, session_id: str) -> None:
-        self.id = session_id
-        self.lock = threading.RLock()
-        self.log = Log()
-        self.is_loaded = False
+        self.id: str = session_id
+        self.lock: threading.RLock = threading.RLock()
+        self.log: Log = Log()
+        self.is_loaded: bool = False
         self.returned: dict[str, bool] = {}
         """The responses that this process has returned to the agent, and whether they came from the log."""
         self.digests: dict[bytes, str] = {}
