@@ -284,7 +284,7 @@ public final class Decisions {
                 }
             }
         }
-        throw last == null ? Refusals.notReady("no decision was taken") : last;
+        throw last == null ? Refusals.notReady("no decision was made") : last;
     }
 
     /** What there is under an id, or what is to be done under it. */
@@ -375,11 +375,11 @@ public final class Decisions {
             throw Refusals.of(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
             throw mayBeApplied
-                    ? Refusals.outcomeUnknown("there was no answer in time")
-                    : Refusals.notReady("there was no answer in time");
+                    ? Refusals.outcomeUnknown("timed out waiting for a response")
+                    : Refusals.notReady("timed out waiting for a response");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw mayBeApplied ? Refusals.outcomeUnknown("this node stops") : Refusals.notReady("this node stops");
+            throw mayBeApplied ? Refusals.outcomeUnknown("this node is stopping") : Refusals.notReady("this node is stopping");
         }
     }
 }

@@ -191,8 +191,7 @@ public final class StateMachine implements AutoCloseable {
 
     private void begin() {
         if (isUnderway) {
-            throw new StoreFailedException("an earlier batch failed after " + applied.position()
-                    + "; this replica cannot go on from a state it does not know");
+            throw new StoreFailedException("an earlier batch failed after " + applied.position() + "; the state is unknown, so this replica cannot continue");
         }
         isUnderway = true;
     }
@@ -246,7 +245,7 @@ public final class StateMachine implements AutoCloseable {
     public StateView viewAt(CommitTs at) {
         Applied now = applied;
         if (at.isAfter(now.commitTs())) {
-            throw new IllegalArgumentException("commit " + at + " is in the future of commit " + now.commitTs());
+            throw new IllegalArgumentException("commit " + at + " is later than the latest commit, " + now.commitTs());
         }
         return new StateView(store, hidden, at, () -> journal.wallMillis(at));
     }
