@@ -202,8 +202,8 @@ export class Tools {
         throw error;
       }
       // By itself it would say that nothing happened.
-      const data = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
-      throw new AmbiguousEffect(`${data}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
+      const message = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
+      throw new AmbiguousEffect(`${message}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
     }
   }
 

@@ -60,9 +60,9 @@ def _commit(id: str, response: Any, replayed: bool) -> Commit:
 
 def repeated(kind: Any, fate: Any, changed_keys: Sequence[str]) -> Any:
     """What a write was answered, as a message of this kind, from its outcome."""
-    result = {field.name: value for field, value in fate.ListFields()}
-    result |= {"changed_keys": changed_keys, "replayed": True}
-    return kind(**{name: value for name, value in result.items() if name in kind.DESCRIPTOR.fields_by_name})
+    fields = {field.name: value for field, value in fate.ListFields()}
+    fields |= {"changed_keys": changed_keys, "replayed": True}
+    return kind(**{name: value for name, value in fields.items() if name in kind.DESCRIPTOR.fields_by_name})
 
 
 def fate(id: str, response: Any) -> Fate:

@@ -152,10 +152,10 @@ class Tools:
         try:
             self._recorder(lasts).execute("tools.finish", finished | {"output": self._kept(text)})
         except StatehouseError as error:
-            result = (
+            message = (
                 f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
             )
-            raise AmbiguousEffect(result, claim["key"], output) from error
+            raise AmbiguousEffect(message, claim["key"], output) from error
         if "error" in finished:
             raise _not_stored(claim["key"], finished["error"], output)
         return _json.decode(text)
@@ -217,8 +217,8 @@ class Tools:
         """Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`."""
         kept = self._kept(_json.encode(output, "the result").decode())
         outcome = "succeeded" if error is None else "failed"
-        result: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
-        self._calls.execute("tools.reconcile", result, id)
+        params: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
+        self._calls.execute("tools.reconcile", params, id)
 
 
 def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:
