@@ -1,7 +1,7 @@
 package io.statehouse.node;
 
 import io.statehouse.node.decision.WaiterThreads;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -16,17 +16,17 @@ final class NodeThreads {
     private final ExecutorService feedPool;
     private final ExecutorService waiterPool = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("statehouse-waiter-", 0).factory());
-    private final CallThreads calls;
-    private final CallThreads feeds;
+    private final FairExecutor calls;
+    private final FairExecutor feeds;
     private final WaiterThreads waiters;
 
     NodeThreads(int processors) {
         int caller = Math.max(CALLER_MIN, processors * CALLER_PER_PROCESSOR);
         int reader = Math.max(1, processors / 2);
-        callPool = pool("statehouse-call-", CallThreads.count(caller));
-        feedPool = pool("statehouse-feed-", CallThreads.count(reader));
-        calls = new CallThreads(callPool, caller);
-        feeds = new CallThreads(feedPool, reader);
+        callPool = pool("statehouse-call-", FairExecutor.count(caller));
+        feedPool = pool("statehouse-feed-", FairExecutor.count(reader));
+        calls = new FairExecutor(callPool, caller);
+        feeds = new FairExecutor(feedPool, reader);
         waiters = new WaiterThreads(waiterPool, processors);
     }
 
@@ -35,12 +35,12 @@ final class NodeThreads {
                 size, Thread.ofPlatform().name(name, 0).daemon().factory());
     }
 
-    CallThreads calls() {
+    FairExecutor calls() {
         return calls;
     }
 
     /** They run watches and replays. */
-    CallThreads feeds() {
+    FairExecutor feeds() {
         return feeds;
     }
 

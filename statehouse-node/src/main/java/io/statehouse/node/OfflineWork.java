@@ -1,6 +1,6 @@
 package io.statehouse.node;
 
-import io.statehouse.node.audit.AuditProof;
+import io.statehouse.node.audit.AuditVerifier;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.erasure.ErasureList;
 import io.statehouse.proto.file.FileProblem;
@@ -80,14 +80,14 @@ final class OfflineWork {
 
     private ExitCode verifyAudit(OfflineCommand.VerifyAudit wish) {
         try {
-            for (AuditProof.Stream found : AuditProof.run(wish.audit(), wish.chain())) {
+            for (AuditVerifier.Stream found : AuditVerifier.run(wish.audit(), wish.chain())) {
                 say("The audit log " + found.name() + " is intact: "
                         + (found.last() < found.first() ? "no line" : "lines " + found.first() + " to " + found.last())
                         + " in " + found.files() + (found.files() == 1 ? " file" : " files") + ", chain "
                         + found.chain());
             }
             return ExitCode.OK;
-        } catch (AuditProof.BrokenException e) {
+        } catch (AuditVerifier.BrokenException e) {
             say("Audit log verification failed: " + e.getMessage());
             return ExitCode.AUDIT_DAMAGED;
         } catch (IOException e) {

@@ -176,7 +176,7 @@ final class CoreMutations {
             var machine = requireNonNull(self);
             var before = (Applied) requireNonNull(Private.get(machine, "applied"));
             Private.set(machine, "applied", before.at((LogPosition) requireNonNull(arguments[0])));
-            Private.set(machine, "isUnderway", false);
+            Private.set(machine, "isInProgress", false);
             return List.of();
         }
     }

@@ -228,7 +228,7 @@ public final class Decisions {
      */
     public <T> CompletableFuture<News<T>> news(
             Asked asked, Agent agent, @Nullable CommitTs since, Function<StateView, T> question) {
-        return state.lookAtOnce(asked.caller(), asked.namespace(), ReadPoint.NOW, past -> {
+        return state.queryNow(asked.caller(), asked.namespace(), ReadPoint.NOW, past -> {
             StateView present = past.present();
             boolean isKnown = since != null && past.isUnchanged(agent, since);
             return new News<>(isKnown ? null : question.apply(present), present.at());
@@ -379,7 +379,9 @@ public final class Decisions {
                     : Refusals.notReady("timed out waiting for a response");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw mayBeApplied ? Refusals.outcomeUnknown("this node is stopping") : Refusals.notReady("this node is stopping");
+            throw mayBeApplied
+                    ? Refusals.outcomeUnknown("this node is stopping")
+                    : Refusals.notReady("this node is stopping");
         }
     }
 }

@@ -19,7 +19,7 @@ import io.statehouse.node.grpc.endpoint.Services;
 import io.statehouse.node.grpc.endpoint.WatchEndpoint;
 import io.statehouse.node.grpc.forward.LeaderForwarding;
 import io.statehouse.node.grpc.stream.OpenStreams;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
@@ -47,7 +47,7 @@ public final class GrpcServer implements AutoCloseable {
 
     private final Calls calls;
     private final ServedMethods served;
-    private final CallThreads threads;
+    private final FairExecutor threads;
     private final HealthReporter health;
     private final WatchEndpoint watches;
     private final OpenStreams streams;

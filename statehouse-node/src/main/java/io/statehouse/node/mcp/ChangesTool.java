@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells what has changed. */
 record ChangesTool(HistoryService history) {
-    private static final int COMMITS_USUAL = 20;
+    private static final int COMMITS_DEFAULT = 20;
     private static final int COMMITS_MAX = 200;
 
     /** After so long a search is answered with what it has found; many clients give up after a minute. */
@@ -38,7 +38,7 @@ record ChangesTool(HistoryService history) {
         boolean isFromEnd = ToolParams.text(params, "since") == null;
         Place from = isFromEnd ? new Place(CommitTs.ZERO, 0) : Place.of(ask, params);
         String prefix = ToolParams.text(params, "prefix");
-        int limit = params.limit(COMMITS_USUAL, COMMITS_MAX);
+        int limit = params.limit(COMMITS_DEFAULT, COMMITS_MAX);
         HistoryQuery query = new HistoryQuery(
                 new JournalQuery.Scope.OfAgent(agent),
                 from.commit(),

@@ -66,7 +66,7 @@ public final class McpServer {
     private final JsonNode self;
 
     /** What the tools and resources stand on. */
-    public record Foundations(
+    public record Dependencies(
             StateService state,
             AgentEngine agents,
             HistoryService history,
@@ -74,7 +74,7 @@ public final class McpServer {
             Supplier<String> clusterId) {}
 
     /** @param depthMax deepest nesting of a value */
-    public McpServer(Foundations dependencies, int depthMax, String version) {
+    public McpServer(Dependencies dependencies, int depthMax, String version) {
         this.agents = dependencies.agents();
         this.tools = new McpTools(dependencies.agents(), dependencies.history(), dependencies.provenance(), depthMax);
         this.resources = new AgentResources(dependencies.state());

@@ -2,7 +2,7 @@ package io.statehouse.node.service;
 
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Leadership;
@@ -38,7 +38,7 @@ final class LargeValueCheck {
      * One at a time in this process, and in the place of no other call: the largest transaction takes a second or two, and a request
      * for it is small. So callers take turns.
      */
-    private static final CallThreads CHECKS = new CallThreads(
+    private static final FairExecutor CHECKS = new FairExecutor(
             new ThreadPoolExecutor(
                     0,
                     1,

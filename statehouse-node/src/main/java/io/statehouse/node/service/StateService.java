@@ -300,7 +300,7 @@ public final class StateService {
     /** The same for one short question, answered in the thread that asks where nothing is to be waited for. */
     public <T> CompletableFuture<T> readAtOnce(
             CallContext caller, String namespace, ReadPoint point, Function<StateView, T> question) {
-        return lookAtOnce(caller, namespace, point, past -> question.apply(past.at(point.moment())));
+        return queryNow(caller, namespace, point, past -> question.apply(past.at(point.moment())));
     }
 
     /** Answers a question about several moments of one namespace, none later than the point asks this node to have. */
@@ -313,7 +313,7 @@ public final class StateService {
      * The same for one short question, after which nothing follows here: who does not have to wait answers it in his own thread.
      * But a virtual thread would keep others waiting while the disk is read.
      */
-    public <T> CompletableFuture<T> lookAtOnce(
+    public <T> CompletableFuture<T> queryNow(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
         return look(caller, namespace, point, question, !Thread.currentThread().isVirtual());
     }

@@ -49,12 +49,12 @@ class AuditFileTest {
         return files().getFirst();
     }
 
-    private static List<AuditProof.Stream> prove(Path path) throws Exception {
-        return AuditProof.run(path, null);
+    private static List<AuditVerifier.Stream> prove(Path path) throws Exception {
+        return AuditVerifier.run(path, null);
     }
 
     private static void assertBroken(Path path, String... words) {
-        assertThatExceptionOfType(AuditProof.BrokenException.class)
+        assertThatExceptionOfType(AuditVerifier.BrokenException.class)
                 .isThrownBy(() -> prove(path))
                 .satisfies(broken -> assertThat(broken.getMessage()).contains(words));
     }
@@ -75,7 +75,7 @@ class AuditFileTest {
     void whatWasWrittenIsProved() throws Exception {
         Path file = written();
 
-        AuditProof.Stream found = prove(file).getFirst();
+        AuditVerifier.Stream found = prove(file).getFirst();
 
         assertThat(found.first()).isEqualTo(1);
         assertThat(found.last()).isEqualTo(LINES);
@@ -134,13 +134,13 @@ class AuditFileTest {
         Path file = written();
         List<String> lines = Files.readAllLines(file);
         String chain = lines.getLast().substring(lines.getLast().lastIndexOf('=') + 1);
-        assertThat(AuditProof.run(file, chain)).hasSize(1);
+        assertThat(AuditVerifier.run(file, chain)).hasSize(1);
 
         Files.write(file, lines.subList(0, LINES));
 
         assertThat(prove(file).getFirst().last()).isEqualTo(LINES - 1);
-        assertThatExceptionOfType(AuditProof.BrokenException.class)
-                .isThrownBy(() -> AuditProof.run(file, chain))
+        assertThatExceptionOfType(AuditVerifier.BrokenException.class)
+                .isThrownBy(() -> AuditVerifier.run(file, chain))
                 .withMessageContaining(chain);
     }
 
@@ -203,7 +203,7 @@ class AuditFileTest {
             audit.append("admitted who=bob");
         }
 
-        AuditProof.Stream found = prove(directory.resolve("audit")).getFirst();
+        AuditVerifier.Stream found = prove(directory.resolve("audit")).getFirst();
         assertThat(found.first()).isEqualTo(2);
         assertThat(found.last()).isEqualTo(3);
     }
@@ -245,7 +245,7 @@ class AuditFileTest {
         assertThat(files())
                 .hasSize(filesMax)
                 .allSatisfy(file -> assertThat(Files.size(file)).isLessThanOrEqualTo(fileBytesMax));
-        AuditProof.Stream found = prove(directory.resolve("audit")).getFirst();
+        AuditVerifier.Stream found = prove(directory.resolve("audit")).getFirst();
         assertThat(found.last()).isEqualTo(appended);
         assertThat(found.first()).isGreaterThan(1);
 

@@ -22,7 +22,7 @@ class CallThreadsTest {
     /** What one thread of the pool would do, one after the other. */
     private final Queue<Runnable> pool = new ArrayDeque<>();
 
-    private final CallThreads threads = new CallThreads(pool::add, CALLER_MAX);
+    private final FairExecutor threads = new FairExecutor(pool::add, CALLER_MAX);
     private final List<String> done = new ArrayList<>();
 
     private void give(Executor executor, String... names) {
@@ -62,8 +62,8 @@ class CallThreadsTest {
     @Test
     void callersThatNeverEndLeaveThreadsToOthers() throws InterruptedException {
         CountDownLatch end = new CountDownLatch(1);
-        try (var real = Executors.newFixedThreadPool(CallThreads.count(CALLER_MAX))) {
-            CallThreads busy = new CallThreads(real, CALLER_MAX);
+        try (var real = Executors.newFixedThreadPool(FairExecutor.count(CALLER_MAX))) {
+            FairExecutor busy = new FairExecutor(real, CALLER_MAX);
             occupy(busy, "greedy", end);
             runOne(busy.of("modest"));
 
@@ -76,8 +76,8 @@ class CallThreadsTest {
         }
     }
 
-    private static void occupy(CallThreads threads, String caller, CountDownLatch end) {
-        for (int i = 0; i < 2 * CallThreads.count(CALLER_MAX); i++) {
+    private static void occupy(FairExecutor threads, String caller, CountDownLatch end) {
+        for (int i = 0; i < 2 * FairExecutor.count(CALLER_MAX); i++) {
             threads.of(caller).execute(() -> await(end));
         }
     }
@@ -105,8 +105,8 @@ class CallThreadsTest {
         int calls = 3;
         var given = new CountDownLatch(1);
         var atWork = new CountDownLatch(calls);
-        try (var pool = (ThreadPoolExecutor) Executors.newFixedThreadPool(CallThreads.count(CALLER_MAX))) {
-            CallThreads all = new CallThreads(pool, CALLER_MAX);
+        try (var pool = (ThreadPoolExecutor) Executors.newFixedThreadPool(FairExecutor.count(CALLER_MAX))) {
+            FairExecutor all = new FairExecutor(pool, CALLER_MAX);
             for (int i = 0; i < calls; i++) {
                 all.arrivals().execute(() -> {
                     await(given);
@@ -152,7 +152,7 @@ class CallThreadsTest {
 
     @Test
     void aPoolThatHasEndedTakesNothing() {
-        CallThreads ended = new CallThreads(
+        FairExecutor ended = new FairExecutor(
                 task -> {
                     throw new RejectedExecutionException();
                 },

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.statehouse.node.audit.AuditPlace;
-import io.statehouse.node.audit.AuditProof;
+import io.statehouse.node.audit.AuditVerifier;
 import io.statehouse.node.caller.AccessPolicy.About;
 import io.statehouse.node.caller.AccessPolicy.Arrival;
 import io.statehouse.node.caller.Subject;
@@ -140,7 +140,7 @@ class AuditLogTest {
         for (String line : lines.subList(1, lines.size())) {
             String chain = line.substring(line.lastIndexOf('=') + 1);
             assertThat(line).contains(" line=1 chain=");
-            assertThat(AuditProof.run(place.directory(), chain)).hasSize(2).allMatch(stream -> stream.last() == 1);
+            assertThat(AuditVerifier.run(place.directory(), chain)).hasSize(2).allMatch(stream -> stream.last() == 1);
         }
     }
 
@@ -156,7 +156,7 @@ class AuditLogTest {
 
         assertThat(lines).hasSize(2).last().asString().startsWith("denied again times=2 who=ada");
         String chain = lines.getLast().substring(lines.getLast().lastIndexOf('=') + 1);
-        assertThat(AuditProof.run(directory.resolve("audit"), chain)).hasSize(2);
+        assertThat(AuditVerifier.run(directory.resolve("audit"), chain)).hasSize(2);
     }
 
     @Test
@@ -208,6 +208,6 @@ class AuditLogTest {
 
         assertThat(lines).hasSize(500).last().asString().contains(" line=500 ");
         String chain = lines.getLast().substring(lines.getLast().lastIndexOf('=') + 1);
-        assertThat(AuditProof.run(directory.resolve("audit"), chain)).hasSize(2);
+        assertThat(AuditVerifier.run(directory.resolve("audit"), chain)).hasSize(2);
     }
 }

@@ -200,7 +200,7 @@ public final class StateFlusher implements AutoCloseable {
         }
         // An operator's request does not wait for slow followers, but it does not spoil a copy either.
         long held = Math.min(raft.copyIndex.getAsLong(), isWanted ? Long.MAX_VALUE : raft.followerIndex.getAsLong());
-        long stateBytes = replica.query(StateMachine::storeFigures).fileBytes();
+        long stateBytes = replica.query(StateMachine::storeStatistics).fileBytes();
         var room = new PurgeRule.Room(freeBytes, Runtime.getRuntime().maxMemory(), stateBytes);
         long index = purges.purgeIndex(segments, durable, held, room);
         if (index != PurgeRule.NOTHING) {

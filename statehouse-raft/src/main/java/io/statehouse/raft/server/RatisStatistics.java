@@ -37,7 +37,7 @@ final class RatisStatistics {
                 flushes.map(RatisStatistics::spread).orElse(LogFigures.Spread.NONE),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_COUNT_METRIC),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_TIMEOUT_COUNT_METRIC),
-                replica.query(StateMachine::storeFigures));
+                replica.query(StateMachine::storeStatistics));
     }
 
     private static LogFigures.Spread spread(Timer timer) {

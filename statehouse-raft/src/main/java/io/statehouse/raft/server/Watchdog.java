@@ -101,7 +101,7 @@ final class Watchdog extends PeriodicTask {
         if (apply.isFound(applied, committed)) {
             String found = "apply has been stuck at index " + applied + " for " + APPLY_CHECKS_MAX * EVERY.toSeconds()
                     + " seconds while " + committed + " is committed";
-            if (replica.query(StateMachine::storeFigures).isHoldingWrites()) {
+            if (replica.query(StateMachine::storeStatistics).isHoldingWrites()) {
                 // A restart would begin the merge of files anew that writes wait for, and never come to its end.
                 apply.excuse();
                 LOG.warn("{}: writes are stalled until compaction catches up", found);

@@ -89,7 +89,7 @@ public final class StateMachine implements AutoCloseable {
     private volatile Applied applied;
 
     /** Set while a batch is underway; still set at the next one, it says that a batch came to no end. */
-    private boolean isUnderway;
+    private boolean isInProgress;
 
     private StateMachine(Store store, Limits limits, Applied applied) {
         this.store = store;
@@ -167,7 +167,7 @@ public final class StateMachine implements AutoCloseable {
                 publish(after, unit);
             }
         }
-        isUnderway = false;
+        isInProgress = false;
         return result;
     }
 
@@ -186,14 +186,15 @@ public final class StateMachine implements AutoCloseable {
         try (WriteUnit unit = new WriteUnit(store)) {
             publish(before.at(position), unit);
         }
-        isUnderway = false;
+        isInProgress = false;
     }
 
     private void begin() {
-        if (isUnderway) {
-            throw new StoreFailedException("an earlier batch failed after " + applied.position() + "; the state is unknown, so this replica cannot continue");
+        if (isInProgress) {
+            throw new StoreFailedException("an earlier batch failed after " + applied.position()
+                    + "; the state is unknown, so this replica cannot continue");
         }
-        isUnderway = true;
+        isInProgress = true;
     }
 
     private void publish(Applied after, WriteUnit unit) {
@@ -410,7 +411,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Whether keys may live too long because log time was set back, until {@link ResetLogTime} is repeated. */
     public boolean hasDeadlinesToRenew() {
-        return RenewedDeadlines.isUnderway(store);
+        return RenewedDeadlines.isInProgress(store);
     }
 
     /** Throws when the store failed in the background; writing finds out too, but only when there is something to write. */
@@ -418,7 +419,7 @@ public final class StateMachine implements AutoCloseable {
         store.requireHealthy();
     }
 
-    public StoreFigures storeFigures() {
+    public StoreFigures storeStatistics() {
         return store.figures();
     }
 

@@ -196,7 +196,7 @@ final class CommitRewriter {
             unit.put(
                     Table.LEDGER,
                     key,
-                    LedgerCodec.encode(new KeptReply(Fingerprint.NOTHING_ASKED, kept.keptWallMillis(), left, false)));
+                    LedgerCodec.encode(new KeptReply(Fingerprint.NO_REQUEST, kept.keptWallMillis(), left, false)));
         }
     }
 

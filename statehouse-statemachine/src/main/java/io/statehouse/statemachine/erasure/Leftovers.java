@@ -67,7 +67,7 @@ final class Leftovers {
             unit.put(
                     Table.LEDGER,
                     id,
-                    LedgerCodec.encode(new KeptReply(Fingerprint.NOTHING_ASKED, kept.keptWallMillis(), left, false)));
+                    LedgerCodec.encode(new KeptReply(Fingerprint.NO_REQUEST, kept.keptWallMillis(), left, false)));
         }
     }
 

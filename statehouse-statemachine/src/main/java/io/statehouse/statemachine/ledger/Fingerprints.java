@@ -59,7 +59,7 @@ public final class Fingerprints {
     /** Every part is ended or has a fixed length by its tag, so that no two requests lay out the same bytes. */
     public static Fingerprint of(ClientCommand command) {
         return switch (command) {
-            case ResolveTransaction resolve -> Fingerprint.NOTHING_ASKED;
+            case ResolveTransaction resolve -> Fingerprint.NO_REQUEST;
             case CommitTransaction commit -> of(add(ByteWriter.begin(), commit));
             case SettingCommand setting -> of(add(ByteWriter.begin(), setting));
         };

@@ -70,8 +70,8 @@ public final class ReplyLedger {
         if (kept == null) {
             return replyToForgotten(command, now, rows);
         }
-        boolean isOther = !requested.equals(Fingerprint.NOTHING_ASKED)
-                && !kept.fingerprint().equals(Fingerprint.NOTHING_ASKED)
+        boolean isOther = !requested.equals(Fingerprint.NO_REQUEST)
+                && !kept.fingerprint().equals(Fingerprint.NO_REQUEST)
                 && !requested.equals(kept.fingerprint());
         return isOther ? new Reply.IdReused() : repeated(kept.reply());
     }

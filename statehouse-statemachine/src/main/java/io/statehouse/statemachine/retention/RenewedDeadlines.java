@@ -60,7 +60,7 @@ public final class RenewedDeadlines {
     }
 
     /** Whether deadlines are left to be looked at. */
-    public static boolean isUnderway(Rows rows) {
+    public static boolean isInProgress(Rows rows) {
         return rows.get(Table.META, PLACE) != null;
     }
 

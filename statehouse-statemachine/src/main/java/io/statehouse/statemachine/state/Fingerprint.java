@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** Short hash of what was asked under a transaction id, by which a repetition is told from another request. */
 public final class Fingerprint {
     /** An id that was aborted before anything was asked under it. */
-    public static final Fingerprint NOTHING_ASKED = new Fingerprint(new byte[0]);
+    public static final Fingerprint NO_REQUEST = new Fingerprint(new byte[0]);
 
     private final byte[] bytes;
 

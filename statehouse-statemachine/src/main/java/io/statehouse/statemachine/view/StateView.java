@@ -34,13 +34,13 @@ public final class StateView {
     /** A page stops after passing over this many names without a value: they cost a reader too. */
     static final int NAMES_PASSED_MAX = 10_000;
 
-    private static final long NOT_ASKED = Long.MIN_VALUE;
+    private static final long NOT_READ = Long.MIN_VALUE;
 
     private final Store store;
     private final HiddenRuns hidden;
     private final CommitTs at;
     private final LongSupplier wallTime;
-    private volatile long wallMillis = NOT_ASKED;
+    private volatile long wallMillis = NOT_READ;
 
     public StateView(Store store, CommitPoint point) {
         this(store, point.commitTs(), point::wallMillis);
@@ -70,7 +70,7 @@ public final class StateView {
     /** Wall-clock time of the commit this view is of; 0 before the first. */
     public long wallMillis() {
         // Threads that ask at the same time get the same answer.
-        if (wallMillis == NOT_ASKED) {
+        if (wallMillis == NOT_READ) {
             wallMillis = wallTime.getAsLong();
         }
         return wallMillis;

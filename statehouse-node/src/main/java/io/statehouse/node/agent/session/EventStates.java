@@ -38,7 +38,7 @@ public final class EventStates {
     private CompletableFuture<MethodResult> state(MethodCall call, GetState request) {
         String id = request.id();
         EventKeys keys = EventKeys.of(call, id);
-        var key = StateCache.Key.ofUsual(keys.agent());
+        var key = StateCache.Key.ofDefault(keys.agent());
         FoldedState before = cache.find(key);
         return call.readUnlessUnchanged(
                         keys.agent(),

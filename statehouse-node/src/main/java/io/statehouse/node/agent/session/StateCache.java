@@ -22,7 +22,7 @@ final class StateCache {
     /** Of which session and by which reducer; another version is another reducer. */
     record Key(Agent session, String reducer, String version, CommitTs lastErasure) {
         /** By the usual reducer. No other is without a name. */
-        static Key ofUsual(Agent session) {
+        static Key ofDefault(Agent session) {
             return new Key(session, "", "", CommitTs.ZERO);
         }
 

@@ -1,7 +1,7 @@
 package io.statehouse.node.grpc.call;
 
 import io.statehouse.node.caller.AccessPolicy;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
@@ -21,5 +21,5 @@ public record CallDependencies(
         AccessPolicy policy,
         NodeLimiters shares,
         Tracing tracing,
-        CallThreads threads,
-        CallThreads feeds) {}
+        FairExecutor threads,
+        FairExecutor feeds) {}

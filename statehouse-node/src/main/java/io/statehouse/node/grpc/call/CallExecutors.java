@@ -8,7 +8,7 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.health.v1.HealthGrpc;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.Trace;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.security.ProtoAccessRules;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Chooses the threads of a call from its headers. */
-public record CallExecutors(AccessPolicy policy, CallThreads threads) implements ServerCallExecutorSupplier {
+public record CallExecutors(AccessPolicy policy, FairExecutor threads) implements ServerCallExecutorSupplier {
     /** They say what is wrong with a cluster, or with this node. */
     private static final Set<String> DIAGNOSES =
             Set.of(ClusterServiceGrpc.SERVICE_NAME, MemberServiceGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME);

@@ -21,7 +21,7 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
@@ -95,7 +95,7 @@ public final class Calls implements ServerInterceptor {
     private final Tracing tracing;
     private final NodeLimiters shares;
     private final PendingRequests awaited;
-    private final CallThreads feeds;
+    private final FairExecutor feeds;
 
     /** Calls under way that end with one answer. */
     private final AtomicInteger unaryInFlight = new AtomicInteger();

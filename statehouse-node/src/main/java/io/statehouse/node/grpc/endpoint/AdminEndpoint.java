@@ -8,13 +8,13 @@ import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.call.StatusMapper;
 import io.statehouse.node.grpc.stream.BackupStream;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.proto.v1.AdminServiceGrpc;
 import io.statehouse.proto.v1.BackupChunk;
 import io.statehouse.proto.v1.BackupRequest;
 
 /** The calls that copy a node's state for operators. */
-record AdminEndpoint(BackupService backups, NodeLimits limits, CallThreads threads)
+record AdminEndpoint(BackupService backups, NodeLimits limits, FairExecutor threads)
         implements AdminServiceGrpc.AsyncService {
     @Override
     public void backup(BackupRequest request, StreamObserver<BackupChunk> observer) {

@@ -6,8 +6,8 @@ import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.call.StatusMapper;
-import io.statehouse.node.grpc.mapping.AnswerMapper;
 import io.statehouse.node.grpc.mapping.ApiMapper;
+import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.grpc.stream.CallStream;
 import io.statehouse.node.grpc.stream.OpenStreams;
 import io.statehouse.node.service.StateService;
@@ -69,7 +69,7 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
             return (stream.isQuiet()
                             ? state.commitInline(committer, transaction)
                             : state.commit(committer, transaction))
-                    .thenApply(AnswerMapper::commit);
+                    .thenApply(ResultMapper::commit);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -12,7 +12,7 @@ import io.statehouse.node.grpc.mapping.ApiMapper;
 import io.statehouse.node.grpc.mapping.StateReads;
 import io.statehouse.node.grpc.stream.OpenStreams;
 import io.statehouse.node.history.ActivityService;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.JsonGuard;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.mcp.McpServer;
@@ -49,7 +49,7 @@ public record Endpoints(
         VersionResponse version) {
     /** Binds every service of the API to its endpoint. */
     public List<ServerServiceDefinition> bind(Calls calls, WatchEndpoint watches, OpenStreams streams) {
-        CallThreads threads = dependencies.threads();
+        FairExecutor threads = dependencies.threads();
         StateService state = services.state();
         Services.Past past = services.past();
         Services.AgentLayer agents = services.agents();
@@ -88,7 +88,7 @@ public record Endpoints(
     }
 
     private McpServer mcp(ReplicatedLog log) {
-        var foundations = new McpServer.Foundations(
+        var foundations = new McpServer.Dependencies(
                 services.state(),
                 services.agents().engine(),
                 services.history(),

@@ -14,7 +14,7 @@ import io.statehouse.node.grpc.mapping.ProvenanceMapper;
 import io.statehouse.node.grpc.mapping.ReadCost;
 import io.statehouse.node.grpc.mapping.ValueForm;
 import io.statehouse.node.grpc.stream.VerifyStream;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.service.ValueStarts;
 import io.statehouse.proto.v1.DiffRequest;
 import io.statehouse.proto.v1.DiffResponse;
@@ -34,7 +34,12 @@ import io.statehouse.proto.v1.VerifyResponse;
 
 /** The calls about the past; each line says what a call means. */
 record HistoryEndpoint(
-        Calls calls, LeaderCalls leader, Services.Past past, NodeLimits limits, CallThreads threads, ValueStarts starts)
+        Calls calls,
+        LeaderCalls leader,
+        Services.Past past,
+        NodeLimits limits,
+        FairExecutor threads,
+        ValueStarts starts)
         implements HistoryServiceGrpc.AsyncService {
     @Override
     public void listVersions(ListVersionsRequest request, StreamObserver<ListVersionsResponse> observer) {

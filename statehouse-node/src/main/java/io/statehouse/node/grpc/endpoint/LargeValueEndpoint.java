@@ -7,9 +7,9 @@ import io.grpc.stub.StreamObserver;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.LeaderCalls;
-import io.statehouse.node.grpc.mapping.AnswerMapper;
 import io.statehouse.node.grpc.mapping.ApiMapper;
 import io.statehouse.node.grpc.mapping.PartsMapper;
+import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.service.LargeValueService;
 import io.statehouse.proto.v1.CommitBulkRequest;
 import io.statehouse.proto.v1.CommitResponse;
@@ -72,7 +72,7 @@ record LargeValueEndpoint(Calls calls, LeaderCalls leader, LargeValueService val
                             .toList());
             return values.commit(
                             Calls.caller(), uploaded, contents -> api.transaction(uploaded.txnId(), parse(contents)))
-                    .thenApply(AnswerMapper::commit);
+                    .thenApply(ResultMapper::commit);
         });
     }
 

@@ -8,8 +8,8 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.call.StatusMapper;
 import io.statehouse.node.grpc.forward.HomeForwarding;
-import io.statehouse.node.grpc.mapping.AnswerMapper;
 import io.statehouse.node.grpc.mapping.ApiMapper;
+import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.grpc.mapping.StateReads;
 import io.statehouse.node.grpc.stream.ReplayStream;
 import io.statehouse.proto.v1.AbortRequest;
@@ -113,7 +113,7 @@ record StateEndpoint(
                     observer,
                     () -> services.state()
                             .commit(Calls.caller(), api.transaction(request))
-                            .thenApply(AnswerMapper::commit));
+                            .thenApply(ResultMapper::commit));
             return;
         }
         var call = staged(StatehouseServiceGrpc.getCommitMethod(), request, request.getTxnId());
@@ -124,7 +124,7 @@ record StateEndpoint(
                     call,
                     () -> services.transactions()
                             .commit(caller, new TxnId(request.getTxnId()))
-                            .thenApply(AnswerMapper::commit));
+                            .thenApply(ResultMapper::commit));
         });
     }
 
@@ -200,7 +200,7 @@ record StateEndpoint(
         forwardToHome(
                 observer,
                 call,
-                (caller, txnId) -> services.transactions().fate(caller, txnId).thenApply(AnswerMapper::fate));
+                (caller, txnId) -> services.transactions().fate(caller, txnId).thenApply(ResultMapper::fate));
     }
 
     @Override
@@ -210,7 +210,7 @@ record StateEndpoint(
                 observer,
                 () -> services.state()
                         .resolve(Calls.caller(), new TxnId(request.getTxnId()))
-                        .thenApply(AnswerMapper::resolved));
+                        .thenApply(ResultMapper::resolved));
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.grpc.call.Calls;
-import io.statehouse.node.grpc.mapping.AnswerMapper;
+import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.service.TransactionOutcome;
 import io.statehouse.node.staging.StagedTxnId;
 import io.statehouse.node.staging.TransactionService;
@@ -57,7 +57,7 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
                         call,
                         lost,
                         fate -> fate instanceof TransactionOutcome.Committed committed && lost.wasSent()
-                                ? CompletableFuture.completedFuture(AnswerMapper.commit(committed.reply()))
+                                ? CompletableFuture.completedFuture(ResultMapper.commit(committed.reply()))
                                 : refused(call, lost, fate)));
     }
 

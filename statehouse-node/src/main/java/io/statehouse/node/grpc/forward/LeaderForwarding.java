@@ -8,10 +8,10 @@ import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.call.StatusMapper;
-import io.statehouse.node.grpc.mapping.AnswerMapper;
 import io.statehouse.node.grpc.mapping.ApiMapper;
 import io.statehouse.node.grpc.mapping.EventMapper;
 import io.statehouse.node.grpc.mapping.PartsMapper;
+import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.service.PeerCalls;
 import io.statehouse.node.service.TransactionOutcome;
@@ -129,14 +129,14 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
                                 put.lifetime(),
                                 put.value().isInParts()
                                         ? message.setParts(PartsMapper.parts(put.value()))
-                                        : message.setJson(AnswerMapper.bytes(put.value())))
+                                        : message.setJson(ResultMapper.bytes(put.value())))
                         .build();
             case KeyOperation.Append append ->
                 lasting(
                                 append.lifetime(),
                                 append.value().isInParts()
                                         ? message.setAppendParts(PartsMapper.parts(append.value()))
-                                        : message.setAppend(AnswerMapper.bytes(append.value())))
+                                        : message.setAppend(ResultMapper.bytes(append.value())))
                         .build();
             case KeyOperation.Edit edit -> operation(edit, message).build();
             case KeyOperation.PutIfAbsent put ->
@@ -155,12 +155,12 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     private static PutIfAbsent.Builder content(JsonBytes value) {
         return value.isInParts()
                 ? PutIfAbsent.newBuilder().setParts(PartsMapper.parts(value))
-                : PutIfAbsent.newBuilder().setJson(AnswerMapper.bytes(value));
+                : PutIfAbsent.newBuilder().setJson(ResultMapper.bytes(value));
     }
 
     private static TransactionOperation.Builder operation(
             KeyOperation.Edit edit, TransactionOperation.Builder message) {
-        ByteString argument = AnswerMapper.bytes(edit.argument());
+        ByteString argument = ResultMapper.bytes(edit.argument());
         return switch (edit.change()) {
             case ADD -> message.setAdd(argument);
             case MERGE_PATCH -> message.setMergePatch(argument);

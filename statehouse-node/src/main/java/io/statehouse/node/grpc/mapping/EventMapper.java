@@ -131,7 +131,7 @@ public record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytes
         } else if (form.isStruct()) {
             setListed(operation, form.listed(put.value()));
         } else {
-            operation.setJson(AnswerMapper.bytes(put.value()));
+            operation.setJson(ResultMapper.bytes(put.value()));
         }
     }
 

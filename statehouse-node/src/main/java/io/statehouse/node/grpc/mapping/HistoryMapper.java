@@ -113,7 +113,7 @@ public final class HistoryMapper {
                 version.setParts(PartsMapper.parts(value));
             }
         } else if (value != null) {
-            version.setJson(AnswerMapper.bytes(value));
+            version.setJson(ResultMapper.bytes(value));
         }
         return version.build();
     }
@@ -179,7 +179,7 @@ public final class HistoryMapper {
                 .setVersionAfter(difference.versionAfter());
         @Nullable JsonBytes patch = difference.patch();
         if (patch != null) {
-            key.setJsonPatch(AnswerMapper.bytes(patch));
+            key.setJsonPatch(ResultMapper.bytes(patch));
         }
         @Nullable JsonBytes large = difference.large();
         if (large != null) {

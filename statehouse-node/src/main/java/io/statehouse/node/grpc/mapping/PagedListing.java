@@ -111,7 +111,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
             room.cost().readPart();
         }
         return selection.isWhole()
-                ? AnswerMapper.entry(namespace, named, form, valueBytesMax())
+                ? ResultMapper.entry(namespace, named, form, valueBytesMax())
                 : selection.start(namespace, named, form.starts());
     }
 

@@ -94,7 +94,7 @@ public final class ProvenanceMapper {
         } else if (value != null && value.isInParts()) {
             message.setJson(ValueForm.inParts(value).json()).setParts(PartsMapper.parts(value));
         } else if (value != null) {
-            message.setJson(AnswerMapper.bytes(value));
+            message.setJson(ResultMapper.bytes(value));
         }
         return message.build();
     }

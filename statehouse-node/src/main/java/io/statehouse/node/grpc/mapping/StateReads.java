@@ -54,7 +54,7 @@ public record StateReads(
                 caller,
                 place.key().agent().namespace(),
                 ApiMapper.readPointOnTimeline(request.getOptions()),
-                view -> AnswerMapper.state(view, place.key(), overlay.find(view, place.key()), place.form()));
+                view -> ResultMapper.state(view, place.key(), overlay.find(view, place.key()), place.form()));
     }
 
     /** What a read of one key asks for. */
@@ -70,7 +70,7 @@ public record StateReads(
     /** The entry of a key in a view, if the caller may read it; for callers that read many keys of one view. */
     public GetStateResponse find(CallContext caller, Place place, StateView view) {
         state.requireReader(caller, place.key().agent().namespace());
-        return AnswerMapper.state(view, place.key(), view.find(place.key()), place.form());
+        return ResultMapper.state(view, place.key(), view.find(place.key()), place.form());
     }
 
     public CompletableFuture<GetStateAtVersionResponse> getAtVersion(
@@ -83,7 +83,7 @@ public record StateReads(
                 caller,
                 key.agent().namespace(),
                 ApiMapper.readPointOnTimeline(request.getOptions()),
-                view -> AnswerMapper.stateAtVersion(view, key, view.findVersion(key, version), form));
+                view -> ResultMapper.stateAtVersion(view, key, view.findVersion(key, version), form));
     }
 
     public CompletableFuture<ListKeysResponse> listKeys(CallContext caller, ListKeysRequest request) {
@@ -146,7 +146,7 @@ public record StateReads(
             for (Key key : keys) {
                 StoredEntry entry = overlay.find(view, key);
                 begun.readStartOfMany(entry, form);
-                GetStateResponse result = AnswerMapper.oneOfMany(view, key, entry, form);
+                GetStateResponse result = ResultMapper.oneOfMany(view, key, entry, form);
                 left -= (long) PagedListing.ITEM_OVERHEAD_BYTES + result.getSerializedSize();
                 if (left < 0) {
                     throw Refusals.limitExceeded(

@@ -82,7 +82,7 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
         }
 
         ByteString json() {
-            return AnswerMapper.bytes(text());
+            return ResultMapper.bytes(text());
         }
     }
 

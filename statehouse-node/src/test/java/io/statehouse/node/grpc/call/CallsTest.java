@@ -10,7 +10,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.config.NodeLimits;
-import io.statehouse.node.limit.CallThreads;
+import io.statehouse.node.limit.FairExecutor;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.NodeLimiters;
 import io.statehouse.node.metrics.NodeMetrics;
@@ -108,8 +108,8 @@ class CallsTest {
                         AccessPolicy.OPEN,
                         NodeLimiters.of(NodeLimits.DEFAULT),
                         new Tracing(new Random(1), null),
-                        new CallThreads(handedOver::add, 1),
-                        new CallThreads(handedOver::add, 1)));
+                        new FairExecutor(handedOver::add, 1),
+                        new FairExecutor(handedOver::add, 1)));
     }
 
     /** A call that nobody waits for. */

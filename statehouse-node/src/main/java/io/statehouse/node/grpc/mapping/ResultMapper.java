@@ -25,8 +25,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Converts results of the services to messages. */
-public final class AnswerMapper {
-    private AnswerMapper() {}
+public final class ResultMapper {
+    private ResultMapper() {}
 
     public static CommitResponse commit(Reply.Committed committed) {
         return CommitResponse.newBuilder()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One caller never has all threads, and all callers together leave some to what must go on when they are busy: calls that have
  * just arrived, calls of admins and probes.
  */
-public final class CallThreads {
+public final class FairExecutor {
     private static final String NOBODY = "";
 
     /** What this thread runs, while it is one. */
@@ -34,8 +34,8 @@ public final class CallThreads {
             this.task = task;
         }
 
-        private boolean takes(CallThreads threads) {
-            return given == null && CallThreads.this == threads;
+        private boolean takes(FairExecutor threads) {
+            return given == null && FairExecutor.this == threads;
         }
 
         @Override
@@ -55,7 +55,7 @@ public final class CallThreads {
      * @param threads has {@link #count} of them
      * @param callerMax tasks of one caller that run at once
      */
-    public CallThreads(Executor threads, int callerMax) {
+    public FairExecutor(Executor threads, int callerMax) {
         this.threads = threads;
         this.urgent = new Turns(Integer.MAX_VALUE, kept(callerMax));
         this.ordinary = new Turns(callerMax + kept(callerMax), callerMax);

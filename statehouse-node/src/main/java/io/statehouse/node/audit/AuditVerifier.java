@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * <p>What no chain can show is that the newest lines were cut off, or that an intruder with write access wrote all
  * of them anew: that takes a chain that was kept elsewhere, such as in the collected logs.
  */
-public final class AuditProof {
+public final class AuditVerifier {
     private final @Nullable String wanted;
     private boolean isWantedSeen;
 
-    private AuditProof(@Nullable String wanted) {
+    private AuditVerifier(@Nullable String wanted) {
         this.wanted = wanted;
     }
 
@@ -46,7 +46,7 @@ public final class AuditProof {
      * @throws BrokenException with the file and the line
      */
     public static List<Stream> run(Path path, @Nullable String wanted) throws BrokenException, IOException {
-        var verifier = new AuditProof(wanted);
+        var verifier = new AuditVerifier(wanted);
         List<Stream> found = new ArrayList<>();
         if (Files.isDirectory(path)) {
             for (AuditStream stream : AuditStream.values()) {
