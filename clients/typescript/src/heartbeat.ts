@@ -13,7 +13,7 @@ export function heartbeat(calls: Calls, claim: { readonly key: string; readonly 
     timer = setTimeout(renew, claimMs / HEARTBEATS_PER_CLAIM);
   };
   const renew = async (): Promise<void> => {
-    const error = await calls.execute("tools.renew", { ...claim, ttl_ms: claimMs }).catch((failure: unknown) => failure);
+    const error = await calls.write("tools.renew", { ...claim, ttl_ms: claimMs }).catch((failure: unknown) => failure);
     // Only a refusal means that the claim is lost; after any other failure the next heartbeat may succeed.
     if (!isStopped && !(error instanceof Refused)) {
       schedule();

@@ -3,7 +3,7 @@
 import { unlessAborted } from "./aborts.js";
 import type { ChangedByJson, ToolResult } from "./as-json.js";
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
-import { RESULT_NOT_STORED } from "./contract.js";
+import * as contract from "./contract.js";
 import {
   AmbiguousEffect,
   EffectFailed,
@@ -45,16 +45,6 @@ export interface OnceOptions extends CallOptions {
 
 /** The status of a tool call. An ambiguous one may or may not have happened. */
 export type ToolStatus = "running" | "succeeded" | "failed" | "ambiguous";
-
-interface Claim {
-  readonly key: string;
-  readonly token?: number | null;
-  readonly attempt: number;
-  readonly status: string;
-  readonly output: unknown;
-  readonly error: string | null;
-  readonly holder: string;
-}
 
 /** A claim that was granted. */
 interface Granted {
@@ -102,10 +92,10 @@ export class Tools {
     o.signal?.throwIfAborted();
     const waitMs = waitTime(o.waitMs ?? this.calls.options.timeoutMs);
     const claimMs = Math.ceil(o.claimMs ?? 30_000);
-    const params = {
+    const params: contract.ClaimTool = {
       key: o.key,
       tool: name,
-      // There are tools without one.
+      // A tool may have no input.
       input: input ?? null,
       holder: this.holder,
       ttl_ms: claimMs,
@@ -114,9 +104,9 @@ export class Tools {
       is_repeatable: o.repeatable ?? false,
       approval: o.approval,
     };
-    // Without the signal: a node may grant what is not waited for any more, and no caller would record its outcome.
-    const send = (id?: string): Promise<Claim> =>
-      this.calls.execute("tools.claim", params, { id }, { serverWaitMs: waitMs, left: o.signal });
+    // Sent without the signal: a node may grant the claim after an abort, and its outcome must still be recorded.
+    const send = (id?: string): Promise<contract.ToolClaim> =>
+      this.calls.write("tools.claim", params, { id }, { serverWaitMs: waitMs, left: o.signal });
     const claimed = send(o.id).catch((error: unknown) => {
       if (o.id === undefined || !(error instanceof TransactionIdRefused)) {
         throw error;
@@ -141,10 +131,10 @@ export class Tools {
   }
 
   /** Records an effect as failed when its claim was granted after the caller had cancelled. */
-  private async leave({ key, token }: Claim): Promise<void> {
+  private async leave({ key, token }: contract.ToolClaim): Promise<void> {
     if (typeof token === "number") {
       const error = "the caller left before the effect began";
-      await this.calls.execute("tools.finish", { key, token, outcome: "failed", error });
+      await this.calls.write("tools.finish", { key, token, outcome: "failed", error });
     }
   }
 
@@ -153,9 +143,11 @@ export class Tools {
       return await effect();
     } catch (error) {
       const isUnknown = error instanceof EffectUnknown || error instanceof OutcomeUnknown;
-      const outcome = isUnknown ? { outcome: "unknown" } : { outcome: "failed", retry_after_ms: Math.floor(retryAfterMs) };
+      const outcome = isUnknown
+        ? ({ outcome: "unknown" } as const)
+        : ({ outcome: "failed", retry_after_ms: Math.floor(retryAfterMs) } as const);
       // If recording fails, the claim expires and the call becomes ambiguous. The tool's own error matters more to the caller.
-      await this.calls.execute("tools.finish", { ...claim, ...outcome, error: String(error) }).catch(() => undefined);
+      await this.calls.write("tools.finish", { ...claim, ...outcome, error: String(error) }).catch(() => undefined);
       if (error instanceof EffectUnknown) {
         const message = `the outcome is unknown: ${error.message}; check whether the tool ran, then call reconcile('${claim.key}', …)`;
         throw new AmbiguousEffect(message, claim.key, { cause: error });
@@ -164,7 +156,7 @@ export class Tools {
     }
   }
 
-  /** Says that an effect happened. Where that cannot be said or kept, the error has what it came to. */
+  /** Records that the tool succeeded. If that fails, the error carries the result as `output`. */
   private async record<T>(claim: Granted, output: T): Promise<T> {
     try {
       return (await this.keep(claim, output)) as T;
@@ -173,11 +165,11 @@ export class Tools {
     }
   }
 
-  /** Has the nodes keep what an effect came to, and gives that as everybody else gets it. */
+  /** Stores a result, and returns it as later callers will get it. */
   private async keep(claim: Granted, output: unknown): Promise<unknown> {
     let kept: JsonText | undefined;
     try {
-      // An effect without a result is as good as any.
+      // A tool may return nothing.
       kept = encode(output ?? null, "the result");
       await this.succeeded(claim, kept);
     } catch (error) {
@@ -185,8 +177,8 @@ export class Tools {
       if (kept !== undefined && !isTooLarge) {
         throw error;
       }
-      // It happened, and must not happen again for the sake of its result.
-      await this.succeeded(claim, undefined, RESULT_NOT_STORED + (error as Error).message);
+      // The tool ran, and must not run again only because its result cannot be stored.
+      await this.succeeded(claim, undefined, contract.RESULT_NOT_STORED + (error as Error).message);
       const message = `the tool ran, and its result is stored as null: ${(error as Error).message}`;
       throw isTooLarge ? new LimitExceeded(message, error.code, error.details) : new UnserializableValue(message);
     }
@@ -196,12 +188,12 @@ export class Tools {
   private async succeeded(claim: Granted, result?: JsonText, notStoredError?: string): Promise<void> {
     try {
       const output = result && (await storeResult(this.calls, result));
-      await this.calls.execute("tools.finish", { ...claim, outcome: "succeeded", output, error: notStoredError });
+      await this.calls.write("tools.finish", { ...claim, outcome: "succeeded", output, error: notStoredError });
     } catch (error) {
       if (error instanceof LimitExceeded || error instanceof OutcomeUnknown) {
         throw error;
       }
-      // By itself it would say that nothing happened.
+      // Unwrapped, the error would tell the caller that nothing happened.
       const message = `the tool ran, but recording its outcome failed: ${(error as Error).message}`;
       throw new AmbiguousEffect(`${message}; reconcile('${claim.key}', { output: error.output })`, claim.key, { cause: error });
     }
@@ -209,7 +201,7 @@ export class Tools {
 
   /** Returns the record of a call, with its complete output. */
   async get(key: string, o: CallOptions = {}): Promise<Readonly<Record<string, Json>>> {
-    const data = await this.calls.query<Record<string, Json>>("tools.get", { key }, o);
+    const data = await this.calls.read("tools.get", { key }, o);
     return { ...data, output: (await loadResult(this.calls, data.output)) as Json };
   }
 
@@ -223,11 +215,7 @@ export class Tools {
     const calls: Record<string, Json>[] = [];
     let after: string | null = "";
     while (after !== null) {
-      const page: { calls: typeof calls; next: string | null } = await this.calls.query(
-        "tools.list",
-        { status: o.status, after },
-        o,
-      );
+      const page: contract.ToolPage = await this.calls.read("tools.list", { status: o.status, after }, o);
       calls.push(...page.calls);
       after = page.next;
     }
@@ -236,19 +224,19 @@ export class Tools {
 
   /** Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`. */
   async reconcile(key: string, outcome: { output: unknown } | { error: string }, o: RepeatableOptions = {}): Promise<void> {
-    const data =
+    const params: contract.ReconcileTool =
       "error" in outcome
-        ? { outcome: "failed", error: outcome.error }
-        : { outcome: "succeeded", output: await storeResult(this.calls, encode(outcome.output ?? null, "the result")) };
-    await this.calls.execute("tools.reconcile", { key, ...data }, o);
+        ? { key, outcome: "failed", error: outcome.error }
+        : { key, outcome: "succeeded", output: await storeResult(this.calls, encode(outcome.output ?? null, "the result")) };
+    await this.calls.write("tools.reconcile", params, o);
   }
 }
 
-function result(name: string, claim: Claim): unknown {
+function result(name: string, claim: contract.ToolClaim): unknown {
   const { key } = claim;
   switch (claim.status) {
     case "succeeded":
-      if (claim.output === null && claim.error?.startsWith(RESULT_NOT_STORED)) {
+      if (claim.output === null && claim.error?.startsWith(contract.RESULT_NOT_STORED)) {
         throw new UnserializableValue(`the tool ran; ${claim.error}; supply one with reconcile('${key}', { output })`);
       }
       return claim.output;

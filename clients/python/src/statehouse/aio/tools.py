@@ -3,12 +3,11 @@
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple, cast
 
-from .. import _json
+from .. import _contract, _json
 from .._ids import new_id
 from .._placing import MAIN
-from .._requests import Fields
 from ..changes import Put
 from ..exceptions import (
     AmbiguousEffect,
@@ -28,21 +27,22 @@ from .leases import SIGNS, sign
 
 _RETRY_AFTER_MAX = 3600.0
 
-_APART = "tool-results"
-"""The agent that stores, in chunks, results that are too large for a tool record.
-
-It is on main, because tool records are shared by all timelines.
-"""
-_APART_SECONDS = 31 * 86400.0
+_LARGE_RESULT_TTL = 31 * 86400.0
 """A day longer than the server keeps the record."""
 _RECORD_BYTES = 1_000_000
 """The largest result that is stored inline in the record."""
 _PIECE = 250_000
 """Characters, so at most as many bytes."""
-_REFERENCE = "@result"
-"""The field of a record's output that names the chunks of a large result."""
-_NOT_STORED = "result not stored: "
-"""Begins the error of a call that succeeded with a result that could not be stored."""
+
+
+class _Claim(NamedTuple):
+    """A claim that was granted."""
+
+    key: str
+    token: int
+
+    def finished(self, outcome: _contract.ToolOutcome) -> _contract.FinishTool:
+        return {"key": self.key, "token": self.token, "outcome": outcome}
 
 
 class AsyncTools:
@@ -86,10 +86,10 @@ class AsyncTools:
         A result that is not JSON raises `UnserializableValue`, in later calls too, until `reconcile` supplies a result.
 
         `id` must come from the `OutcomeUnknown` that the same call has just raised. A claim repeated under its id is granted
-        again, so an id kept across a crash would run the effect twice.
+        again, so an id stored across a crash would run the effect twice.
         """
         server_wait = self._calls.options.timeout if wait is None else min(wait, WAIT_MAX)
-        params: Fields = {
+        params: _contract.ClaimTool = {
             "key": key or None,
             "tool": name,
             "input": input,
@@ -100,63 +100,65 @@ class AsyncTools:
             "is_repeatable": repeatable,
             "approval": approval,
         }
-        result = await unless_left(self._calls.execute("tools.claim", params, id, server_wait), self._leave)
-        if result.get("token") is None:
+        result = await unless_left(self._calls.write(_contract.TOOLS_CLAIM(params), id, server_wait), self._leave)
+        token = result.get("token")
+        if token is None:
             return await self._result(name, result)
-        granted: Fields = {"key": result["key"], "token": result["token"]}
+        granted = _Claim(result["key"], token)
         delay = min(retry_after * 2 ** (result["attempt"] - 1), _RETRY_AFTER_MAX)
-        renewal = granted | {"ttl_ms": int(claim * 1000)}
-        async with repeating(claim / SIGNS, sign(partial(self._calls.execute, "tools.renew", renewal))):
+        renewal = _contract.TOOLS_RENEW({"key": granted.key, "token": token, "ttl_ms": int(claim * 1000)})
+        async with repeating(claim / SIGNS, sign(partial(self._calls.write, renewal))):
             output = await self._do(granted, effect, delay, claim)
             return await unless_left(self._record(granted, output, claim))
 
-    async def _leave(self, result: Fields) -> None:
+    async def _leave(self, result: _contract.ToolClaim) -> None:
         """Records an effect as failed when its claim was granted after the caller had cancelled."""
-        if result.get("token") is not None:
-            why = {"outcome": "failed", "error": "the caller left before the effect began"}
-            await self._calls.execute("tools.finish", {"key": result["key"], "token": result["token"]} | why)
+        if (token := result.get("token")) is not None:
+            failed = _Claim(result["key"], token).finished("failed")
+            await self._calls.write(
+                _contract.TOOLS_FINISH({**failed, "error": "the caller left before the effect began"})
+            )
 
-    async def _do(self, claim: Fields, effect: Callable[[], Any], delay: float, lasts: float) -> Any:
+    async def _do(self, claim: _Claim, effect: Callable[[], Any], delay: float, lasts: float) -> Any:
         try:
             return await result_of(effect)
         except EffectUnknown as error:
-            await self._report(claim | {"outcome": "unknown"}, error, lasts)
-            key = claim["key"]
+            await self._report(claim.finished("unknown"), error, lasts)
+            key = claim.key
             raise AmbiguousEffect(
                 f"the outcome is unknown: {error}; check whether the tool ran, then call reconcile('{key}', …)", key
             ) from error
         except OutcomeUnknown as error:
-            await self._report(claim | {"outcome": "unknown"}, error, lasts)
+            await self._report(claim.finished("unknown"), error, lasts)
             raise
         except Exception as error:
-            await self._report(claim | {"outcome": "failed", "retry_after_ms": int(delay * 1000)}, error, lasts)
+            await self._report({**claim.finished("failed"), "retry_after_ms": int(delay * 1000)}, error, lasts)
             raise
 
-    async def _report(self, outcome: Fields, error: Exception, lasts: float) -> None:
+    async def _report(self, outcome: _contract.FinishTool, error: Exception, lasts: float) -> None:
         """Records what an effect raised. If that fails, the claim expires and the call becomes ambiguous."""
         with suppress(StatehouseError):
-            await self._recorder(lasts).execute("tools.finish", outcome | {"error": f"{type(error).__name__}: {error}"})
+            message = f"{type(error).__name__}: {error}"
+            await self._recorder(lasts).write(_contract.TOOLS_FINISH({**outcome, "error": message}))
 
     def _recorder(self, lasts: float) -> AsyncCalls:
         """Retries for as long as the claim lasts, since no other worker can take over until then."""
         return self._calls.view(timeout=max(self._calls.options.timeout, lasts))
 
-    async def _record(self, claim: Fields, output: Any, lasts: float) -> Any:
+    async def _record(self, claim: _Claim, output: Any, lasts: float) -> Any:
         """Records that the effect succeeded, even if its result cannot be stored: it must not run again."""
-        finished = claim | {"outcome": "succeeded"}
+        finished = claim.finished("succeeded")
         try:
             text = _json.encode(output, "the result").decode()
         except UnserializableValue as error:
-            text, finished["error"] = "null", f"{_NOT_STORED}{error}"
+            text, finished["error"] = "null", f"{_contract.RESULT_NOT_STORED}{error}"
         try:
-            await self._recorder(lasts).execute("tools.finish", finished | {"output": await self._kept(text)})
+            await self._recorder(lasts).write(_contract.TOOLS_FINISH({**finished, "output": await self._kept(text)}))
         except StatehouseError as error:
-            message = (
-                f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim['key']}', error.output)"
-            )
-            raise AmbiguousEffect(message, claim["key"], output) from error
-        if "error" in finished:
-            raise _not_stored(claim["key"], finished["error"], output)
+            message = f"the tool ran, but recording its outcome failed: {error}; reconcile('{claim.key}', error.output)"
+            raise AmbiguousEffect(message, claim.key, output) from error
+        if problem := finished.get("error"):
+            raise _not_stored(claim.key, problem, output)
         return _json.decode(text)
 
     async def _kept(self, text: str) -> Any:
@@ -167,21 +169,30 @@ class AsyncTools:
         name = new_id()
         for start in range(0, len(text), _PIECE):
             piece = text[start : start + _PIECE]
-            await self._commit(Put(_APART, f"{name}/{start // _PIECE:06}", piece, ttl=_APART_SECONDS))
-        return {_REFERENCE: name}
+            await self._commit(
+                Put(_contract.TOOL_RESULTS, f"{name}/{start // _PIECE:06}", piece, ttl=_LARGE_RESULT_TTL)
+            )
+        return {_contract.RESULT_REFERENCE: name}
 
     async def _whole(self, output: Any) -> Any:
         """Returns the result for a recorded output, fetching its chunks if it is a reference."""
         if not _is_reference(output):
             return output
-        pieces = scan(self._calls.view(timeline=MAIN), self._calls.options.namespace, _APART, f"{output[_REFERENCE]}/")
+        pieces = scan(
+            self._calls.view(timeline=MAIN),
+            self._calls.options.namespace,
+            _contract.TOOL_RESULTS,
+            f"{output[_contract.RESULT_REFERENCE]}/",
+        )
         return _json.decode("".join([piece.value async for piece in pieces]))
 
-    async def _result(self, name: str, result: Fields) -> Any:
+    async def _result(self, name: str, result: _contract.ToolClaim) -> Any:
         key = result["key"]
         match result["status"]:
-            case "succeeded" if result["output"] is None and str(result["error"]).startswith(_NOT_STORED):
-                raise _not_stored(key, result["error"])
+            case "succeeded" if result["output"] is None and str(result["error"]).startswith(
+                _contract.RESULT_NOT_STORED
+            ):
+                raise _not_stored(key, str(result["error"]))
             case "succeeded":
                 return await self._whole(result["output"])
             case "failed":
@@ -196,7 +207,7 @@ class AsyncTools:
 
     async def get(self, key: str) -> dict[str, Any]:
         """Returns the record of a call, with its complete output."""
-        result = _json.decode(await self._calls.query("tools.get", {"key": key}))
+        result = await self._calls.read(_contract.TOOLS_GET({"key": key}))
         return dict(result) | {"output": await self._whole(result["output"])}
 
     async def list(self, status: str = "all") -> Sequence[dict[str, Any]]:
@@ -204,20 +215,22 @@ class AsyncTools:
 
         `status` is running, succeeded, failed, ambiguous (or unknown), or all. Reads every record, page by page.
         """
-        calls = []
+        calls: list[dict[str, Any]] = []
+        # The server validates the status.
+        wanted = cast(_contract.ToolFilter, status)
         after: str | None = ""
         while after is not None:
-            page = _json.decode(await self._calls.query("tools.list", {"status": status, "after": after}))
-            calls += page["calls"]
+            page = await self._calls.read(_contract.TOOLS_LIST({"status": wanted, "after": after}))
+            calls += map(dict, page["calls"])
             after = page["next"]
         return calls
 
     async def reconcile(self, key: str, output: Any = None, *, error: str | None = None, id: str | None = None) -> None:
         """Records the outcome of an ambiguous call: it succeeded with `output`, or it failed with `error`."""
-        kept = await self._kept(_json.encode(output, "the result").decode())
-        outcome = "succeeded" if error is None else "failed"
-        params: Fields = {"key": key, "outcome": outcome, "output": kept, "error": error}
-        await self._calls.execute("tools.reconcile", params, id)
+        stored = await self._kept(_json.encode(output, "the result").decode())
+        outcome: _contract.KnownOutcome = "succeeded" if error is None else "failed"
+        params: _contract.ReconcileTool = {"key": key, "outcome": outcome, "output": stored, "error": error}
+        await self._calls.write(_contract.TOOLS_RECONCILE(params), id)
 
 
 def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue:
@@ -225,4 +238,4 @@ def _not_stored(key: str, error: str, output: Any = None) -> UnserializableValue
 
 
 def _is_reference(output: Any) -> bool:
-    return isinstance(output, dict) and output.keys() == {_REFERENCE}
+    return isinstance(output, dict) and output.keys() == {_contract.RESULT_REFERENCE}
