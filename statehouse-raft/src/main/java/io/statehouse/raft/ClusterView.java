@@ -6,12 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one member sees it at one moment.
+ * One member's view of the cluster at a point in time.
  *
- * @param isReady this member leads and has applied what earlier leaders committed
- * @param applyLagEntries log entries known to be committed and not applied here yet
- * @param newcomers on the leader: nodes that are being let in
- * @param followerLagEntries on the leader: entries that each other member has not acknowledged; empty elsewhere
+ * @param isReady whether this member is the leader and has applied the entries of earlier terms
+ * @param applyLagEntries log entries known to be committed but not yet applied here
+ * @param newcomers the nodes that are being added; known only on the leader
+ * @param followerLagEntries entries that each other member has not acknowledged; empty except on the leader
  */
 public record ClusterView(
         String clusterId,
@@ -27,7 +27,7 @@ public record ClusterView(
         CommitTs durable,
         long applyLagEntries,
         Map<String, Long> followerLagEntries) {
-    /** What this member is at the moment. */
+    /** A member's current Raft role. */
     public enum Role {
         LEADER,
         FOLLOWER,

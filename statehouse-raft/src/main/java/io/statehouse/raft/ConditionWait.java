@@ -5,13 +5,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Polls for a condition of Ratis that has no notification. */
+/** Polls for conditions for which Ratis offers no notification. */
 public final class ConditionWait {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
     private ConditionWait() {}
 
-    /** Waits for so long; false when the thread was interrupted meanwhile. */
+    /** Sleeps for the given duration. Returns false if the thread was interrupted. */
     public static boolean isOver(Duration pause) {
         long end = System.nanoTime() + pause.toNanos();
         for (long left = pause.toNanos(); left > 0; left = end - System.nanoTime()) {
@@ -23,7 +23,7 @@ public final class ConditionWait {
         return true;
     }
 
-    /** Returns when the condition holds, and throws the given failure when it does not by the deadline. */
+    /** Blocks until the condition holds, or throws the given failure at the deadline. */
     public static void until(long deadlineNanos, BooleanSupplier condition, Supplier<LogException> failure)
             throws InterruptedException {
         while (!condition.getAsBoolean()) {

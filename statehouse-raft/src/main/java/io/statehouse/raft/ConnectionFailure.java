@@ -7,22 +7,22 @@ import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Says why a member cannot be reached, from the status of a call to it. */
+/** Classifies and describes a failure to reach a member, from the gRPC status. */
 public final class ConnectionFailure {
     private static final TlsFault.Names NAMES =
             new TlsFault.Names("the member", "raft.tls.ca", "raft.tls.cert and raft.tls.key");
 
-    /** gRPC's words where a server says nothing. */
+    /** The status description that gRPC uses when a server closes the connection without responding. */
     private static final String CLOSED = "Network closed for unknown reason";
 
     private ConnectionFailure() {}
 
-    /** Whether the call ended because there was no connection or no answer, and not by an answer. */
+    /** Returns whether the call failed for lack of a connection or timed out, as opposed to being rejected. */
     public static boolean isOne(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 
-    /** Who cannot be reached, where and why, in one line. */
+    /** Returns a one-line message with the member, its address and the cause of the failure. */
     public static String describe(Member member, Status status) {
         return "member " + member.id() + " cannot be reached at " + member.raftAddress() + ": " + reason(status);
     }
@@ -32,12 +32,12 @@ public final class ConnectionFailure {
         return cause == null ? Optional.empty() : TlsFault.of(cause);
     }
 
-    /** Whether waiting cannot help: the two sides are set up for different connections. */
+    /** Returns whether the connection settings of the two sides are incompatible, so that retrying cannot help. */
     public static boolean isMistake(Status status) {
         return tlsFault(status).isPresent() || status.getCode() == Status.Code.PERMISSION_DENIED;
     }
 
-    /** Whether the host name does not resolve: it is mistyped, or not known yet. */
+    /** Returns whether the host name did not resolve. It may be mistyped or not yet published. */
     public static boolean isNameUnknown(Status status) {
         return isCausedBy(UnknownHostException.class, status);
     }
@@ -51,7 +51,10 @@ public final class ConnectionFailure {
         return false;
     }
 
-    /** Whether the other side said nothing: a member does so when it ends, and one with TLS whenever it is spoken to without. */
+    /**
+     * Returns whether the peer closed the connection without responding. A member does this when it stops, or when it
+     * uses TLS and receives plaintext.
+     */
     public static boolean isClosedAtOnce(Status status) {
         return String.valueOf(status.getDescription()).startsWith(CLOSED);
     }

@@ -1,26 +1,26 @@
 package io.statehouse.raft;
 
-/** Why the process of a member ended, as the number its supervisor sees. */
+/** The exit codes of a member's process. */
 public enum ExitCode {
     OK(0),
     BAD_CONFIGURATION(64),
-    /** The data directory belongs to another node or cluster, or may not start a new one. */
+    /** The data directory belongs to another node or cluster, or is not allowed to bootstrap a new cluster. */
     IDENTITY_REFUSED(65),
-    /** The Raft log does not hold what it must. */
+    /** The Raft log is corrupt or is missing entries. */
     LOG_DAMAGED(66),
-    /** What this member voted, or who its cluster is, cannot be read back. */
+    /** This member's stored vote or cluster identity is unreadable. */
     METADATA_DAMAGED(67),
-    /** A backup is damaged, incomplete or none. */
+    /** The backup is damaged or incomplete, or is not a backup. */
     BACKUP_REFUSED(68),
     /** The cluster has removed this member. */
     REMOVED(69),
     /** An audit log failed verification. */
     AUDIT_DAMAGED(70),
-    /** The disk refused to read, write or keep. */
+    /** A disk read, write or fsync failed. */
     STORAGE_FAILED(75),
-    /** Apply failed, diverged, or met an entry it does not know. */
+    /** Applying an entry failed, the state diverged, or the log contains an unsupported entry. */
     STATE_UNTRUSTED(76),
-    /** The process ran, and its replica did not. */
+    /** The process was alive, but its replica had stopped working. */
     ZOMBIE(77),
     /** Another process uses the data directory or the port. */
     ALREADY_RUNNING(78);

@@ -1,11 +1,11 @@
 package io.statehouse.raft;
 
-/** What an empty data directory may become. One that has been used stays what it is. */
+/** The startup behavior for an empty data directory. An initialized directory keeps its identity. */
 public enum FirstStart {
-    /** Nothing: a disk that is empty without leave is lost or not mounted. */
+    /** Refuses to start: an unexpectedly empty directory means that the disk was lost or is not mounted. */
     REFUSED,
-    /** A founding member of a new cluster. */
+    /** Becomes a founding member of a new cluster. */
     FOUND,
-    /** A new peer of a running cluster; it copies the others as soon as an operator lets it in. */
+    /** Joins a running cluster, and copies its state once an operator adds this node. */
     JOIN
 }

@@ -3,23 +3,25 @@ package io.statehouse.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends this replica at once, because going on could make it wrong.
+ * Stops this replica immediately when continuing could corrupt it.
  *
- * <p>A replica that stopped is one the cluster was built to do without; one that serves on after a failed fsync is not.
- * Callers must not rely on the call not returning: a test's form returns.
+ * <p>The cluster tolerates a stopped replica, but not one that keeps serving after a failed fsync. Callers must allow
+ * for the call returning, because test implementations do.
  */
 @FunctionalInterface
 public interface Halt {
     void now(ExitCode code, String reason, @Nullable Throwable cause);
 
-    /** Logs one line and stops the JVM without running shutdown hooks, which could wait for what is broken. */
+    /**
+     * Returns a halt that logs one line and stops the JVM. It skips shutdown hooks, which could block on the failure.
+     */
     static Halt ofProcess() {
         return new ProcessHalt();
     }
 
     /**
-     * Ends the process of a start that was refused, when that has been told. The database may be open by then, and the exit
-     * handlers of its library can hang.
+     * Exits after a refused startup whose reason has already been reported. Skips native exit handlers, which can hang
+     * if the database is already open.
      */
     static void ofRefusedStart(ExitCode code) {
         new ProcessHalt().afterRefusal(code);

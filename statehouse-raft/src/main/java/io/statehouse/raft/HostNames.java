@@ -8,13 +8,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** How long this process caches resolved host names. */
+/** Configures host name caching and waits for this node's own name to resolve. */
 public final class HostNames {
     private static final String TTL = "networkaddress.cache.ttl";
     private static final String NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
     private static final String SECONDS = "2";
 
-    /** Name services take up to half a minute to publish a container. */
+    /** DNS can take up to 30 seconds to publish a container's name. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -22,28 +22,28 @@ public final class HostNames {
     private HostNames() {}
 
     /**
-     * Has names resolved again after seconds, where Java and gRPC wait for half a minute each: a container that comes back has
-     * another address. To be called before anything is resolved, by a process that is a node and nothing else.
+     * Shortens the DNS caches of Java and gRPC from 30 seconds each, because a restarted container has a new address.
+     * Call it before any name is resolved, and only in a process that is dedicated to a node.
      */
     public static void resolveAgainSoon() {
         if (Security.getProperty(TTL) == null) {
             Security.setProperty(TTL, SECONDS);
         }
-        // Java's own configuration file sets it, so whether an operator has done so cannot be told.
+        // The JDK's own configuration file sets this property, so an operator's override cannot be detected.
         Security.setProperty(NEGATIVE_TTL, SECONDS);
         if (System.getProperty(TTL) == null) {
             System.setProperty(TTL, SECONDS);
         }
     }
 
-    /** Waits for the name of an address at which this node is to listen, a minute at most: it may have been given it just now. */
+    /** Waits up to a minute for this node's listen address to resolve, since the name may be newly assigned. */
     public static void await(HostPort own) {
         await(own, () -> !own.resolve().isUnresolved());
     }
 
     /**
-     * Why other machines cannot reach a server at the address of a name, as on Debian, where the name of each machine leads to
-     * 127.0.1.1; null = they can.
+     * Returns why other machines cannot reach a server bound to this host name, or null if they can. On Debian, for
+     * example, a machine's own name resolves to 127.0.1.1.
      */
     public static @Nullable String whyNotReachedByOthers(HostPort own) {
         InetAddress found = own.resolve().getAddress();
@@ -54,13 +54,14 @@ public final class HostNames {
                         + " in STATEHOUSE_MEMBERS";
     }
 
-    /** The same until the name leads to where it should, and not to where another container was. */
+    /** Waits up to a minute until {@code isRight} holds; the name may still resolve to an earlier container. */
     public static void await(HostPort own, BooleanSupplier isRight) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         if (isRight.getAsBoolean()) {
             return;
         }
-        // No constant: this class is used before the node knows how to log, which the first logger decides.
+        // No static logger: this class is loaded before logging is configured, and the first logger fixes the
+        // configuration.
         LoggerFactory.getLogger(HostNames.class)
                 .warn("waiting for this node's host name to resolve to an address of this machine host={}", own.host());
         boolean isWaiting = true;

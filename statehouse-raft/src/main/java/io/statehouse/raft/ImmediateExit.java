@@ -9,10 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@code _exit} of POSIX: ends the process at once, without the exit handlers of native libraries, which can hang.
+ * Calls POSIX {@code _exit}, which ends the process without running native exit handlers, since those can hang.
  *
- * <p>Reached through {@code java.lang.foreign}, which Java has for good since 22 and which code that also runs on 21 finds by
- * name.
+ * <p>Uses {@code java.lang.foreign}, which is final as of Java 22, through reflection so that the code also runs on 21.
  */
 final class ImmediateExit {
     private static final Logger LOG = LoggerFactory.getLogger(ImmediateExit.class);
@@ -26,7 +25,7 @@ final class ImmediateExit {
         return EXIT != null;
     }
 
-    /** Ends the process with this status; returns where {@link #isAvailable} does not hold. */
+    /** Exits the process with the given status. Returns instead if {@link #isAvailable} is false. */
     static void now(int status) {
         if (EXIT == null) {
             return;

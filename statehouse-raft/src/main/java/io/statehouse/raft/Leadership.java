@@ -3,10 +3,10 @@ package io.statehouse.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads, as one member knows it at one moment.
+ * One member's view of the leadership at a point in time.
  *
- * @param role what this member is
- * @param leader null when it knows none
+ * @param role this member's role
+ * @param leader null if no leader is known
  */
 public record Leadership(
         Member self, ClusterView.Role role, @Nullable Member leader) {}

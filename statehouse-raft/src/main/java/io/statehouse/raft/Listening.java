@@ -5,19 +5,19 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Whether a server could listen at an address. */
+/** The result of checking whether a server can bind an address. */
 public enum Listening {
     POSSIBLE,
     PORT_IN_USE,
     NOT_PERMITTED,
-    /** The host has no address, or one of another machine: its name may not be up to date yet. */
+    /** The host name does not resolve, or resolves to another machine. DNS may be stale. */
     NOT_THIS_MACHINE;
 
-    /** What is to be said behind the address of {@link #NOT_PERMITTED}. */
+    /** The text that follows the address in an error message for {@link #NOT_PERMITTED}. */
     public static final String NO_PERMISSION =
             "permission denied; a port below 1024 needs root or CAP_NET_BIND_SERVICE";
 
-    /** Resolves the host name anew and tries. */
+    /** Resolves the host name again and tries to bind the address. */
     public static Listening at(HostPort address) {
         InetSocketAddress resolved = address.resolve();
         Listening found = probe(resolved);

@@ -2,13 +2,13 @@ package io.statehouse.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why the replicated log could not do what was requested, as cases that a caller must tell apart. */
+/** A failure of the replicated log, with one subclass for each case that callers must distinguish. */
 public abstract sealed class LogException extends RuntimeException {
     private LogException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
-    /** Another member leads; nothing was proposed. */
+    /** This member is not the leader. Nothing was proposed. */
     public static final class NotLeader extends LogException {
         public static final String UNKNOWN = "no leader is known";
 
@@ -28,14 +28,14 @@ public abstract sealed class LogException extends RuntimeException {
         }
     }
 
-    /** Nothing was proposed, and trying again later may help: no quorum, not caught up, or too much under way. */
+    /** There is no quorum, or the member is lagging or overloaded. Nothing was proposed, and a retry may succeed. */
     public static final class Unavailable extends LogException {
         public Unavailable(String message, @Nullable Throwable cause) {
             super(message, cause);
         }
     }
 
-    /** As many commands wait as may, of all callers or of this one; nothing was proposed, and later there may be room. */
+    /** The leader's queue, or the caller's share of it, is full. Nothing was proposed, and a retry may succeed. */
     public static final class QueueFull extends LogException {
         private final long bytesMax;
         private final long bytes;
@@ -43,10 +43,10 @@ public abstract sealed class LogException extends RuntimeException {
         private final long callerBytes;
 
         /**
-         * A refusal, with what would wait if the command had been taken.
+         * Creates the exception from the sizes that the queue would have had with the rejected command.
          *
-         * @param bytes of all callers, the refused one included
-         * @param callerBytes of the refused caller alone
+         * @param bytes queued bytes of all callers, including the rejected one
+         * @param callerBytes queued bytes of the rejected caller alone
          */
         public QueueFull(long bytesMax, long bytes, String caller, long callerBytes) {
             super(
@@ -61,12 +61,12 @@ public abstract sealed class LogException extends RuntimeException {
             this.callerBytes = callerBytes;
         }
 
-        /** Whether there was room for others. */
+        /** Returns whether only the caller's share was full, so that other callers still had room. */
         public boolean isShareOfCaller() {
             return bytes <= bytesMax;
         }
 
-        /** Whose command it was; empty = one of this cluster's own. */
+        /** Returns the command's caller, or an empty string for an internal command. */
         public String caller() {
             return caller;
         }
@@ -79,20 +79,20 @@ public abstract sealed class LogException extends RuntimeException {
             return bytesMax;
         }
 
-        /** How many would wait with the command. */
+        /** Returns the bytes that would be queued if the command had been accepted. */
         public long bytes() {
             return bytes;
         }
     }
 
-    /** The command was handed to replication and its outcome is unknown; ask for its transaction id. */
+    /** The command was submitted for replication and its outcome is unknown. Look it up by its transaction id. */
     public static final class OutcomeUnknown extends LogException {
         public OutcomeUnknown(String message, @Nullable Throwable cause) {
             super(message, cause);
         }
     }
 
-    /** The command is of a feature level that not all members know; nothing was proposed. */
+    /** The command needs a feature level that not all members support. Nothing was proposed. */
     public static final class TooNew extends LogException {
         public TooNew(int needed, int active) {
             super(
@@ -102,7 +102,7 @@ public abstract sealed class LogException extends RuntimeException {
         }
     }
 
-    /** The members cannot be changed as asked: it would be unsafe, or there is no such node. Nothing was changed. */
+    /** A membership change was rejected because it is unsafe or the node does not exist. Nothing was changed. */
     public static final class ChangeRefused extends LogException {
         private final Reason reason;
 
@@ -116,34 +116,34 @@ public abstract sealed class LogException extends RuntimeException {
         }
     }
 
-    /** Why a change of the members was refused, for programs. */
+    /** The machine-readable reason why a membership change was rejected. */
     public enum Reason {
-        /** No node answers at the address of the new member, or it has not found its cluster yet. */
+        /** No node responds at the new member's address, or the node has not discovered its cluster yet. */
         UNREACHABLE,
-        /** No node answers, and perhaps none ever will: its host name does not resolve, or the connection is closed at once. */
+        /** The address may be wrong: its host name does not resolve, or the connection is closed immediately. */
         SUSPECT_ADDRESS,
-        /** A node is there, and it and this member are set up for different connections between members. */
+        /** The node is running, but its peer connection settings are incompatible with this member's. */
         MISCONNECTED,
-        /** The newcomer's directory is of another cluster. */
+        /** The new node's data directory belongs to another cluster. */
         OTHER_CLUSTER,
-        /** Another node answers at the newcomer's address. */
+        /** A different node responds at the new member's address. */
         OTHER_NODE,
-        /** The newcomer's directory is of a member that was removed. */
+        /** The new node's data directory belongs to a removed member. */
         USED_DIRECTORY,
-        /** The newcomer's release does not know what the log may hold. */
+        /** The new node's release does not support the cluster's feature level. */
         OLD_VERSION,
-        /** Another change is under way. */
+        /** Another membership change is in progress. */
         IN_PROGRESS,
-        /** The cluster could not work afterwards. */
+        /** The cluster would have no working majority after the change. */
         NO_MAJORITY,
         NO_SUCH_MEMBER,
         NAME_TAKEN,
         ADDRESS_TAKEN,
-        /** The log has one member for ever. */
+        /** The log has a single member and cannot be reconfigured. */
         NOT_A_CLUSTER
     }
 
-    /** Files of the state were asked for, and there are none. */
+    /** The operation needs state files, but this node keeps its state in memory. */
     public static final class NoFiles extends LogException {
         public NoFiles(String message) {
             super(message, null);

@@ -1,27 +1,27 @@
 package io.statehouse.raft;
 
 /**
- * Hears what a log does, while it does it. Called by the log's own threads, which wait for it: it must be quick, must not
- * block and must not throw. Times are in nanoseconds.
+ * Listens to log events. The log's own threads call it synchronously, so it must be fast and must not block or throw.
+ * Durations are in nanoseconds.
  */
 public interface LogObserver {
-    /** Hears and forgets. */
+    /** Ignores all events. */
     LogObserver NONE = new LogObserver() {};
 
     /**
-     * The leader hands a batch of commands to Raft as one entry.
+     * Called when the leader submits a batch of commands to Raft as one entry.
      *
-     * @param bytes of the entry
-     * @param queuedNanos how long the first of the commands has waited
+     * @param bytes the size of the entry
+     * @param queuedNanos how long the first command was queued
      */
     default void proposed(int commands, int bytes, long queuedNanos) {}
 
-    /** A batch that this member proposed is on the disks of a majority and applied here, this long after it was proposed. */
+    /** Called when a batch proposed here is durable on a majority and applied here, with the time since proposal. */
     default void replicated(long nanos) {}
 
-    /** This replica has applied a batch, whichever member proposed it. */
+    /** Called when this replica has applied a batch, whichever member proposed it. */
     default void applied(int commands, long nanos) {}
 
-    /** This replica has forced its state to the disk. */
+    /** Called when this replica has flushed its state to disk. */
     default void flushed(long nanos) {}
 }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/** Calls between members beside Ratis's own: bytes in, bytes out, over the gRPC that Ratis brings. */
+/** Builds descriptors for peer RPCs outside Raft, which exchange raw bytes over Ratis's bundled gRPC. */
 public final class MemberCalls {
     private MemberCalls() {}
 

@@ -10,14 +10,14 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Members as Ratis knows them: a peer whose client address is the member's API. */
+/** Converts between members and Ratis peers. A peer's client address holds the member's API address. */
 public final class Members {
-    /** Stands between the node and its incarnation in a peer id. No node id holds it. */
+    /** Separates the node id from the incarnation in a peer id. Node ids never contain it. */
     public static final char OF_INCARNATION = '@';
 
     private Members() {}
 
-    /** A founding member. */
+    /** Returns the peer of a founding member, whose peer id is its node id. */
     public static RaftPeer peer(Member member) {
         return peer(member.id(), member);
     }
@@ -34,12 +34,12 @@ public final class Members {
         return new Member(name(peer.getId()), peer.getAddress(), peer.getClientAddress());
     }
 
-    /** The node behind a peer. To Raft a node that lost its disk is another peer; everywhere else it is the same node. */
+    /** Returns the node id of a peer. A node that lost its disk rejoins as a new Raft peer but keeps its node id. */
     public static String name(RaftPeerId id) {
         return name(id.toString());
     }
 
-    /** The node that a peer id belongs to. */
+    /** Returns the node id of a peer id. */
     public static String name(String peerId) {
         int end = peerId.indexOf(OF_INCARNATION);
         return end < 0 ? peerId : peerId.substring(0, end);
@@ -52,18 +52,18 @@ public final class Members {
                 .toList();
     }
 
-    /** The leader that this member knows; null when it knows none. */
+    /** Returns the leader known to this member, or null if there is none. */
     public static @Nullable Member leader(RaftServer.Division division) {
         RaftPeerId id = division.getInfo().getLeaderId();
         return id == null ? null : find(division, id);
     }
 
-    /** Whether a peer belongs to the cluster, or is on its way in or out. */
+    /** Returns whether the peer is in the configuration, including while it is being added or removed. */
     public static boolean isMember(RaftServer.Division division, String peerId) {
         return named(division).anyMatch(peer -> peer.getId().toString().equals(peerId));
     }
 
-    /** All that the configuration names, those on their way out included. */
+    /** Returns all members of the configuration, including those being removed. */
     public static List<Member> all(RaftServer.Division division) {
         return named(division).map(Members::member).toList();
     }
@@ -97,7 +97,7 @@ public final class Members {
         return peer == null ? null : member(peer);
     }
 
-    /** A peer as the cluster's configuration has it, with a vote or without; null when it has none of that id. */
+    /** Returns the voter or listener with this id from the configuration, or null if there is none. */
     public static @Nullable RaftPeer configured(RaftServer.Division division, RaftPeerId id) {
         return division.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
     }

@@ -1,13 +1,13 @@
 package io.statehouse.raft;
 
-/** A change of the members. Each may be requested again until it is done. */
+/** A membership change. The request is idempotent and can be retried until the change completes. */
 public sealed interface MembershipChange {
-    /** A node that waits to be let in takes the place of a voter, in one step: there is no moment with both or neither. */
+    /** Replaces a voter with a joining node in one step, so that there is no moment with both or neither. */
     record Replace(String memberId, Member successor) implements MembershipChange {}
 
-    /** A node that waits to be let in becomes a voter beside the others. */
+    /** Adds a joining node as a voter. */
     record Add(Member newcomer) implements MembershipChange {}
 
-    /** A voter belongs to the cluster no more; a process it may still have stops. */
+    /** Removes a voter. Its process stops if it is still running. */
     record Remove(String memberId) implements MembershipChange {}
 }

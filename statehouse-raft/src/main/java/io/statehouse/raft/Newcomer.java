@@ -1,10 +1,10 @@
 package io.statehouse.raft;
 
 /**
- * A joining node: the leader sends it the state, and it gets a vote when it has caught up.
+ * A joining node, which receives the state from the leader and becomes a voter once it has caught up.
  *
- * @param lagEntries log entries that it does not hold yet
- * @param copiedBytes of the snapshot that it is sent at the moment; 0 when it is sent none
- * @param copyBytes how large that snapshot is; 0 when it is sent none
+ * @param lagEntries log entries that it does not have yet
+ * @param copiedBytes bytes sent of the snapshot in flight, or 0 if there is none
+ * @param copyBytes the size of that snapshot, or 0 if there is none
  */
 public record Newcomer(Member member, long lagEntries, long copiedBytes, long copyBytes) {}

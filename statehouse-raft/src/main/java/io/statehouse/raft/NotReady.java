@@ -1,32 +1,32 @@
 package io.statehouse.raft;
 
 /**
- * Why a node cannot serve in full at the moment: a leader that would refuse a write, or a member that cannot reach one.
+ * The reason why a node is not ready: it is a leader that would reject writes, or it cannot reach a leader.
  *
- * @param text for an operator
+ * @param text an explanation for operators
  */
 public record NotReady(Reason reason, String text) {
-    /** The name of a reason: the same in {@code /readyz}, health, doctor, the metrics and the alerts. */
+    /** A reason code, shared by {@code /readyz}, health checks, doctor, metrics and alerts. */
     public enum Reason {
         STARTING,
         STOPPING,
-        /** The cluster has not let this node in, or has removed it. */
+        /** This node has not been added to the cluster, or has been removed. */
         NOT_A_MEMBER,
-        /** No member is known to lead. */
+        /** No leader is known. */
         NO_LEADER,
-        /** The leader does not hear from a majority of the voters. */
+        /** The leader has no contact with a majority of the voters. */
         NO_MAJORITY,
-        /** The leader has not applied yet what earlier leaders committed. */
+        /** The leader has not yet applied the entries of earlier terms. */
         CATCHING_UP,
-        /** The leader has no time that it may put on commits. */
+        /** The leader has no trusted time with which to stamp commits. */
         LOG_TIME,
-        /** The leader gives leadership to another member and refuses writes until that is done. */
+        /** The leader is transferring leadership and rejects writes until the transfer ends. */
         HANDING_OVER,
-        /** As many commands wait at the leader as may. */
+        /** The leader's command queue is full. */
         QUEUE_FULL,
-        /** The leader's disk has less room than is kept for deletes. */
+        /** The leader's free disk space is below the reserve that is kept for deletes. */
         DISK_FULL,
-        /** As many calls are under way at the node as may. */
+        /** The node has reached its limit of in-flight calls. */
         CALLS_FULL
     }
 

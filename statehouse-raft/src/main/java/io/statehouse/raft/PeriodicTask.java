@@ -5,13 +5,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at something again and again, in a thread of its own. */
+/** Runs a task periodically on a dedicated thread. */
 public abstract class PeriodicTask implements AutoCloseable {
     private final Duration first;
     private final Duration pause;
     private final ScheduledExecutorService thread;
 
-    /** @param first after which it looks for the first time; then it looks again after each pause */
+    /** Creates a task that first runs after {@code first}, and then with a delay of {@code pause} between runs. */
     protected PeriodicTask(String threadName, Duration first, Duration pause) {
         this.first = first;
         this.pause = pause;
@@ -19,7 +19,7 @@ public abstract class PeriodicTask implements AutoCloseable {
                 Thread.ofPlatform().name(threadName).daemon().factory());
     }
 
-    /** An exception that leaves it ends all looks. */
+    /** Runs the task once. An uncaught exception cancels all further runs. */
     protected abstract void poll();
 
     public final void start() {

@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops the JVM. Of several reasons the first counts. */
+/** Stops the JVM. If several threads call it, the first determines the exit code. */
 final class ProcessHalt implements Halt {
-    /** Ends the shell's parent, and no other process that may have got its number meanwhile. */
+    /** Kills the shell's parent, after checking that it is still the parent, since the PID may have been reused. */
     static final String KILL_PARENT =
             "sleep 3; read -r self name state parent rest </proc/$$/stat && [ \"$parent\" = \"$PPID\" ] && kill -KILL \"$PPID\"";
 
     private static final Logger LOG = LoggerFactory.getLogger(Halt.class);
 
-    /** How long the end waits for the shell to be started. */
+    /** The longest time that the exit waits for the shell to start. */
     private static final Duration GUARD_START_MAX = Duration.ofMillis(300);
 
-    /** In which the threads of a database that failed, one for each table, bring in the same news. */
+    /** Time for a failed database's background threads, one per table, to report the same error before the exit. */
     private static final Duration NEWS_MAX = Duration.ofMillis(200);
 
     private static final AtomicBoolean IS_ENDING = new AtomicBoolean();
 
-    /** Asked for at the start: a process that has to end may be short of everything that looking it up takes. */
+    /** Resolved at startup, because a failing process may lack the resources for the lookup. */
     private final boolean isImmediate = ImmediateExit.isAvailable();
 
     @Override
@@ -34,7 +34,7 @@ final class ProcessHalt implements Halt {
         end(code, reason, cause);
     }
 
-    /** Without a word: the reason was told. */
+    /** Exits without logging, because the reason has already been reported. */
     void afterRefusal(ExitCode code) {
         end(code, null, null);
     }
@@ -71,15 +71,16 @@ final class ProcessHalt implements Halt {
         }
     }
 
-    /** On a disk that hangs, starting a shell may hang too: it gets a moment, and the end comes with or without it. */
+    /** Starts the shell with a timeout, because starting it can itself hang on a hung disk. */
     private static void startGuard() throws InterruptedException {
         Thread guard = Thread.ofPlatform().daemon().name("halt-guard").start(ProcessHalt::killIfStillThere);
         boolean unused = guard.join(GUARD_START_MAX);
     }
 
     /**
-     * Has a shell kill this process when it is still there after a few seconds. Before Java 22 there is only halting, which runs the exit handlers of native
-     * libraries: RocksDB's waits for its threads, and one that is about to enter the JVM then waits for ever.
+     * Starts a shell that kills this process if it is still alive after a few seconds. Before Java 22 the only way out
+     * is to halt, which runs native exit handlers. RocksDB's handler joins its threads, and a thread that is about to
+     * enter the JVM at that point blocks forever.
      */
     private static void killIfStillThere() {
         try {

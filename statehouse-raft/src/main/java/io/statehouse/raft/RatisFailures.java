@@ -10,11 +10,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Translates exceptions of Ratis into those of this module. The only place that does. */
+/** Translates Ratis exceptions into this module's exceptions. No other class does this. */
 public final class RatisFailures {
     private RatisFailures() {}
 
-    /** Why a member that does not lead, or not yet, cannot do what only a leader can. */
+    /** Returns the failure of a leader-only request on a member that is not the leader, or is not ready yet. */
     public static LogException notLeading(RaftServer.Division division) {
         Member leader = Members.leader(division);
         if (leader != null && leader.id().equals(Members.name(division.getId()))) {
@@ -23,7 +23,7 @@ public final class RatisFailures {
         return new LogException.NotLeader(leader);
     }
 
-    /** The failure of an entry that never reached the log: nothing was or will be applied. */
+    /** Returns the failure for an entry that never reached the log, and so will never be applied. */
     public static LogException refused(RaftServer.Division division, @Nullable Throwable cause) {
         if (unwrap(cause) instanceof NotLeaderException) {
             return notLeading(division);
@@ -34,13 +34,13 @@ public final class RatisFailures {
         return new LogException.Unavailable("the entry was not appended to the log", unwrap(cause));
     }
 
-    /** The failure of an entry that may be in a log somewhere and may be applied yet. */
+    /** Returns the failure for an entry that may be in some member's log and may still be applied. */
     public static LogException lost(@Nullable Throwable cause) {
         return new LogException.OutcomeUnknown(
                 "the entry was submitted for replication, but no acknowledgment arrived", unwrap(cause));
     }
 
-    /** The failure of a wait that changed nothing. */
+    /** Returns the failure for a wait that had no side effects. */
     public static LogException waiting(Throwable cause) {
         Throwable root = unwrap(cause);
         if (root instanceof LogException known) {
@@ -59,7 +59,7 @@ public final class RatisFailures {
         return new LogException.Unavailable("this member could not confirm that its state is current", root);
     }
 
-    /** The failure of a change of members; asked for again, it goes on from what there is. */
+    /** Returns the failure for a membership change. A retry resumes from the current configuration. */
     public static LogException notChanged(@Nullable Throwable cause) {
         Throwable root = unwrap(cause);
         String unfinished = "the membership change did not finish";

@@ -12,69 +12,70 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port to replication: commands go in, replies come out in the order the cluster agreed on, and the state they made
- * can be read here.
+ * The replication interface: accepts commands, replies in the agreed order, and gives read access to the resulting
+ * state.
  *
- * <p>Futures fail with a {@link LogException} only.
+ * <p>Futures fail only with a {@link LogException}.
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** Joins the cluster. Returns when this replica runs; not when there is a leader. */
+    /** Starts this replica and returns once it is running, without waiting for a leader. */
     void start();
 
     /**
-     * Replicates a command and answers with its reply, which is durable on a majority. Only the leader can: elsewhere the
-     * future fails with {@link LogException.NotLeader}.
+     * Replicates a command and completes with its reply once it is durable on a majority. Fails with {@link
+     * LogException.NotLeader} on any member but the leader.
      */
     CompletableFuture<Reply> propose(Command command);
 
-    /** The same for one of many callers, whose commands take turns while they wait. */
+    /** Proposes a command on behalf of a caller. Queued commands are taken round-robin by caller. */
     default CompletableFuture<Reply> propose(String caller, Command command) {
         return propose(command);
     }
 
     /**
-     * The same for a caller who does nothing with a commit but tell of it: the thread that applies entries may complete the
-     * future with a {@link Reply.Committed}. What hangs on the future must be short, must not ask this log, and must run no
-     * code of a user.
+     * Proposes a command for a caller that only relays the result. The apply thread may complete the future with a
+     * {@link Reply.Committed}, so callbacks must be short and must not call this log or run user code.
      */
     default CompletableFuture<Reply> proposeInline(String caller, Command command) {
         return propose(caller, command);
     }
 
     /**
-     * Completes when this replica's state holds every commit that was acknowledged anywhere before this call. Works on any
-     * member; a follower asks the leader for one confirmed round. What hangs on the future runs in a thread of the log and
-     * must be short.
+     * Completes when this replica has applied every commit that was acknowledged anywhere before this call. Works on
+     * any member; a follower gets a read index from the leader. Callbacks run on a log thread and must be short.
      */
     CompletableFuture<Void> awaitReadable();
 
-    /** Completes when this replica has applied the commit. The caller bounds the wait; cancelling the future frees it. */
+    /**
+     * Completes when this replica has applied the commit. The caller sets the timeout; canceling the future releases
+     * the waiter.
+     */
     CompletableFuture<Void> awaitApplied(CommitTs at);
 
     /**
-     * Completes when this replica has applied a commit of the scope at or after {@code from}, or may have. The caller bounds
-     * the wait; cancelling the future frees it.
+     * Completes when this replica has applied a commit in the scope at or after {@code from}, or spuriously. The caller
+     * sets the timeout; canceling the future releases the waiter.
      */
     default CompletableFuture<Void> awaitCommit(JournalQuery.Scope scope, CommitTs from) {
         return awaitApplied(from);
     }
 
     /**
-     * Asks the state of this replica a question. The answer must be complete when the function returns: the state machine
-     * may be replaced by a snapshot afterwards. Keep questions short; page through long ones.
+     * Runs a query on this replica's state. The result must be fully materialized when the function returns, because a
+     * snapshot may then replace the state machine. Keep queries short, and paginate long ones.
      */
     <T> T query(Function<StateMachine, T> question);
 
-    /** Who leads and who belongs, as this member knows it. */
+    /** Returns this member's view of the leader and the membership. */
     ClusterView cluster();
 
-    /** Who leads, as this member knows it: what calls ask for, without the cost of a whole view. */
+    /** Returns this member's view of the leader. Meant for the request path, where a full view is too expensive. */
     default Leadership leadership() {
         ClusterView view = cluster();
         return new Leadership(view.self(), view.role(), view.leader());
     }
 
-    /** Why this member would refuse a write if it leads, or why it knows no leader; null when nothing is in the way. */
+    /** Returns why this member knows no leader, or would reject a write as the leader. Returns null if it is ready. */
     default @Nullable NotReady notReady() {
         ClusterView view = cluster();
         if (view.leader() == null) {
@@ -86,14 +87,14 @@ public interface ReplicatedLog extends AutoCloseable {
                 : null;
     }
 
-    /** What this replica can say of itself; for metrics, so it is asked seldom. */
+    /** Returns this replica's metrics. Not meant to be called often. */
     default LogFigures figures() {
         return LogFigures.NONE;
     }
 
     /**
-     * Whether this replica finds itself among the members. One that does not is waiting to be let in, or was removed and not
-     * told yet: what it holds may be old for ever.
+     * Returns whether this replica is in the configuration. If not, it is waiting to be added or does not know yet that
+     * it was removed, and its state may stay stale indefinitely.
      */
     default boolean isMember() {
         return true;
@@ -112,40 +113,43 @@ public interface ReplicatedLog extends AutoCloseable {
         return false;
     }
 
-    /** The time by which keys expire and commits are dated, as far as this member knows it. It does not jump with one clock. */
+    /**
+     * Returns this member's estimate of log time, which dates commits and expires keys. A jump of a single clock does
+     * not affect it.
+     */
     default InstantSource logTime() {
         return InstantSource.system();
     }
 
     /**
-     * How far log time, by which keys expire and commits are dated, is ahead of the members' clocks; zero when it is not. It is after
-     * the clocks were ahead for long, and runs slower until they have caught up.
+     * Returns how far log time is ahead of the members' clocks, or zero. This happens after the clocks were ahead for a
+     * long time; log time then runs slower until they catch up.
      */
     default Duration logTimeAhead() {
         return Duration.ZERO;
     }
 
     /**
-     * Sets log time back to the members' clocks and completes with how far it was ahead. Only the leader can. Commits after it have
-     * lower wall times than those of the time that was wrong.
+     * Sets log time back to the members' clocks and completes with how far it was ahead. Works only on the leader.
+     * Later commits have lower wall times than those made while the time was wrong.
      */
     default CompletableFuture<Duration> resetLogTime() {
         return CompletableFuture.completedFuture(Duration.ZERO);
     }
 
-    /** Hands leadership to a member and completes with its id when it leads. Null = any other voter. */
+    /** Transfers leadership to the member, or to any other voter if null, and completes with the new leader's id. */
     CompletableFuture<String> transferLeadership(@Nullable String memberId);
 
     /**
-     * Changes who belongs to the cluster; only the leader can. Completes when the change is committed, which for a new
-     * member is after it has copied the state: the caller bounds its patience, and may ask again until it is done. Fails
-     * with {@link LogException.ChangeRefused} when it would be unsafe.
+     * Changes the membership. Works only on the leader. Completes when the change is committed, which for a new member
+     * is after it has copied the state. The caller sets the timeout and may retry until the change completes. Fails
+     * with {@link LogException.ChangeRefused} if the change is unsafe.
      */
     CompletableFuture<Void> change(MembershipChange change);
 
     /**
-     * Forces this replica's state to the disk now, and purges its Raft log behind it as far as whole files allow.
-     * Completes when it is done; fails with {@link LogException.NoFiles} when this log keeps its state in memory.
+     * Flushes this replica's state to disk and purges the whole Raft log segments that it covers. Fails with {@link
+     * LogException.NoFiles} if the state is kept in memory.
      */
     default CompletableFuture<SnapshotTaken> takeSnapshot() {
         return CompletableFuture.failedFuture(
@@ -153,23 +157,23 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
-     * Starts the disk cleanup for all finished erasures now, instead of at the next hourly turn, and returns at once. It has effect
-     * only on the leader and is forgotten when the leader changes, so repeat it while waiting for a receipt.
+     * Starts the disk cleanup for all finished erasures without waiting for the hourly run, and returns immediately. It
+     * takes effect only on the leader and is lost on a leader change, so repeat it while waiting for a receipt.
      */
     default void requestScrub() {}
 
     /**
-     * A copy of this replica's present state, proven, to be sent elsewhere; it holds what this replica has applied, so wait
-     * first. Blocks for as long as it takes to read all of the state. Close it.
+     * Returns a verified copy of this replica's state for transfer, which the caller must close. It contains only the
+     * commits applied here, so wait for a read barrier first. Blocks while the whole state is read.
      *
-     * @throws LogException.Unavailable when it cannot be made
-     * @throws LogException.NoFiles when this log keeps its state in memory
+     * @throws LogException.Unavailable if the copy cannot be made
+     * @throws LogException.NoFiles if the state is kept in memory
      */
     default StateCopy copy() {
         throw new LogException.NoFiles("this node keeps its state in memory, so there are no files to copy");
     }
 
-    /** Hands leadership over if this member leads, then leaves. */
+    /** Transfers leadership if this member is the leader, then shuts down. */
     @Override
     void close();
 }

@@ -5,8 +5,8 @@ import io.statehouse.statemachine.CommitTs;
 /**
  * The result of a requested snapshot.
  *
- * @param commitTs the commit up to which a crash needs no Raft log
- * @param entriesPurged log entries that are gone since it was asked for
- * @param entriesKept log entries that are left, for followers that were away
+ * @param commitTs the last commit that crash recovery can restore without the Raft log
+ * @param entriesPurged log entries purged since the request
+ * @param entriesKept log entries retained for lagging followers
  */
 public record SnapshotTaken(CommitTs commitTs, long entriesPurged, long entriesKept) {}

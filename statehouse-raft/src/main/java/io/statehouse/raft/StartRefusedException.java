@@ -2,7 +2,7 @@ package io.statehouse.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** A member must not start; the message names the problem and its remedy. */
+/** Thrown when a member must not start. The message states the problem and its remedy. */
 public final class StartRefusedException extends RuntimeException {
     private final ExitCode exitCode;
 

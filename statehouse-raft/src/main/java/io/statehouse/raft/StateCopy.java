@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of a member's state on its disk, to be sent elsewhere in pieces.
+ * An on-disk copy of a member's state, read in chunks for transfer.
  *
- * <p>Its files are its own, so nothing that the member does meanwhile harms it. It keeps disk space until it is closed; what a
- * crash leaves is removed at the next start. For one thread at a time.
+ * <p>The copy owns its files, so later changes to the state do not affect it. It holds disk space until it is closed;
+ * files left by a crash are removed at the next startup. Not thread-safe.
  */
 public final class StateCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateCopy.class);
@@ -54,7 +54,7 @@ public final class StateCopy implements AutoCloseable {
         this.verifier = verifier;
     }
 
-    /** What a file was when all of it had been read: a plain name, never a path. */
+    /** The size and checksum of a file. The name is a plain file name, never a path. */
     public record FileSum(String name, long bytes, String sha256) {
         /** Describes the bytes that a digest has seen so far. The digest can be continued afterwards. */
         public static FileSum of(String name, long bytes, MessageDigest sha256) {
@@ -67,16 +67,16 @@ public final class StateCopy implements AutoCloseable {
     }
 
     /**
-     * The next bytes of a file. The pieces of a file come one after another and in order; an empty file is a piece too.
+     * A chunk of a file. A file's chunks are consecutive and in order, and an empty file has one empty chunk.
      *
-     * @param skippedBytes if positive, the piece is empty and stands for the start of the file, which the receiver already has
+     * @param skippedBytes if positive, the chunk is empty and replaces a prefix that the receiver already has
      */
     public record Piece(String file, ByteBuffer bytes, long skippedBytes) {}
 
     /**
-     * Takes over a directory of plain files.
+     * Takes ownership of a directory of regular files.
      *
-     * @param verifier throws when a file is damaged; asked about each one right before it is read
+     * @param verifier called for each file just before it is read; throws if the file is damaged
      */
     public static StateCopy of(Path directory, Applied holds, Consumer<Path> verifier) throws IOException {
         try (var files = Files.list(directory)) {
@@ -120,12 +120,12 @@ public final class StateCopy implements AutoCloseable {
         return directory.equals(other.directory);
     }
 
-    /** How far the state had come. */
+    /** Returns the applied position of the copied state. */
     public Applied holds() {
         return holds;
     }
 
-    /** How many bytes all files have, whatever has been read of them. */
+    /** Returns the total size of the files, regardless of how much has been read. */
     public long bytes() {
         try {
             long bytes = 0;
@@ -143,7 +143,7 @@ public final class StateCopy implements AutoCloseable {
         offered = received.stream().collect(Collectors.toMap(FileSum::name, file -> file, (first, second) -> first));
     }
 
-    /** Reads the next piece; null when there is none, and {@link #files} is complete. */
+    /** Reads the next chunk. Returns null at the end, when {@link #files} is complete. */
     public @Nullable Piece next(int bytesMax) throws IOException {
         while (open != null || rest.hasNext()) {
             FileOnItsWay file = open == null ? begin(rest.next()) : open;
@@ -181,7 +181,7 @@ public final class StateCopy implements AutoCloseable {
         return new FileOnItsWay(path);
     }
 
-    /** The files that have been read to their ends, in the order of their pieces. */
+    /** Returns the files that have been read completely, in the order in which they were read. */
     public List<FileSum> files() {
         return List.copyOf(sums);
     }

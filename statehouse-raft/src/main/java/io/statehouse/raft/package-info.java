@@ -1,4 +1,4 @@
-/** The replicated log: Apache Ratis behind one port, and nothing of it visible outside. */
+/** The replicated log, which hides Apache Ratis behind one interface. */
 @NullMarked
 package io.statehouse.raft;
 

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Futures that wait for a growing number, such as the last applied commit, to reach theirs. */
+/** Futures that wait for an increasing counter, such as the last applied commit, to reach a target. */
 public final class AppliedWaiters {
-    /** Waits under way at once; beyond it a new one is refused as Unavailable. */
+    /** The maximum number of concurrent waiters. Further ones fail as Unavailable. */
     static final int WAITERS_MAX = 100_000;
 
     private final Executor completer;
@@ -22,16 +22,16 @@ public final class AppliedWaiters {
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong reached;
 
-    /** Why waiting fails; null while it is possible. */
+    /** The failure for all waiters after {@code failAll}; null before. */
     private volatile @Nullable LogException ended;
 
-    /** The executor completes the futures, so that what hangs on them never runs in the thread that advances. */
+    /** Creates waiters that {@code completer} completes, so that callbacks never run on the advancing thread. */
     public AppliedWaiters(long start, Executor completer) {
         this.reached = new AtomicLong(start);
         this.completer = completer;
     }
 
-    /** Completes when the number is at least the target; cancelling the future frees the place. */
+    /** Completes when the counter reaches the target. Canceling the future releases its slot. */
     public CompletableFuture<Void> await(long target) {
         if (reached.get() >= target) {
             return CompletableFuture.completedFuture(null);
@@ -44,7 +44,7 @@ public final class AppliedWaiters {
         var waiter = new Waiter(target, tickets.incrementAndGet(), new CompletableFuture<>());
         waiters.add(waiter);
         var unused = waiter.future.whenComplete((done, failure) -> forget(waiter));
-        // The number may have passed, or the end come, between the first look and the add.
+        // The counter may have advanced, or failAll may have run, between the first check and the add.
         LogException end = ended;
         if (reached.get() >= target) {
             waiter.future.complete(null);
@@ -63,12 +63,12 @@ public final class AppliedWaiters {
         return reached.get();
     }
 
-    /** Whether any caller waits. A wait that begins later finds {@link #reached} at least as high as it is now. */
+    /** Returns whether there are waiters. A later waiter sees {@link #reached} at least as high as it is now. */
     boolean hasWaits() {
         return waiting.get() > 0;
     }
 
-    /** Raises the number and completes the waits for up to it. A smaller number changes nothing. */
+    /** Advances the counter and completes the waiters that it has reached. A lower value is ignored. */
     public void advance(long number) {
         reached.accumulateAndGet(number, Math::max);
         if (isAwaited(number)) {
@@ -76,7 +76,7 @@ public final class AppliedWaiters {
         }
     }
 
-    /** Others take waiters away meanwhile, so asking for the first after seeing that there is one would fail at times. */
+    /** Uses an iterator, because a concurrent removal could make {@code first()} throw after an emptiness check. */
     private boolean isAwaited(long number) {
         Iterator<Waiter> inOrder = waiters.iterator();
         return inOrder.hasNext() && inOrder.next().target <= number;
@@ -91,7 +91,7 @@ public final class AppliedWaiters {
         }
     }
 
-    /** Fails all waits, present and future. */
+    /** Fails all current and future waiters. */
     public void failAll(LogException reason) {
         ended = reason;
         waiters.forEach(waiter -> waiter.future.completeExceptionally(reason));

@@ -17,11 +17,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of this replica, which a snapshot may replace while others read it.
+ * Holds this replica's state machine, which a snapshot may replace while it is being read.
  *
- * <p>The apply thread and the readers share the read lock, because the state machine lets one thread write beside many
- * that read; replacing or closing it takes the write lock and so waits for all of them. Pausing waits for the
- * entry being applied and for no reader, because Ratis pauses while it holds the lock that heartbeats need.
+ * <p>The apply thread and the readers share the read lock, because the state machine allows one writer alongside many
+ * readers. Replacing or closing it takes the write lock. Pausing waits for the entry being applied but not for readers,
+ * because Ratis pauses while holding a lock that heartbeats need.
  */
 public final class LiveState implements AutoCloseable {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
@@ -32,10 +32,10 @@ public final class LiveState implements AutoCloseable {
     /** Held while an entry is applied. */
     private final ReentrantLock applyLock = new ReentrantLock();
 
-    /** Guarded by the apply lock: nothing is applied between the end of one state and the start of the next. */
+    /** Guarded by the apply lock. Set while the state is being replaced, so that no entry is applied. */
     private boolean isPaused;
 
-    /** Asks the present state machine a question; it cannot be replaced before the answer is complete. */
+    /** Runs a query on the current state machine, which cannot be replaced until the query returns. */
     public <T> T query(Function<StateMachine, T> question) {
         lock.readLock().lock();
         try {
@@ -45,7 +45,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Applies a batch; null when the state is about to be replaced, because the entry is then part of the new one. */
+    /** Applies a batch. Returns null if the state is about to be replaced by one that includes the entry. */
     @Nullable
     public Applied execute(LogPosition position, LoggedBatch batch) {
         return unlessPaused(machine -> {
@@ -55,7 +55,7 @@ public final class LiveState implements AutoCloseable {
         });
     }
 
-    /** Passes over a log entry that carries no commands; false when the state is about to be replaced. */
+    /** Skips a log entry that has no commands. Returns false if the state is about to be replaced. */
     boolean skip(LogPosition position) {
         return unlessPaused(machine -> {
                     machine.skip(position);
@@ -73,7 +73,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Stops applying, after the entry that is being applied, or applies again; questions are answered all the while. */
+    /** Pauses applying after the current entry, or resumes it. Queries are not affected. */
     void setPaused(boolean paused) {
         applyLock.lock();
         try {
@@ -83,7 +83,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Closes the present state machine, if there is one, and goes on with the one that the opener returns. */
+    /** Closes the current state machine, if any, and replaces it with the one that the opener returns. */
     public void replace(Supplier<StateMachine> opener) {
         lock.writeLock().lock();
         try {
@@ -94,7 +94,10 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Like {@link #replace}, but only if the state is open and the condition holds while nobody uses it. Returns whether it did. */
+    /**
+     * Calls {@link #replace} if the state is open and the condition holds under the write lock. Returns whether the
+     * state was replaced.
+     */
     boolean replaceIf(BooleanSupplier condition, Supplier<StateMachine> opener) {
         lock.writeLock().lock();
         try {
@@ -132,6 +135,6 @@ public final class LiveState implements AutoCloseable {
         return state;
     }
 
-    /** What applying one entry gave: a reply per command, the commit the state has come to, and the commits that it made. */
+    /** The result of applying an entry: one reply per command, the last commit, and the commits that it created. */
     public record Applied(List<Reply> replies, CommitTs at, List<CommittedTransaction> commits) {}
 }

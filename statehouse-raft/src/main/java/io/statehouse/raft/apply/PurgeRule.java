@@ -4,22 +4,22 @@ import io.statehouse.raft.LogRetention;
 import io.statehouse.raft.disk.LogSegments;
 
 /**
- * Decides when and how far the Raft log is purged, from the size that it has on disk.
+ * Decides when and how far the Raft log is purged, based on its size on disk.
  *
- * <p>The log is held for a lagging follower as long as disk and heap allow. Otherwise a follower that copies the state would find
- * the entries after its copy purged, and would have to copy again.
+ * <p>The log is retained for a lagging follower as long as disk and heap allow. Otherwise a follower that copies the
+ * state would find the entries after its copy purged, and would have to copy again.
  */
 final class PurgeRule {
     /** The result when no segment can be purged. */
     static final long NOTHING = -1;
 
-    /** However small the state is, the log may be held up to this multiple of its usual size. */
+    /** However small the state is, the log may be retained up to this multiple of the purge threshold. */
     private static final int TIMES_HELD = 8;
 
-    /** Heap that Ratis keeps for each entry of the log, and allocates again at a start. */
+    /** Heap that Ratis uses for each log entry, and allocates again at startup. */
     private static final long HEAP_BYTES_PER_ENTRY = 150;
 
-    /** A held log may take this fraction of the heap. */
+    /** A retained log may use the heap size divided by this number. */
     private static final long HEAP_PARTS = 8;
 
     private final LogRetention retention;
@@ -31,7 +31,7 @@ final class PurgeRule {
         this.retention = retention;
     }
 
-    /** Returns whether the log has reached its usual size, or the disk is nearly full. */
+    /** Returns whether the log has reached the purge threshold, or the disk is nearly full. */
     boolean isDue(LogSegments log, long freeBytes) {
         return log.entries() >= retention.purgeEntries() || log.bytes() >= retention.purgeBytes() || isTight(freeBytes);
     }
@@ -69,8 +69,8 @@ final class PurgeRule {
     }
 
     /**
-     * A held log takes at most half of the free space. Beyond twice the state, a new copy is faster than the log, and a follower
-     * that makes no progress must not hold it for ever.
+     * Returns whether the log can be retained for followers. It may use at most half of the free space. Beyond twice
+     * the size of the state, a snapshot is faster than the log, and a stalled follower must not retain it forever.
      */
     private boolean canHold(LogSegments log, Room room) {
         return !isTight(room.freeBytes())

@@ -33,8 +33,8 @@ import java.util.function.Function;
 /**
  * The applied state of this member: its position, the calls that wait for it, and how much of it is durable.
  *
- * <p>Log entries are applied one after another in the thread of Ratis that brings them. A failure stops the process:
- * the entry may be half understood, and the next one must not be built on it.
+ * <p>Entries are applied sequentially on the Ratis thread that delivers them. A failure stops the process, because the
+ * entry may be partly applied and later entries must not build on it.
  */
 public final class Replica {
     private final LiveState live = new LiveState();
@@ -47,17 +47,17 @@ public final class Replica {
     private final AtomicReference<Durable> flushed = new AtomicReference<>(Durable.NOTHING);
     private final AtomicReference<Durable> published = new AtomicReference<>(Durable.NOTHING);
 
-    /** Whether a snapshot was put in place and has not been opened yet. */
+    /** Whether a snapshot has been installed but not yet opened. */
     private volatile boolean isReloadExpected;
 
     private volatile boolean isApplyingBulk;
 
-    /** Only the thread that starts or reloads uses it. */
+    /** Accessed only by the thread that starts or reloads the replica. */
     private Path database = Path.of("");
 
     private volatile BiConsumer<LoggedBatch, List<Reply>> onApplied = (batch, replies) -> {};
 
-    /** What of the state a crash cannot take back. */
+    /** The position up to which the state survives a crash. */
     public record Durable(LogPosition position, CommitTs commitTs) {
         static final Durable NOTHING = new Durable(LogPosition.NONE, CommitTs.ZERO);
 
@@ -70,7 +70,7 @@ public final class Replica {
         this(halt, repliesThread, LogObserver.NONE, FeatureLevel.LATEST);
     }
 
-    /** @param featureLevelMax what this member takes part in */
+    /** Creates a replica that supports feature levels up to {@code featureLevelMax}. */
     public Replica(Halt halt, Executor repliesThread, LogObserver observer, int featureLevelMax) {
         this.halt = halt;
         this.observer = observer;
@@ -80,12 +80,12 @@ public final class Replica {
         this.entries = new AppliedWaiters(LogPosition.NONE.index(), repliesThread);
     }
 
-    /** Who learns, in the apply thread, what each batch was answered. */
+    /** Sets the listener that receives each batch and its replies on the apply thread. */
     public void onApplied(BiConsumer<LoggedBatch, List<Reply>> listener) {
         onApplied = listener;
     }
 
-    /** Opens the current database, at the start. */
+    /** Opens the current database at startup. */
     public LogPosition open(SnapshotDirectory directory) {
         database = directory.requireCurrent();
         live.replace(() -> directory.open(database));
@@ -93,10 +93,10 @@ public final class Replica {
     }
 
     /**
-     * Goes on with the current database, which a snapshot may have brought, while nothing is applied.
+     * Resumes from the current database, which may be a newly installed snapshot. Applying must be paused.
      *
-     * <p>The state never goes back: a reader may have been told already that it holds an entry. So a snapshot that turns
-     * out older than what this member has applied meanwhile is given up.
+     * <p>The state never moves backward, because a reader may already have been told that an entry is applied. A
+     * snapshot that is older than the applied state is therefore discarded.
      */
     public LogPosition reload(SnapshotDirectory directory) {
         Path present = database;
@@ -139,17 +139,17 @@ public final class Replica {
         }
     }
 
-    /** A snapshot is in place, and Ratis must have it opened soon: it takes no entries before. */
+    /** Records that a snapshot is installed. Ratis must reload soon, because it accepts no entries until then. */
     public void expectReload() {
         isReloadExpected = true;
     }
 
-    /** There is none after all. */
+    /** Reverts {@code expectReload} when no snapshot was installed after all. */
     public void expectNoReload() {
         isReloadExpected = false;
     }
 
-    /** Whether a snapshot is or will be in place that is not opened yet. The log it goes on from must not be purged. */
+    /** Returns whether an installed snapshot is waiting to be opened. The log after it must not be purged. */
     public boolean isReloadExpected() {
         return isReloadExpected;
     }
@@ -165,7 +165,7 @@ public final class Replica {
         return now.position;
     }
 
-    /** Applies an entry; false when it was dropped because a snapshot that holds it is about to replace the state. */
+    /** Applies an entry. Returns false if it was dropped because a snapshot that includes it is about to be loaded. */
     public boolean apply(LogPosition position, ByteBuffer entry) {
         int bytes = entry.remaining();
         long began = System.nanoTime();
@@ -209,7 +209,7 @@ public final class Replica {
         return false;
     }
 
-    /** Whether the database's own threads have found it broken: then that is the reason, not the entry that came after it. */
+    /** Returns whether the database failed in the background, in which case the entry is not the cause. */
     private boolean isDatabaseBroken() {
         try {
             return live.query(state -> {
@@ -221,7 +221,7 @@ public final class Replica {
         }
     }
 
-    /** Passes over an entry of Ratis's own. */
+    /** Skips an entry that is internal to Ratis. */
     public boolean pass(LogPosition position) {
         try {
             if (!live.skip(position)) {
@@ -252,7 +252,7 @@ public final class Replica {
         });
     }
 
-    /** Forces what has been applied to the disk; {@link #publish} makes it known. */
+    /** Flushes the applied state to disk. {@link #publish} then reports the new durable position. */
     public Durable makeDurable() {
         long began = System.nanoTime();
         var stage = CommitStage.atIndex(CommitStage.FLUSH, entries.reached());
@@ -271,7 +271,7 @@ public final class Replica {
         }
     }
 
-    /** Writes a copy of the present state into a directory that does not exist yet, and reads it all once. */
+    /** Writes a checkpoint of the current state to a new directory, and verifies all of it. */
     public void checkpoint(Path target) {
         link(target);
         verify(target, RocksStore::verify);
@@ -293,18 +293,18 @@ public final class Replica {
         }
     }
 
-    /** The files of a copy are those of the live database. */
+    /** Halts the replica: a checkpoint shares its files with the live database, which is therefore damaged too. */
     private StoreFailedException damaged(StoreFailedException copy) {
         halt.now(ExitCode.STORAGE_FAILED, "the state on this disk is damaged", copy);
         return copy;
     }
 
-    /** A copy of the present state, proven, to be sent elsewhere. Blocks for as long as it takes to read all of it. */
+    /** Returns a verified copy of the current state for transfer. Blocks while the whole state is read. */
     public StateCopy copy(SnapshotDirectory directory) throws IOException {
         return copy(directory, this::checkpoint, file -> {});
     }
 
-    /** The same for a reader who would not wait for so long: each file is proven when its turn comes. */
+    /** Returns a copy that verifies each file just before it is read, for readers that would otherwise time out. */
     public StateCopy copyFileByFile(SnapshotDirectory directory) throws IOException {
         return copy(directory, this::link, file -> verify(file, RocksStore::verifyFile));
     }
@@ -332,7 +332,7 @@ public final class Replica {
         }
     }
 
-    /** From now on Ratis may believe that what was forced last survives a crash. */
+    /** Reports the last flushed position to Ratis as durable. */
     public void publish() {
         published.accumulateAndGet(flushed.get(), Durable::or);
     }
@@ -363,10 +363,10 @@ public final class Replica {
         live.close();
     }
 
-    /** As the decoder does with what no release knows; a member of an earlier release knows less. */
+    /** Rejects commands above this member's feature level, as the decoder of an earlier release would. */
     private static void requireKnown(LoggedBatch batch, int most) {
         if (most >= FeatureLevel.LATEST) {
-            // Whatever could be decoded is known, and to ask would cost every command on every member.
+            // Every command that decodes is supported, so skip a check that every member would pay per command.
             return;
         }
         for (Command command : batch.commands()) {

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Futures that wait for a commit in their own scope, so that commits elsewhere wake none of them. */
+/** Futures that wait for a commit in a given scope and are not woken by commits in other scopes. */
 public final class ScopeWaiters {
     private final AppliedWaiters commits;
     private final Executor completer;
@@ -22,38 +22,41 @@ public final class ScopeWaiters {
     /** Guarded by itself. */
     private final Map<Scope, Set<CompletableFuture<Void>>> byScope = new HashMap<>();
 
-    /** @param commits the last applied commit, which only this object advances */
+    /** Creates waiters on top of {@code commits}, the last applied commit, which only this object may advance. */
     public ScopeWaiters(AppliedWaiters commits, Executor completer) {
         this.commits = commits;
         this.completer = completer;
     }
 
-    /** Completes when a commit of the scope at or after {@code from} may have been applied; cancelling the future frees it. */
+    /**
+     * Completes when a commit in the scope at or after {@code from} may have been applied. Canceling the future
+     * releases the waiter.
+     */
     public CompletableFuture<Void> await(Scope scope, CommitTs from) {
         if (scope instanceof Scope.Whole) {
             return commits.await(from.value());
         }
-        // No commit_ts completes it. It counts against the limit of waits, and fails with them.
+        // No commit_ts reaches this target. The waiter only counts against the limit and fails with the others.
         CompletableFuture<Void> wait = commits.await(Long.MAX_VALUE);
         synchronized (byScope) {
             byScope.computeIfAbsent(scope, first -> new HashSet<>()).add(wait);
         }
         var unused = wait.whenComplete((done, failure) -> forget(scope, wait));
-        // A commit that was applied before the wait was listed has not woken it.
+        // A commit that was applied before the waiter was registered did not wake it.
         if (commits.reached() >= from.value()) {
             wait.complete(null);
         }
         return wait;
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // The very same one is meant.
+    @SuppressWarnings("CollectionUndefinedEquality") // Compares by identity.
     private void forget(Scope scope, CompletableFuture<Void> wait) {
         synchronized (byScope) {
             byScope.computeIfPresent(scope, (same, waits) -> waits.remove(wait) && waits.isEmpty() ? null : waits);
         }
     }
 
-    /** Advances to the end of a batch, and completes the waits for what it has written. */
+    /** Advances to the end of a batch, and completes the waiters of the scopes that it wrote to. */
     public void advance(LiveState.Applied batch) {
         commits.advance(batch.at().value());
         if (commits.hasWaits()) {
@@ -62,7 +65,7 @@ public final class ScopeWaiters {
         }
     }
 
-    /** Advances to a state that a snapshot brought, and completes all waits: what was written in between is not known. */
+    /** Advances to an installed snapshot. Completes all waiters, because the scopes written in between are unknown. */
     void jump(CommitTs at) {
         commits.advance(at.value());
         if (commits.hasWaits()) {

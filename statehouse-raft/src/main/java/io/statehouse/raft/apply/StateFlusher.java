@@ -43,9 +43,9 @@ public final class StateFlusher implements AutoCloseable {
     private final PurgeRule purges;
 
     /**
-     * The log and who still needs it. Both suppliers return {@link Long#MAX_VALUE} when nobody does.
+     * The log and the entries that are still needed. Both suppliers return {@link Long#MAX_VALUE} if none are.
      *
-     * @param followerIndex the last entry of the slowest follower that responds
+     * @param followerIndex the last entry of the slowest responsive follower
      * @param copyIndex the last entry of the oldest snapshot in flight
      */
     public record Raft(RaftServer.Division division, LongSupplier followerIndex, LongSupplier copyIndex) {}
@@ -55,7 +55,7 @@ public final class StateFlusher implements AutoCloseable {
         DONE,
         /** The entries are in the open segment, which only another entry can close. */
         NEEDS_ENTRY,
-        /** A follower, a snapshot transfer or this member's own state is not far enough yet. */
+        /** A follower, a snapshot transfer or this member's own state still needs the entries. */
         HELD
     }
 
@@ -77,7 +77,7 @@ public final class StateFlusher implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(() -> flushOrHalt(false), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Flushes now, and purges the log even if it has not reached its usual size. */
+    /** Flushes now, and purges the log even if it is below the purge threshold. */
     public CompletableFuture<SnapshotTaken> flushNow() {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -97,7 +97,7 @@ public final class StateFlusher implements AutoCloseable {
         ((SegmentedRaftLog) log()).rollSegmentAt(index);
     }
 
-    /** Tries to delete every segment with an entry up to the index, without the usual reserve of entries. Blocks briefly. */
+    /** Tries to delete every segment with an entry up to the index, ignoring the retained minimum. Blocks briefly. */
     public Purge purgeThrough(long index) {
         return CompletableFuture.supplyAsync(
                         () -> {
@@ -168,7 +168,7 @@ public final class StateFlusher implements AutoCloseable {
     private void flush(boolean isPurgeWanted) throws InterruptedException {
         if (replica.entries().reached() > replica.durable().position().index() || isPurgeWanted) {
             var flushed = replica.makeDurable();
-            // A follower may have applied what is committed by others and not yet in its own log; that proves nothing.
+            // A follower can apply committed entries before its own log is flushed. Do not record those as on disk.
             if (log().getFlushIndex() >= flushed.position().index()) {
                 guard.recordCommitted(flushed.position());
             }
@@ -186,7 +186,7 @@ public final class StateFlusher implements AutoCloseable {
 
     private void purge(boolean isWanted)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        // Read first: a snapshot that is installed after the next check is at least this far.
+        // Read first: a snapshot that is installed after the next check is at or beyond this index.
         long durable = replica.durable().position().index();
         if (replica.isReloadExpected()) {
             // A crash now would start from the snapshot and need the log from there on.
@@ -198,7 +198,7 @@ public final class StateFlusher implements AutoCloseable {
         if (!isWanted && !purges.isDue(segments, freeBytes)) {
             return;
         }
-        // An operator's request does not wait for slow followers, but it does not spoil a copy either.
+        // An operator's request ignores slow followers, but still retains the log for snapshots in flight.
         long held = Math.min(raft.copyIndex.getAsLong(), isWanted ? Long.MAX_VALUE : raft.followerIndex.getAsLong());
         long stateBytes = replica.query(StateMachine::storeStatistics).fileBytes();
         var room = new PurgeRule.Room(freeBytes, Runtime.getRuntime().maxMemory(), stateBytes);

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs commands of the leader itself: digests, and the passing of time when a key is about to expire or retention has history to
- * delete and there are no writes.
+ * Proposes the leader's periodic commands: digest checks, and the expiry and retention that are due when there are no
+ * writes to advance log time.
  */
 public final class TimedCommands extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(TimedCommands.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** A digest is logged at the latest so long after a commit: half of the time within which a divergence must be found. */
+    /** The maximum delay between a commit and a digest check: half the time allowed for detecting divergence. */
     private static final Duration DIGEST_EVERY = Duration.ofSeconds(5);
 
     private static final long DIGEST_EVERY_ENTRIES = 1_000;
@@ -32,12 +32,12 @@ public final class TimedCommands extends PeriodicTask {
     private final Watched watched;
     private final Consumer<Command> log;
 
-    /** The state whose digest was logged last, and when; only the thread uses them. */
+    /** The state of the last digest check, and its time. Accessed only by the task's thread. */
     private Applied checked = Applied.NOTHING;
 
     private long checkedNanos = System.nanoTime();
 
-    /** The member that is looked after. */
+    /** The member that this task monitors. */
     public interface Watched {
         boolean isLeading();
 
@@ -45,9 +45,9 @@ public final class TimedCommands extends PeriodicTask {
     }
 
     /**
-     * Looks after a member once it is started.
+     * Creates the task, which does nothing until it is started.
      *
-     * @param log takes a command; whether it gets into the log is not of interest, the next one is like it
+     * @param log proposes a command; the outcome is ignored, because a later poll proposes an equivalent one
      */
     public TimedCommands(String memberId, InstantSource clock, Watched watched, Consumer<Command> log) {
         super(memberId + "-upkeep", POLL_INTERVAL, POLL_INTERVAL);
@@ -61,7 +61,7 @@ public final class TimedCommands extends PeriodicTask {
         try {
             if (watched.isLeading()) {
                 logDigest(watched.query(StateMachine::progress));
-                // Log time asks the state too, so it is read before the query and never inside.
+                // Log time also queries the state, so read it before the query and never inside it.
                 long now = clock.millis();
                 if (watched.query(StateMachine::nextDeadlineMillis) <= now) {
                     log.accept(new ExpireDue());
@@ -73,12 +73,12 @@ public final class TimedCommands extends PeriodicTask {
         } catch (LogException e) {
             LOG.debug("skipped the check of expiry, retention and digests", e);
         } catch (RuntimeException e) {
-            // An exception that left would end all looks: no key would expire without a write.
+            // An uncaught exception would cancel the task, and keys would then expire only on writes.
             LOG.warn("the check of expiry, retention and digests failed; it will be retried", e);
         }
     }
 
-    /** By it every replica checks its own rows, and stops if they differ. Nothing is logged while nothing is committed. */
+    /** Proposes a digest check, on which a replica stops if its rows differ. Proposes none without new commits. */
     private void logDigest(Applied applied) {
         long now = System.nanoTime();
         boolean isDue = now - checkedNanos >= DIGEST_EVERY.toNanos()

@@ -1,4 +1,4 @@
-/** Turns committed log entries into state, and the state into snapshots on the disk. */
+/** Applies committed log entries to the state, and flushes the state to disk. */
 @NullMarked
 package io.statehouse.raft.apply;
 

@@ -27,13 +27,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A backup on a disk, from an untrusted source: it is used only after all of it was verified.
+ * An untrusted backup on disk, which is used only after it has been fully verified.
  *
- * <p>It is a flat directory of a database's files, {@code BACKUP} which says what it is, and {@code SHA256SUMS}, written
- * last, which names every file with its checksum in the form of {@code sha256sum}.
+ * <p>A backup is a flat directory with the database files, the metadata file {@code BACKUP}, and {@code SHA256SUMS}.
+ * The latter is written last and lists every file's checksum in the format of {@code sha256sum}.
  *
  * @param sums file name → SHA-256 in hex
- * @param id the SHA-256 of the list of checksums itself
+ * @param id the SHA-256 of the checksum list itself
  */
 public record BackupDirectory(Path path, SortedMap<String, String> sums, String id, String clusterId, CommitTs at) {
     static final int FORMAT = 1;
@@ -44,7 +44,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
     private static final Pattern SUM_LINE = Pattern.compile("([0-9a-f]{64})  ([A-Za-z0-9][A-Za-z0-9._-]{0,200})");
     private static final Pattern ABOUT_LINE = Pattern.compile("([a-z_]{1,40})=([A-Za-z0-9._:-]{1,100})");
 
-    /** Reads all of it. The operator may name it by a link, such as one to the latest; a link within it is refused. */
+    /** Reads and verifies the whole backup. The path may be a symbolic link, but links inside it are rejected. */
     static BackupDirectory prove(Path path, long bytesMax) throws IOException {
         if (!Files.isDirectory(path)) {
             throw refused(path + " is not a directory");
@@ -61,7 +61,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         return new BackupDirectory(path, sums, id, word(about, "cluster"), new CommitTs(number(about, "commit_ts")));
     }
 
-    /** The files of the database copied elsewhere, and proven once more as they are copied. */
+    /** Copies the database files to the target, verifying their checksums again while copying. */
     void copyDatabase(Path target) throws IOException {
         for (Map.Entry<String, String> file : sums.entrySet()) {
             if (file.getKey().equals(BackupNames.ABOUT)) {
@@ -133,7 +133,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
         return HexFormat.of().formatHex(sha256.digest());
     }
 
-    /** In hex. */
+    /** Returns the file's SHA-256 in hex. */
     static String sha256Of(Path file) throws IOException {
         return copy(file, OutputStream.nullOutputStream());
     }

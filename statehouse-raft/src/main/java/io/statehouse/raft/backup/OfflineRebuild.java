@@ -24,9 +24,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the state of a stopped node anew from its events, in a second directory, and compares both row by row.
+ * Rebuilds the state of a stopped node from its events in a second directory, and compares the two row by row.
  *
- * <p>The directory is left as it was. The derived state takes as much room as the one that is there, and is removed.
+ * <p>The original is left unchanged. The rebuilt state needs as much disk space as the original and is then deleted.
  */
 public final class OfflineRebuild {
     private static final int ROWS_PER_STEP = 10_000;
@@ -34,12 +34,12 @@ public final class OfflineRebuild {
     private OfflineRebuild() {}
 
     /**
-     * What a rebuild came to.
+     * The result of a rebuild.
      *
-     * @param at the last commit that was found right
-     * @param chainHash in hex, of that commit
-     * @param digest in hex
-     * @param difference what differs; null when nothing does
+     * @param at the last verified commit
+     * @param chainHash the chain hash of that commit, in hex
+     * @param digest the state digest, in hex
+     * @param difference a description of the mismatch, or null if there is none
      */
     public record Outcome(
             CommitTs at,
@@ -48,9 +48,9 @@ public final class OfflineRebuild {
             @Nullable String difference) {}
 
     /**
-     * Proves the journal and what was made of it, then makes it again and compares.
+     * Verifies the journal and the rows derived from it, then rebuilds the rows and compares them.
      *
-     * @throws StartRefusedException when the directory is none, is in use, or has no room beside it
+     * @throws StartRefusedException if the path is not a data directory, is in use, or lacks space for a second copy
      */
     public static Outcome run(Path dataDirectory) {
         Path data = dataDirectory.toAbsolutePath().normalize();
@@ -79,7 +79,7 @@ public final class OfflineRebuild {
         }
     }
 
-    /** The index rows that an earlier release lacks go into a copy, which shares the files of the original. */
+    /** Backfills the index rows missing from an earlier release's store into a checkpoint, and compares that. */
     private static Outcome compareCopy(RocksStore original, SnapshotDirectory state) throws IOException {
         Path copy = state.newCheckpoint();
         try {
@@ -107,7 +107,7 @@ public final class OfflineRebuild {
         }
     }
 
-    /** Verifies a store that is not written to against its journal. */
+    /** Verifies an idle store against its journal. */
     static Outcome prove(Store store) {
         try (Verification verification = Verification.begin(store.snapshot(), CommitTs.ZERO)) {
             while (true) {

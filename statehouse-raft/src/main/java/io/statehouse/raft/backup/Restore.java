@@ -33,10 +33,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Fills an empty data directory with a backup, as a founding member of a new cluster, while no node runs.
+ * Restores a backup offline into an empty data directory, which becomes a founding member of a new cluster.
  *
- * <p>The new cluster has a new id whatever it begins with, so its members can never meet those of the old one. All of
- * them must be restored from the same backup to the same point; forming refuses anything else.
+ * <p>The new cluster always has a new id, so its members can never mix with those of the old one. All members must be
+ * restored from the same backup to the same point; otherwise cluster formation fails.
  */
 public final class Restore {
     private final Path data;
@@ -53,34 +53,37 @@ public final class Restore {
     }
 
     /**
-     * What was restored.
+     * The result of a restore.
      *
-     * @param holds how far the restored state has come
-     * @param clusterId the cluster that the backup was made of
+     * @param holds the applied position of the restored state
+     * @param clusterId the cluster that the backup was taken from
      * @param erasures how many of the listed erasures found data in the backup
      */
     public record Restored(Applied holds, String clusterId, int files, int erasures) {
-        /** The last commit it holds. */
+        /** Returns the last restored commit. */
         public CommitTs at() {
             return holds.commitTs();
         }
     }
 
-    /** All of a backup; see {@link #run(Path, Path, String, RestorePoint)}. */
+    /** Restores a whole backup; see {@link #run(Path, Path, String, RestorePoint)}. */
     public static Restored run(Path backup, Path dataDirectory, String nodeId) {
         return run(backup, dataDirectory, nodeId, new RestorePoint.End());
     }
 
     /**
-     * Proves the backup, and only then writes; what is refused leaves nothing behind.
+     * Verifies the backup and then restores it. A rejected restore leaves nothing behind.
      *
-     * @throws StartRefusedException with the exit code and the sentence for the operator
+     * @throws StartRefusedException with the exit code and a message for the operator
      */
     public static Restored run(Path backup, Path dataDirectory, String nodeId, RestorePoint point) {
         return run(backup, dataDirectory, nodeId, point, List.of());
     }
 
-    /** Like {@link #run(Path, Path, String, RestorePoint)}, and applies the erasures of a list that the backup does not have. */
+    /**
+     * Restores like {@link #run(Path, Path, String, RestorePoint)}, and applies the listed erasures that the backup
+     * lacks.
+     */
     public static Restored run(
             Path backup, Path dataDirectory, String nodeId, RestorePoint point, List<ErasureReceipt> erasures) {
         Path data = dataDirectory.toAbsolutePath().normalize();
@@ -107,7 +110,7 @@ public final class Restore {
         Files.createDirectories(data, OwnerOnly.directory(data));
         Closeable lock = DiskGuard.lock(data);
         try {
-            // The backup took its time to be read, and a node may have been started here meanwhile.
+            // Check again: a node may have been started here while the backup was being verified.
             requireUnused(data);
             return runAlone(backup, nodeId, isMadeHere);
         } finally {
@@ -138,7 +141,7 @@ public final class Restore {
         }
     }
 
-    /** Bytes that a backup may have: what is free where it goes, less what a node needs to run. */
+    /** Returns the maximum backup size: the free space at the target, minus the space that a node needs to run. */
     private static long room(Path data) throws IOException {
         Path existing = data;
         while (!Files.exists(existing) && existing.getParent() != null) {
@@ -147,7 +150,7 @@ public final class Restore {
         return Math.max(0, Files.getFileStore(existing).getUsableSpace() - RaftOptions.FREE_BYTES_MIN);
     }
 
-    /** Goes the way of a snapshot that arrives: staging, proof, pointer. */
+    /** Installs the backup like a received snapshot: stages it, verifies it, and switches the pointer file. */
     private Applied fill(BackupDirectory backup) throws IOException {
         state.prepare();
         Path staging = state.newStaging();
@@ -224,7 +227,7 @@ public final class Restore {
         }
     }
 
-    /** Founders that begin with different commits or erasures of one backup must not meet. */
+    /** Returns the seed id, which differs by restore point and erasures so that mismatched founders are rejected. */
     private String seedOf(BackupDirectory backup, Applied holds) {
         if (point instanceof RestorePoint.End && appliedErasures == 0) {
             return backup.id();

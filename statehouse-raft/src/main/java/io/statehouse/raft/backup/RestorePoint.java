@@ -2,18 +2,18 @@ package io.statehouse.raft.backup;
 
 import io.statehouse.statemachine.CommitTs;
 
-/** How much of a backup a restored cluster begins with. */
+/** The point in a backup's history at which a restored cluster starts. */
 public sealed interface RestorePoint {
-    /** All of it. */
+    /** The last commit of the backup. */
     record End() implements RestorePoint {}
 
-    /** What it was right after a commit. */
+    /** The state immediately after a commit. */
     record AtCommit(CommitTs at) implements RestorePoint {}
 
     /**
-     * What it was after the latest commit at or before an instant.
+     * The state after the latest commit at or before an instant.
      *
-     * @param wallMillis milliseconds since 1970
+     * @param wallMillis milliseconds since the epoch
      */
     record AtTime(long wallMillis) implements RestorePoint {}
 }

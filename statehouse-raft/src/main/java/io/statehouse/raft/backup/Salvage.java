@@ -27,27 +27,27 @@ import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Makes a backup from a surviving node of a cluster that has lost its majority, while it is stopped: its state, and every entry
- * of its log, also those that may not have been committed.
+ * Creates a backup from a stopped, surviving node of a cluster that has lost its majority. The backup includes the
+ * node's state and every entry of its log, even entries that may be uncommitted.
  *
- * <p>A new cluster begins with it; the old one must not come back beside it and is of another id. What had been acknowledged is in
- * it when this node was among those who had acknowledged it: of several survivors the one whose log reaches farthest is to be taken.
+ * <p>The backup seeds a new cluster with a new id; the old cluster must not be restarted. It contains an acknowledged
+ * commit only if this node acknowledged it, so use the survivor with the most up-to-date log.
  */
 public final class Salvage {
     private Salvage() {}
 
     /**
-     * What was saved.
+     * The result of a salvage.
      *
-     * @param last entry of the log; the survivor with the greatest term, and in it the greatest index, holds most
+     * @param last the last log entry; the survivor with the highest term, then the highest index, has the most data
      */
     public record Saved(String nodeId, LogPosition last, CommitTs at) {}
 
     /**
-     * Proves the log as a start does, and writes the backup. The data directory is otherwise left as it is.
+     * Verifies the log as at startup and writes the backup. The data directory is otherwise unchanged.
      *
      * @param backup must not exist
-     * @throws StartRefusedException with the exit code and the sentence for the operator
+     * @throws StartRefusedException with the exit code and a message for the operator
      */
     public static Saved run(Path dataDirectory, Path backup) {
         Path data = dataDirectory.toAbsolutePath().normalize();
@@ -71,7 +71,7 @@ public final class Salvage {
         }
     }
 
-    /** Takes away a torn record at the end of a log; see {@link OfflineLog#verify}. Returns the last entry. */
+    /** Truncates a torn record at the end of the log and returns the last entry; see {@link OfflineLog#verify}. */
     public static LogPosition repairLog(Path dataDirectory) {
         Path data = dataDirectory.toAbsolutePath().normalize();
         try {
@@ -106,19 +106,19 @@ public final class Salvage {
             Saved saved = finish(log, scratch, partial);
             RocksStore.verify(partial);
             seal(partial, log.clusterId(), saved.at());
-            // The survivor may be the only copy there is, and its disk is wiped next.
+            // The backup must be durable: the survivor may hold the only copy, and its disk is wiped next.
             SnapshotDirectory.fsyncAll(partial);
             Files.move(partial, target);
             DurableFile.fsyncDirectory(directoryOf(target));
             return saved;
         } finally {
-            // Half a copy that filled the disk would keep the survivor from starting.
+            // A partial copy that filled the disk would prevent the survivor from starting.
             SnapshotDirectory.remove(scratch);
             SnapshotDirectory.remove(partial);
         }
     }
 
-    /** Applies the log to the copy of a state, and makes a checkpoint of it. */
+    /** Applies the log to the copied state and writes a checkpoint of the result. */
     private static Saved finish(OfflineLog log, Path scratch, Path partial) throws IOException {
         try (StateMachine state = StateMachine.open(RocksStore.open(scratch), Limits.DEFAULT)) {
             LogPosition last = log.verify(state.applied());
@@ -130,7 +130,7 @@ public final class Salvage {
         }
     }
 
-    /** A network share may refuse, and say itself who reads what. The backup is worth more than its permissions. */
+    /** Restricts access on a best-effort basis: a network share may reject this and enforce its own permissions. */
     private static void closeToOthers(Path directory) {
         try {
             OwnerOnly.close(directory);
@@ -162,7 +162,7 @@ public final class Salvage {
         }
     }
 
-    /** Says what it is, and then names every file with its checksum. */
+    /** Writes the metadata file, and then the checksum list. */
     private static void seal(Path backup, String clusterId, CommitTs at) throws IOException {
         Files.writeString(
                 backup.resolve(BackupNames.ABOUT),

@@ -1,4 +1,4 @@
-/** Work on data directories while no node runs: restore, salvage, rebuild. */
+/** Offline operations on data directories: restore, salvage and rebuild. */
 @NullMarked
 package io.statehouse.raft.backup;
 

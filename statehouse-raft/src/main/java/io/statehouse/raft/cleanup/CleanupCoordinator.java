@@ -34,15 +34,15 @@ public final class CleanupCoordinator extends PeriodicTask {
     private final InstantSource clock;
     private final Function<Command, CompletableFuture<Reply>> log;
 
-    /** Erasures that finished up to this commit do not wait for the interval. A new leader must be told again. */
+    /** Erasures that finished up to this commit do not wait for the interval. Not carried over to a new leader. */
     private volatile CommitTs urgentThrough = CommitTs.ZERO;
 
-    /** Only the thread uses these two. */
+    /** This field and the next are accessed only by the task's thread. */
     private CleanupRound previous = CleanupRound.NONE;
 
     private long rounds;
 
-    /** The members, as the coordinator reaches them. */
+    /** The coordinator's access to the members. */
     public interface Cluster {
         /** Returns a call to {@link Scrubber#respond} for each member, by peer id. A call fails if it times out. */
         Map<String, Function<byte[], CompletableFuture<byte[]>>> scrubbers();
@@ -91,7 +91,7 @@ public final class CleanupCoordinator extends PeriodicTask {
         if (stored.isClosed(last)) {
             return;
         }
-        // Before the configuration is read, so that a node that is admitted in between is seen in one or the other.
+        // Read before the configuration, so that a node admitted in between appears in at least one of the two.
         boolean isJoining = cluster.isJoining();
         var scrubbers = cluster.scrubbers();
         var round = new CleanupRound(scrubbers.keySet(), statuses(scrubbers), isJoining);

@@ -81,8 +81,9 @@ record CleanupRound(Set<String> members, SortedMap<String, CleanupStatus> respon
     }
 
     /**
-     * Members answer at different moments, and one that has answered can then install a snapshot from one that has not cleaned yet.
-     * Equal marks in two consecutive rounds show that all were clean at once.
+     * Returns the commit through which all members are clean. Members respond at different times, and one that has
+     * responded can then install a snapshot from one that is not clean yet. Equal marks in two consecutive rounds show
+     * that all were clean at the same time.
      */
     private CommitTs cleanEverywhere(CleanupRound previous) {
         boolean isStable = !isJoining

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Finds the tables in which finished erasures have left dead rows. */
 final class CleanupScope {
-    /** Beside the journal: values, parts, request fingerprints, and the scope that an erasure stores while it runs. */
+    /** Tables affected besides the journal: values, parts, request fingerprints, and a running erasure's scope. */
     private static final List<Table> WITHOUT_NAMES = List.of(Table.VERSIONS, Table.READERS, Table.LEDGER, Table.META);
 
     private static final int PAGE = 1_000;

@@ -41,7 +41,7 @@ record CleanupStatus(CleanMark mark, Phase phase) {
                 .array();
     }
 
-    /** A phase of a later release counts as busy. */
+    /** Decodes a status. An unknown phase from a later release counts as busy. */
     static CleanupStatus decode(byte[] bytes) {
         ByteBuffer fields = ByteBuffer.wrap(bytes);
         var mark = new CleanMark(new CommitTs(fields.getLong()), fields.getLong());

@@ -60,8 +60,8 @@ public final class Scrubber implements AutoCloseable {
     }
 
     /**
-     * Returns this member's encoded status at once, and starts a cleanup if the disk is not clean through the requested commit.
-     * Commit 0 only asks for the status.
+     * Returns this member's encoded status immediately, and starts a cleanup if the disk is not clean through the
+     * requested commit. Commit 0 requests only the status.
      */
     public byte[] respond(byte[] request) {
         CommitTs target = new CommitTs(ByteBuffer.wrap(request).getLong());
@@ -149,7 +149,7 @@ public final class Scrubber implements AutoCloseable {
     }
 
     private void reopen(Job job) {
-        // Closing flushes while commits wait, so most of that is done before.
+        // Closing flushes while commits are blocked, so flush most of the data beforehand.
         var unused = replica.makeDurable();
         await(job, Phase.READERS, () -> {
             requireOpen(job.scrub());

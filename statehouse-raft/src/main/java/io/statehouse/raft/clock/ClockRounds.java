@@ -9,25 +9,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other members for their clocks periodically, on followers too: the next leader needs the answers at once. */
+/** Polls the other members' clocks. Followers do this too, because a new leader needs the readings immediately. */
 public final class ClockRounds extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(ClockRounds.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Once there is an agreement, so many looks are passed over between two rounds. */
+    /** The number of polls between two rounds once the clocks have been agreed. */
     private static final int POLLS_PER_ROUND = 10;
 
-    /** An answer that took longer says too little about when the clock was read. */
+    /** Slower responses are discarded, because the time of the reading is too uncertain. */
     private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(2);
 
     private final ClusterClock clock;
     private final PeerLink link;
     private final Supplier<List<Member>> others;
 
-    /** Only the thread uses it. */
+    /** Accessed only by the task's thread. */
     private int polls;
 
-    /** @param others the other voting members */
+    /** Creates the task; {@code others} supplies the other voters. */
     public ClockRounds(String memberId, ClusterClock clock, PeerLink link, Supplier<List<Member>> others) {
         super(memberId + "-clock", Duration.ZERO, POLL_INTERVAL);
         this.clock = clock;
@@ -45,7 +45,7 @@ public final class ClockRounds extends PeriodicTask {
             }
             polls++;
         } catch (RuntimeException e) {
-            // An exception that left would end all rounds.
+            // An uncaught exception would cancel all further rounds.
             LOG.warn("the clock comparison failed; it will be retried", e);
         }
     }
@@ -55,7 +55,7 @@ public final class ClockRounds extends PeriodicTask {
             requestClock(member);
             return;
         }
-        // Those who run know whether the clocks have jumped. Members of earlier releases have no answer.
+        // Running members know whether the clocks have jumped. Earlier releases do not support this request.
         long sent = System.nanoTime();
         var unused = link.readAgreedTime(member).whenComplete((millis, failure) -> {
             if (failure == null && millis > 0) {

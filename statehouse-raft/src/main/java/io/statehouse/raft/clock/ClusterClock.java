@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time for log entries: that of this member's clock, unless it is far from the clocks of the others.
+ * The time source for log entries: this member's clock, unless it is far from the other members' clocks.
  *
- * <p>Log time never goes back, so a clock that is years ahead would push it there for ever. Between two comparisons, time goes on
- * by the monotonic clock: a clock that is set meanwhile has no effect before it has been compared. When a majority of the clocks
- * jumps ahead, time goes on by the monotonic clock for a while too: most such jumps are soon put right.
+ * <p>Log time never goes back, so a clock that is years ahead would advance it permanently. Between comparisons, time
+ * follows the monotonic clock, so a clock change has no effect until the next comparison. If a majority of the clocks
+ * jump ahead, time also follows the monotonic clock for a while, because most such jumps are soon corrected.
  */
 public final class ClusterClock implements InstantSource {
-    /** So far from the others' a clock may be and is still believed. */
+    /** The maximum skew from the other clocks at which a clock is still trusted. */
     static final Duration APART_MAX = Duration.ofSeconds(10);
 
     /** A forward jump is accepted once it has lasted this long. The system property is only for the soak test. */
@@ -39,7 +39,7 @@ public final class ClusterClock implements InstantSource {
     private final LongSupplier sleptMillis;
     private final ConcurrentHashMap<String, Reading> readings = new ConcurrentHashMap<>();
 
-    /** The times that members went by who were there before this one. */
+    /** The agreed times reported by members that were running before this one. */
     private final ConcurrentHashMap<String, Reading> agreedElsewhere = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Void> agreed = new CompletableFuture<>();
@@ -48,20 +48,20 @@ public final class ClusterClock implements InstantSource {
     /** Guarded by this. */
     private boolean isApart;
 
-    /** What {@link #sleptMillis} said at the last comparison; guarded by this. */
+    /** The value of {@link #sleptMillis} at the last comparison. Guarded by this. */
     private long sleptBeforeMillis;
 
-    /** The jump ahead that is not believed yet; guarded by this. */
+    /** The forward jump that has not been accepted yet. Guarded by this. */
     private @Nullable Jump jump;
 
-    /** So far the clocks are ahead of the time that this member goes by, and since when. */
+    /** The offset of the clocks from this member's agreed time, and when it was first observed. */
     private record Jump(long byMillis, long atNanos) {
         boolean isSame(long otherMillis) {
             return Math.abs(byMillis - otherMillis) <= APART_MAX.toMillis();
         }
     }
 
-    /** What a clock said, and when by our monotonic clock. */
+    /** A clock reading, with the local monotonic time at which it was taken. */
     private record Reading(long millis, long atNanos) {
         long millisAt(long nowNanos) {
             return millis + (nowNanos - atNanos) / NANOS_PER_MILLI;
@@ -69,8 +69,10 @@ public final class ClusterClock implements InstantSource {
     }
 
     /**
-     * @param nanos goes on steadily whatever the clock is set to, as {@link System#nanoTime} does
-     * @param sleptMillis grows by the time for which the machine, and with it {@code nanos}, stood still
+     * Creates a clock from its time sources.
+     *
+     * @param nanos a monotonic clock, such as {@link System#nanoTime}
+     * @param sleptMillis the cumulative time that the machine was suspended, during which {@code nanos} stops
      */
     ClusterClock(InstantSource own, LongSupplier nanos, LongSupplier sleptMillis) {
         this.own = own;
@@ -78,32 +80,32 @@ public final class ClusterClock implements InstantSource {
         this.sleptMillis = sleptMillis;
     }
 
-    /** This member's own clock, for the others to compare theirs with. */
+    /** Returns this member's own clock, for other members to compare with theirs. */
     public long ownMillis() {
         return own.millis();
     }
 
-    /** Takes note of another member's clock as it was at an instant of our monotonic clock. */
+    /** Records another member's clock reading at a local monotonic time. */
     void learn(String memberId, long millis, long atNanos) {
         readings.put(memberId, new Reading(millis, atNanos));
     }
 
-    /** The time that this member goes by, for members that start; 0 before a majority has been heard. */
+    /** Returns this member's agreed time, for members that are starting, or 0 until a majority has responded. */
     public long agreedMillis() {
         Reading from = base;
         return from == null ? 0 : from.millisAt(nanos.getAsLong());
     }
 
-    /** Takes note of the time that another member went by at an instant of our monotonic clock. */
+    /** Records another member's agreed time at a local monotonic time. */
     void learnAgreed(String memberId, long millis, long atNanos) {
         agreedElsewhere.put(memberId, new Reading(millis, atNanos));
     }
 
     /**
-     * Chooses the time to go on from: the own clock's, or the middle of all where the own is far from it. Of two in the middle
-     * it is the earlier, since time that was too early can be made up for. Without a majority all stays as it is.
+     * Chooses the base time: this member's clock, or the median of all clocks if this one is far from it. Uses the
+     * lower of two middle values, because time that is behind can catch up. Does nothing without a majority.
      *
-     * @param others the other voting members
+     * @param others the other voters
      */
     synchronized void agree(Collection<String> others) {
         long now = nanos.getAsLong();
@@ -125,7 +127,7 @@ public final class ClusterClock implements InstantSource {
         agreed.complete(null);
     }
 
-    /** The clocks' time; or, for a while after they have jumped ahead, the time as it was and went on. */
+    /** Returns the clocks' time, or the monotonic extrapolation while a forward jump is not yet accepted. */
     private Reading unlessJumped(long clocksMillis, long now) {
         Reading steady = steady(clocksMillis, now);
         long byMillis = clocksMillis - steady.millisAt(now);
@@ -152,8 +154,8 @@ public final class ClusterClock implements InstantSource {
     }
 
     /**
-     * The time without any jump since this member started, or since the first of those that run did; the clocks' time where none
-     * was there before.
+     * Returns the time extrapolated from the previous base. Without one, uses the earliest agreed time of the running
+     * members, or the clocks' time if there are none.
      */
     private Reading steady(long clocksMillis, long now) {
         long slept = sleptMillis.getAsLong();
@@ -179,12 +181,16 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /** Completes when a majority has been heard for the first time. */
+    /** Completes when a majority has responded for the first time. */
     public CompletableFuture<Void> agreed() {
         return agreed;
     }
 
-    /** @throws LogException.Unavailable before a majority has been heard */
+    /**
+     * Returns the agreed time.
+     *
+     * @throws LogException.Unavailable until a majority has responded
+     */
     @Override
     public long millis() {
         Reading from = base;

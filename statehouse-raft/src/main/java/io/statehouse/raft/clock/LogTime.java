@@ -12,13 +12,13 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The time that a leader stamps on log entries: that of the clock, but strictly increasing.
+ * The time that a leader stamps on log entries, which follows the clock but never decreases on its own.
  *
- * <p>Log time does not go back by itself. While it is ahead of the clock, it runs a little slower than the clock until the clock has caught up.
- * Were it to stand still instead, no lease would end and no key would expire for as long as that takes.
+ * <p>While log time is ahead of the clock, it runs slightly slower until the clock catches up. If it stopped instead,
+ * no lease or key would expire during that period.
  */
 public final class LogTime implements InstantSource {
-    /** The speed of log time while it is ahead, in percent of true time. A lease lasts longer by as much. */
+    /** The speed of log time while it is ahead, in percent of real time. Leases last correspondingly longer. */
     private static final int SLOWED_PERCENT = 90;
 
     private static final int ALL_PERCENT = 100;
@@ -27,7 +27,7 @@ public final class LogTime implements InstantSource {
     private final LongSupplier nanos;
     private final LongSupplier appliedMillis;
 
-    /** Whether log time was ahead at the last call; since when and from where it runs slower. Guarded by this. */
+    /** Whether log time was ahead at the last call, and the point from which it runs slower. Guarded by this. */
     private boolean isSlowed;
 
     private long slowedFromMillis;
@@ -37,9 +37,11 @@ public final class LogTime implements InstantSource {
     private boolean isBeingReset;
 
     /**
-     * @param clock may jump
-     * @param nanos goes on steadily whatever the clock is set to, as {@link System#nanoTime} does
-     * @param appliedMillis log time as of the last entry that was applied here
+     * Creates log time from its time sources.
+     *
+     * @param clock a wall clock, which may jump
+     * @param nanos a monotonic clock, such as {@link System#nanoTime}
+     * @param appliedMillis the log time of the last entry applied here
      */
     public LogTime(InstantSource clock, LongSupplier nanos, LongSupplier appliedMillis) {
         this.clock = clock;
@@ -52,12 +54,12 @@ public final class LogTime implements InstantSource {
         long now = clock.millis();
         long applied = appliedMillis.getAsLong();
         if (isBeingReset || applied < slowedFromMillis) {
-            // Log time was set back, so what it had come to before does not count.
+            // Log time was reset, so discard the value that it had reached.
             restart();
         }
         long reached = isSlowed ? slowedMillis() : now;
         if (!isBeingReset && reached < applied) {
-            // The clock has only now fallen behind, or another leader has moved log time on.
+            // The clock has just fallen behind, or another leader has advanced log time.
             slowedFromMillis = applied;
             slowedAtNanos = nanos.getAsLong();
             reached = applied;
@@ -67,8 +69,8 @@ public final class LogTime implements InstantSource {
     }
 
     /**
-     * Forgets what log time had come to here, when this member begins or ceases to lead: meanwhile another leader may have had it set
-     * back and moved it on. It goes on from what is applied.
+     * Discards the local progress and resumes from the applied log time. Called when this member gains or loses
+     * leadership, because another leader may have reset and advanced log time in between.
      */
     public synchronized void restart() {
         isSlowed = false;
@@ -81,10 +83,10 @@ public final class LogTime implements InstantSource {
     }
 
     /**
-     * Sets log time back to the clock when it is ahead, and finishes an earlier reset that was interrupted.
+     * Resets log time to the clock if it is ahead, and finishes an interrupted earlier reset.
      *
-     * @param ahead how far log time is ahead now; completes with it
-     * @param hasRest whether keys are left whose deadlines are of the time that was wrong
+     * @param ahead how far log time is ahead; the future completes with this value
+     * @param hasRest whether any keys still have deadlines based on the wrong time
      */
     public CompletableFuture<Duration> reset(
             Duration ahead, BooleanSupplier hasRest, Function<ResetLogTime, CompletableFuture<Reply>> propose) {
@@ -98,7 +100,7 @@ public final class LogTime implements InstantSource {
                 .thenApply(done -> ahead);
     }
 
-    /** Again until no key is left that would live too long. */
+    /** Repeats the command until no key has a deadline based on the wrong time. */
     private static CompletableFuture<Reply> proposeUntilDone(
             ResetLogTime command, BooleanSupplier hasRest, Function<ResetLogTime, CompletableFuture<Reply>> propose) {
         return propose.apply(command)
@@ -108,8 +110,8 @@ public final class LogTime implements InstantSource {
     }
 
     /**
-     * While log time is being set back, entries get the time of the clock: they may stand in the log behind the command that does it,
-     * and would take log time ahead again.
+     * Stamps entries with the clock's time during a reset. They may follow the reset command in the log, and would
+     * otherwise move log time ahead again.
      */
     synchronized void beginReset() {
         isBeingReset = true;
@@ -124,7 +126,7 @@ public final class LogTime implements InstantSource {
         return Instant.ofEpochMilli(millis());
     }
 
-    /** How far log time is ahead of the clock; zero when it is not. */
+    /** Returns how far log time is ahead of the clock, or zero. */
     public Duration ahead() {
         return Duration.ofMillis(Math.max(0, appliedMillis.getAsLong() - clock.millis()));
     }

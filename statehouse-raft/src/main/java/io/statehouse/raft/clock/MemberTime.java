@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The time that the clocks of the members agree on, and log time, which commits are stamped with. */
+/** Combines the members' agreed clock with log time, which dates commits. */
 public final class MemberTime {
     private final Replica replica;
     private final ClusterClock clock;
@@ -30,7 +30,7 @@ public final class MemberTime {
         return logTime;
     }
 
-    /** Log time; by the member's own clock until that has been compared with the others'. */
+    /** Returns log time, or this member's own clock until it has been compared with the others. */
     public Instant now() {
         return clock.agreed().isDone() ? logTime.instant() : Instant.ofEpochMilli(clock.ownMillis());
     }
@@ -39,7 +39,7 @@ public final class MemberTime {
         return clock.agreed().isDone() ? logTime.ahead() : Duration.ZERO;
     }
 
-    /** Sets log time back to the clocks of the members; completes with how far it was ahead. */
+    /** Resets log time to the members' clocks, and completes with how far it was ahead. */
     public CompletableFuture<Duration> reset(Function<ResetLogTime, CompletableFuture<Reply>> propose) {
         return logTime.reset(ahead(), () -> replica.query(StateMachine::hasDeadlinesToRenew), propose);
     }

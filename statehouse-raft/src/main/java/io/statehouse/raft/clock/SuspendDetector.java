@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how long this machine was suspended: Java's monotonic clock stands still meanwhile, and {@code /proc/uptime} does
- * not. On other systems than Linux no suspension is seen.
+ * Measures how long this machine was suspended. Java's monotonic clock stops during a suspend, but {@code /proc/uptime}
+ * does not. Detects nothing on systems other than Linux.
  */
 final class SuspendDetector {
     private static final Logger LOG = LoggerFactory.getLogger(SuspendDetector.class);
@@ -18,7 +18,7 @@ final class SuspendDetector {
 
     private SuspendDetector() {}
 
-    /** Grows by the milliseconds that this machine sleeps, give or take some; only differences mean something. */
+    /** Returns the approximate cumulative suspend time in milliseconds. Only differences are meaningful. */
     static long sleptMillis() {
         try {
             String text = Files.readString(UPTIME);

@@ -1,4 +1,4 @@
-/** Log time: the clocks of the members, and what they agree on. */
+/** Clock agreement between members, and the log time derived from it. */
 @NullMarked
 package io.statehouse.raft.clock;
 

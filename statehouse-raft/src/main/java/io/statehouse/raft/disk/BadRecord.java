@@ -7,16 +7,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes a record that a crash cut short from a complete one that is corrupt.
+ * Distinguishes a record torn by a crash from a complete record that is corrupt.
  *
- * <p>Both look the same to a checksum, and must not be treated the same: the first was never acknowledged, because the
- * acknowledgement waits for the fsync; the second may be the only thing that is left of an acknowledged commit. A crash
- * leaves traces of its own: Ratis fills segments with zeros before it writes to them, so what a crash kept from the disk
- * is zero, from some byte to the end of the file, or in whole sectors. Rot flips bits. And rot in a length leaves the
- * record intact behind it, only not where the length says.
+ * <p>Both fail the checksum, but they need different handling. A torn record was never acknowledged, because
+ * acknowledgment waits for the fsync. A corrupt one may be the last copy of an acknowledged commit. Ratis zero-fills
+ * segments in advance, so data lost in a crash reads as zeros, either up to the end of the file or in whole sectors.
+ * Bit rot flips bits instead. If it hits the length field, the rest of the record is intact but ends elsewhere.
  */
 final class BadRecord {
-    /** What disks write as a whole; pages and file system blocks are multiples of it. */
+    /** The unit that disks write atomically. Pages and file system blocks are multiples of it. */
     static final int SECTOR_BYTES = 512;
 
     private static final int ENTRY_BYTES_MAX = 64 << 20;
@@ -28,8 +27,10 @@ final class BadRecord {
     private final int zerosFrom;
 
     /**
-     * @param start where a whole record should begin
-     * @param before the position of the record that ends there
+     * Examines the record at an offset.
+     *
+     * @param start the offset at which a complete record should begin
+     * @param before the position of the preceding record
      */
     BadRecord(byte[] file, int start, LogPosition before) {
         this.file = file;
@@ -38,7 +39,7 @@ final class BadRecord {
         this.zerosFrom = zerosFrom(file, start);
     }
 
-    /** Where the zeros begin that fill the file to its end. */
+    /** Returns the offset at which the file's trailing zeros begin. */
     static int zerosFrom(byte[] file, int start) {
         int from = file.length;
         while (from > start && file[from - 1] == 0) {
@@ -47,7 +48,7 @@ final class BadRecord {
         return from;
     }
 
-    /** Why this record was damaged after it was whole; null when a crash explains it. */
+    /** Returns the evidence that this record was corrupted after it was written, or null if a crash explains it. */
     @Nullable
     String damage() {
         LogRecord behind = intactRecordBehind();
@@ -75,7 +76,7 @@ final class BadRecord {
         return null;
     }
 
-    /** Cheap: keeps the checksums of all conceivable records from being computed. */
+    /** A cheap filter that avoids computing a checksum at every offset. */
     private boolean mayBeginEntry(int offset) {
         Length length = LogRecord.lengthAt(file, offset);
         if (length == null || !length.isCanonical() || length.endFrom(offset) > file.length) {
@@ -89,7 +90,7 @@ final class BadRecord {
                 && position.index() <= before.index() + INDEX_AHEAD_MAX;
     }
 
-    /** The length with which this is a whole record that ends the file; at most four zeros can belong to its checksum. */
+    /** Returns the length that makes this a valid last record, or null. Its checksum may end in up to four zeros. */
     private @Nullable Length lengthThatFits() {
         int latest = Math.min(file.length, zerosFrom + LogRecord.CRC_BYTES);
         for (int end = zerosFrom; end <= latest; end++) {
@@ -120,7 +121,7 @@ final class BadRecord {
 
     private boolean isCutShort(@Nullable Length length) {
         if (file[start] == 0) {
-            // The sector in which it begins never arrived, later ones did.
+            // The record's first sector was never written, but later ones were.
             return firstNonZero() >= sectorEnd(start);
         }
         if (length == null || !length.isCanonical()) {
@@ -134,13 +135,13 @@ final class BadRecord {
         return isZeroToTheEnd((int) end) || hasMissingSector((int) end);
     }
 
-    /** Its last bytes are zeros, and so is everything behind it. */
+    /** Returns whether the record's last bytes and everything after them are zeros. */
     private boolean isZeroToTheEnd(int end) {
         int crcFrom = end - LogRecord.CRC_BYTES;
         return zerosFrom <= crcFrom || (zerosFrom < end && isCutInChecksum(end, sectorEnd(zerosFrom - 1)));
     }
 
-    /** The body is there, so the part of the checksum before the cut has to be right. */
+    /** Checks a record torn inside its checksum: the body is complete, so the checksum bytes written must match. */
     private boolean isCutInChecksum(int end, int cut) {
         int crcFrom = end - LogRecord.CRC_BYTES;
         if (cut <= crcFrom || cut >= end) {
@@ -178,7 +179,7 @@ final class BadRecord {
         return at;
     }
 
-    /** The first sector border behind an offset. */
+    /** Returns the first sector boundary after an offset. */
     private static int sectorEnd(int offset) {
         return (offset / SECTOR_BYTES + 1) * SECTOR_BYTES;
     }

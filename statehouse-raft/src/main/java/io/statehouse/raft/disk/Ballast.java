@@ -7,30 +7,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that reserves space: when the disk is so full that a node cannot start, deleting it makes room to start and to clean
- * up.
+ * A file that reserves disk space. If the disk is too full for a node to start, deleting the file frees enough space to
+ * start and clean up.
  */
 public final class Ballast {
-    /** Its name in the data directory. */
+    /** The file name in the data directory. */
     public static final String NAME = "ballast";
 
-    /** As much as a node needs to start, so that one without a byte left starts again once it is deleted. */
+    /** The space that a node needs to start, so that deleting the file suffices on a completely full disk. */
     public static final long BYTES = RaftOptions.FREE_BYTES_MIN;
 
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** Not zero: file systems that compress would keep nothing. */
+    /** Generates nonzero content, because a compressing file system would allocate no space for zeros. */
     private static final int FACTOR = 31;
 
     private Ballast() {}
 
-    /** Whether it is there, all of it. */
+    /** Returns whether the file exists at its full size. */
     public static boolean isThere(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(NAME);
         return Files.exists(file) && Files.size(file) == BYTES;
     }
 
-    /** Takes its space; blocks for as long as it takes to write it. */
+    /** Writes the file, blocking until it is complete. */
     public static void take(Path dataDirectory) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         for (int index = 1; index < piece.length; index++) {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of the small files that a start depends on: words in lines, each file with a checksum, readable with {@code cat}.
+ * The line-based text format of the small files needed at startup. Each file ends with a checksum.
  *
  * <pre>
  * statehouse-identity 1
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * crc 5f0c91ab
  * </pre>
  *
- * @param lines each a name and the words behind it
+ * @param lines the lines between the header and the checksum
  */
 record ChecksummedLines(String kind, int format, List<Line> lines) {
     private static final String CRC = "crc ";
 
-    /** One name and what is said about it. */
+    /** A line: a name followed by its values. */
     record Line(String name, List<String> words) {
         Line {
             words = List.copyOf(words);
@@ -42,7 +42,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
         }
     }
 
-    /** Bytes that are not what was written, or not what this release can read. */
+    /** Thrown when a file is corrupt or has a format that this release cannot read. */
     static final class UnreadableException extends Exception {
         private final boolean isNewer;
 
@@ -51,7 +51,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
             this.isNewer = isNewer;
         }
 
-        /** The bytes are sound and a newer release wrote them. */
+        /** Returns whether the file is intact but was written by a newer release. */
         boolean isNewer() {
             return isNewer;
         }
@@ -73,7 +73,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
         return (text + CRC + crcOf(sealed) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads what {@link #toBytes} wrote, and nothing else. */
+    /** Parses the output of {@link #toBytes} and rejects any other input. */
     static ChecksummedLines parse(byte[] bytes, String kind, int formatMax) throws UnreadableException {
         String text = decode(bytes);
         int crcAt = text.lastIndexOf("\n" + CRC) + 1;
@@ -131,7 +131,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    /** The words of the first line of a name; null when there is none. */
+    /** Returns the values of the first line with this name, or null if there is none. */
     @Nullable
     List<String> find(String name) {
         for (Line line : lines) {
@@ -142,7 +142,7 @@ record ChecksummedLines(String kind, int format, List<Line> lines) {
         return null;
     }
 
-    /** The only word of a line that must be there. */
+    /** Returns the single value of a required line. */
     String word(String name) throws UnreadableException {
         List<String> words = find(name);
         if (words == null || words.size() != 1) {

@@ -24,7 +24,7 @@ public record CleanMark(CommitTs through, long wallMillis) {
     /** The content is written twice, so that damage is noticed. */
     private static final Pattern CONTENT = Pattern.compile("(([0-9]{1,18}) ([0-9]{1,18})\n)\\1");
 
-    /** A damaged file counts as none, which only repeats the cleanup. */
+    /** Reads the mark. A damaged file counts as missing, which only causes the cleanup to be repeated. */
     static CleanMark read(Path database) throws IOException {
         try {
             Matcher text = CONTENT.matcher(Files.readString(database.resolve(NAME), StandardCharsets.ISO_8859_1));

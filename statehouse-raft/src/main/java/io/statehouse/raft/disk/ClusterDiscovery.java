@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Learns the id of the cluster from the members of a running cluster, for a node with an empty disk. */
+/** Discovers the cluster id from the members of a running cluster, for a node with an empty data directory. */
 final class ClusterDiscovery {
-    /** After it the process ends; nothing was written. */
+    /** On timeout the process exits without having written anything. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDiscovery.class);
@@ -31,7 +31,7 @@ final class ClusterDiscovery {
         this.probe = probe;
     }
 
-    /** This node in a new incarnation, in the cluster that the others belong to; nothing but the caller has recorded it. */
+    /** Returns this node's identity as a new incarnation in the other members' cluster. The caller must persist it. */
     NodeIdentity meet() {
         if (others.isEmpty()) {
             throw new StartRefusedException(
@@ -59,7 +59,7 @@ final class ClusterDiscovery {
         }
     }
 
-    /** Any member of the cluster; all who answer must be of the same. */
+    /** Returns any member's identity, or null. All members that respond must belong to the same cluster. */
     private @Nullable NodeIdentity queryAll() {
         NodeIdentity found = null;
         List<String> waiting = new ArrayList<>();
@@ -81,7 +81,7 @@ final class ClusterDiscovery {
             }
             found = peer;
         }
-        // They cannot become a cluster without this node, which would wait for one.
+        // Deadlock: the others need this node to form a cluster, and it would wait for that cluster.
         if (waiting.size() == others.size()) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,

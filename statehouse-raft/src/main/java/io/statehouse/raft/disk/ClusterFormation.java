@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until all founding members of a new cluster are up, and answers their questions on the Raft port meanwhile. */
+/** Waits for all founding members of a new cluster, and serves identity requests on the Raft port meanwhile. */
 final class ClusterFormation {
-    /** After it the process ends; what it is stays on disk, so the next start goes on. */
+    /** On timeout the process exits. Its identity stays on disk, so the next startup resumes. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
@@ -39,8 +39,8 @@ final class ClusterFormation {
     }
 
     /**
-     * Returns this node as one of the founders; nothing but the caller has recorded it yet. Null when it is to join a cluster,
-     * and the others have founded one without it or there are none: it has promised nothing to any peer.
+     * Returns this node's identity as a founder, which the caller must persist. Returns null if the node is set to
+     * join, and the others have formed a cluster without it or there are no others. In that case no peer relies on it.
      */
     @Nullable
     NodeIdentity meet(NodeIdentity forming) {
@@ -91,7 +91,7 @@ final class ClusterFormation {
         }
     }
 
-    /** What was restored from a backup belongs to a new cluster. */
+    /** Returns whether this node is set to join. A node restored from a backup always founds a new cluster. */
     private boolean isToJoin(NodeIdentity forming) {
         return options.firstStart() == FirstStart.JOIN && forming.seed() == null;
     }

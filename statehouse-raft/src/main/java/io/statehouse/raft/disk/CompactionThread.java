@@ -12,7 +12,7 @@ final class CompactionThread {
 
     private CompactionThread() {}
 
-    /** @param onFailure called when a compaction fails, after which the thread ends */
+    /** Starts the thread. If a compaction fails, it calls {@code onFailure} and ends. */
     static void start(Compactor compactor, Consumer<StoreFailedException> onFailure) {
         Thread.ofPlatform().name("statehouse-compactor").daemon().start(() -> run(compactor, onFailure));
     }

@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restricts a data directory to its owner: earlier releases made directories and files as the umask said.
+ * Restricts a data directory to its owner. Earlier releases created directories and files according to the umask.
  *
- * <p>A directory that was given to a group (setgid, as Kubernetes does with {@code fsGroup}) stays the group's, and one that
- * belongs to another user or is shared (sticky, as {@code /tmp}) stays as it is. Then the log says what is open to whom.
+ * <p>A setgid directory, as Kubernetes creates for {@code fsGroup}, keeps its group access. A directory that belongs to
+ * another user or is sticky, like {@code /tmp}, is left unchanged. In these cases the remaining access is logged.
  */
 final class DirectoryAccess {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryAccess.class);
 
-    /** What a node writes; in a directory that is used for more, the rest is none of its business. */
+    /** The names that a node writes. Any other content of the directory is left alone. */
     private static final Set<String> WRITTEN = Set.of(
             "identity",
             DiskGuard.MARKS,
@@ -43,7 +43,7 @@ final class DirectoryAccess {
 
     private DirectoryAccess() {}
 
-    /** Takes away what group and others may do, and logs what it may not take. */
+    /** Removes the permissions of group and others, and logs those that remain. */
     static void restrict(Path directory) throws IOException {
         if (!OwnerOnly.hasPermissions(directory)) {
             return;
@@ -77,7 +77,7 @@ final class DirectoryAccess {
         try {
             int mode = mode(path);
             if ((mode & excess) != 0) {
-                // By number: Java's own names for permissions do not know setgid, and would take it away.
+                // Use the numeric mode: Java's permission API has no setgid bit and would clear it.
                 Files.setAttribute(path, MODE, mode & ~excess);
             }
         } catch (IOException e) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps two processes out of one data directory; the operating system releases it when the process ends. */
+/** An exclusive lock on a data directory. The operating system releases it when the process exits. */
 final class DirectoryLock implements Closeable {
     static final String NAME = "lock";
 
@@ -37,7 +37,7 @@ final class DirectoryLock implements Closeable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            // Held by this very process.
+            // This process already holds the lock.
             return null;
         }
     }

@@ -60,10 +60,10 @@ public final class DiskGuard implements AutoCloseable {
     }
 
     /**
-     * Locks the directory, checks who it belongs to and what it voted, and for a new cluster waits until all founding
-     * members have met: the Raft port is answered here meanwhile and free again on return.
+     * Locks the directory and checks its identity and stored vote. For a new cluster, waits for all founding members,
+     * serving the Raft port meanwhile and releasing it before returning.
      *
-     * @throws StartRefusedException with the exit code and the sentence for the operator
+     * @throws StartRefusedException with the exit code and a message for the operator
      */
     public static DiskGuard open(RaftOptions options, Halt halt) {
         return open(options, halt, new IdentityLink(options.tls()), RaftOptions.FREE_BYTES_MIN);
@@ -116,9 +116,9 @@ public final class DiskGuard implements AutoCloseable {
     }
 
     /**
-     * Checks the name of a node.
+     * Validates a node id.
      *
-     * @throws StartRefusedException when it is none
+     * @throws StartRefusedException if it is invalid
      */
     public static void requireNodeId(String id) {
         if (!NODE_ID.matcher(id).matches()) {
@@ -127,7 +127,9 @@ public final class DiskGuard implements AutoCloseable {
         }
     }
 
-    /** What makes a data directory one in use; nothing where a node would call it empty. */
+    /**
+     * Returns the file names that mark a data directory as used, or an empty list if a node would treat it as empty.
+     */
     public static List<String> namesInUse(Path dataDirectory) throws IOException {
         return Files.exists(dataDirectory) ? IdentityCheck.namesInUse(dataDirectory) : List.of();
     }
@@ -137,21 +139,21 @@ public final class DiskGuard implements AutoCloseable {
         return Files.exists(dataDirectory.resolve(IdentityCheck.FILE));
     }
 
-    /** Creates a data directory and its parents durably, for their owner only. */
+    /** Creates a data directory and its parents durably, with owner-only permissions. */
     public static void createDirectories(Path dataDirectory) throws IOException {
         DurableFile.createDirectories(dataDirectory);
     }
 
     /**
-     * Keeps every node out of a directory until it is closed.
+     * Locks a data directory until the result is closed.
      *
-     * @throws StartRefusedException when one uses it
+     * @throws StartRefusedException if a node is using it
      */
     public static Closeable lock(Path dataDirectory) throws IOException {
         return DirectoryLock.take(dataDirectory);
     }
 
-    /** Every step is on disk before the next one begins, so a start goes on where a crash ended the last one. */
+    /** Initializes the identity. Each step is durable before the next begins, so startup resumes after a crash. */
     private static NodeIdentity becomeMember(RaftOptions options, Path directory, IdentityProbe probe, Halt halt)
             throws IOException {
         IdentityCheck check = new IdentityCheck(directory, options.self().id());
@@ -180,7 +182,8 @@ public final class DiskGuard implements AutoCloseable {
         Path metadata = metadataDirectory(directory, identity);
         if (identity.state() == NodeIdentity.State.FORMED) {
             MetadataWitness.watch(metadata, halt);
-            // A cluster that begins with a backup goes on behind it, as if all members had installed the same snapshot.
+            // A restored cluster continues after the backup's position, as if all members had installed it as a
+            // snapshot.
             SeedBackup seed = identity.seed();
             LogPosition begin = seed == null ? LogPosition.NONE : seed.position();
             format(groupDirectory(directory, identity), begin);
@@ -202,8 +205,8 @@ public final class DiskGuard implements AutoCloseable {
     }
 
     /**
-     * Lets Ratis make its directory, empty: nothing has been voted before this. Terms begin where those of the state end,
-     * or an old entry would pass for a newer one.
+     * Creates an empty Ratis directory; no vote has been cast yet. The term starts at the state's last term, because
+     * otherwise an old entry would appear newer than a new one.
      */
     private static void format(Path group, LogPosition begin) throws IOException {
         DurableFile.createDirectories(group);
@@ -233,30 +236,30 @@ public final class DiskGuard implements AutoCloseable {
         return groupDirectory(directory, identity).resolve("current");
     }
 
-    /** Complete: state is MEMBER, the cluster id and all founders are known. */
+    /** Returns the complete identity: its state is MEMBER, and the cluster id and all founders are known. */
     public NodeIdentity identity() {
         return identity;
     }
 
-    /** For {@code raft.server.storage.dir}; the group's directory in it is named by the cluster id. */
+    /** Returns the value for {@code raft.server.storage.dir}. Its group directory is named after the cluster id. */
     public Path raftDirectory() {
         return raftDirectory(directory);
     }
 
-    /** Where the state machine may keep its database and snapshots. */
+    /** Returns the directory for the state machine's database and snapshots. */
     public Path stateDirectory() {
         return stateDirectory(directory);
     }
 
-    /** The same of any data directory. */
+    /** Returns the state directory of the given data directory. */
     public static Path stateDirectory(Path dataDirectory) {
         return dataDirectory.resolve("state");
     }
 
     /**
-     * Makes a directory, whose state was restored before, into one of a founding member that has not met the others yet.
+     * Marks a directory with a restored state as a founding member that has not contacted the others yet.
      *
-     * @param backup what all founders must begin with
+     * @param backup the id of the backup that all founders must start from
      */
     public static void seed(Path dataDirectory, String nodeId, String backup, LogPosition position) throws IOException {
         new IdentityCheck(dataDirectory, nodeId)
@@ -264,34 +267,33 @@ public final class DiskGuard implements AutoCloseable {
                         .with(new SeedBackup(backup, position)));
     }
 
-    /** Asks another node who it is; null when it does not answer in time. */
+    /** Requests another node's identity. Returns null if it does not respond in time. */
     public static @Nullable NodeIdentity identityOf(Member node, MemberTls tls) {
         IdentityText.Response response = new IdentityLink(tls).query(node);
         return response == null ? null : response.identity();
     }
 
     /**
-     * Asks a node that is to become a member who it is.
+     * Requests the identity of a joining node.
      *
-     * @throws io.statehouse.raft.LogException.ChangeRefused when it does not say of which cluster it is; the reason says whether it
-     *     may do so later
+     * @throws io.statehouse.raft.LogException.ChangeRefused if the node does not report a cluster; the reason indicates
+     *     whether a retry may succeed
      */
     public static NodeIdentity identityOfNewcomer(Member node, MemberTls tls) {
         return new IdentityLink(tls).queryNewcomer(node);
     }
 
-    /** Answers peers that still form; to be added to the gRPC server on the Raft port. */
+    /** Returns the service that responds to peers still forming the cluster, for the gRPC server on the Raft port. */
     public ServerServiceDefinition identityService() {
         byte[] response = IdentityText.encode(identity, Set.of());
         return IdentityLink.service(() -> response);
     }
 
     /**
-     * Reads the whole log, cuts off a torn last record that was never acknowledged, and refuses everything else that is
-     * not as it must be.
+     * Reads the whole log, truncates a torn last record that was never acknowledged, and rejects any other damage.
      *
-     * @param durable what the state on this disk holds for certain
-     * @throws StartRefusedException with the facts and the way to repair
+     * @param durable the durable position of the state on this disk
+     * @throws StartRefusedException with the details and the repair procedure
      */
     public void verifyLog(LogPosition durable) {
         synchronized (marksLock) {
@@ -308,24 +310,24 @@ public final class DiskGuard implements AutoCloseable {
     }
 
     /**
-     * Notes durably that the log on this disk reaches a committed entry, so a later start can miss it. Cheap enough for
-     * every flush of the state: two fsyncs.
+     * Records durably that this disk's log contains a committed entry, so that a later startup can detect its loss.
+     * Costs two fsyncs, which is cheap enough for every flush of the state.
      */
     public void recordCommitted(LogPosition committed) {
         record(current -> current.withCommitted(committed));
     }
 
-    /** Notes durably, before the state is switched to it, that a snapshot brings the state beyond the log. */
+    /** Records durably that a snapshot moves the state beyond the log. Call it before switching to the snapshot. */
     public void recordInstall(LogPosition installed) {
         record(current -> current.withInstalled(installed));
     }
 
-    /** Notes durably, before it happens, that entries from this index on are taken back because a new leader has others. */
+    /** Records durably, ahead of the truncation, that a new leader's entries replace those from this index on. */
     public void recordTruncation(long fromIndex) {
         record(current -> current.withCut(fromIndex));
     }
 
-    /** After the Raft server is closed: notes exactly what the log holds. */
+    /** Records the exact contents of the log. Call it after the Raft server is closed. */
     public void recordCleanStop() {
         CleanStop stop;
         try {
@@ -339,7 +341,7 @@ public final class DiskGuard implements AutoCloseable {
         }
     }
 
-    /** Notes durably that the cluster goes on without this member, so that it stays quiet however often it is started. */
+    /** Records durably that this member was removed, so that it refuses to start from then on. */
     public void recordRemoved() {
         try {
             new IdentityCheck(directory, identity.nodeId()).write(identity.asRemoved());
@@ -348,7 +350,7 @@ public final class DiskGuard implements AutoCloseable {
         }
     }
 
-    /** Notes durably that the cluster has let this node in: from now on it is removed when it does not belong. */
+    /** Records durably that this node was admitted. From then on, absence from the configuration means removal. */
     public void recordAdmitted() {
         try {
             DurableFile.replace(
@@ -358,7 +360,7 @@ public final class DiskGuard implements AutoCloseable {
         }
     }
 
-    /** Whether this node has ever belonged to the cluster. One that has not may still wait to be let in. */
+    /** Returns whether this node has ever been a member. If not, it may still be waiting to be added. */
     public boolean wasAdmitted() {
         return identity.isFounder() || Files.exists(directory.resolve(ADMITTED));
     }
