@@ -12,10 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /**
- * Replaces small files so that a power cut leaves the old one or the new one.
+ * Replaces small files atomically, so that a power cut leaves either the old or the new contents.
  *
- * <p>A rename is only in the page cache until its directory is forced: on ext4 a vote written by rename alone was gone
- * after two of three power cuts.
+ * <p>A rename stays in the page cache until its directory is fsynced. On ext4, a vote written by rename alone was lost
+ * in two of three power cuts.
  */
 public final class DurableFile {
     static final String TEMPORARY_SUFFIX = ".tmp";
@@ -25,7 +25,7 @@ public final class DurableFile {
 
     private DurableFile() {}
 
-    /** Returns when the bytes would survive a power cut. */
+    /** Replaces the file and returns once the new contents are durable. */
     static void replace(Path file, byte[] contents) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY_SUFFIX);
         try (FileChannel channel = FileChannel.open(temporary, REPLACED, OwnerOnly.file(temporary))) {
@@ -38,7 +38,7 @@ public final class DurableFile {
         rename(temporary, file);
     }
 
-    /** Gives a file that is on disk already its name, durably. */
+    /** Durably renames a file that has already been fsynced. */
     static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         fsyncDirectory(directoryOf(to));
@@ -50,7 +50,7 @@ public final class DurableFile {
         }
     }
 
-    /** Makes the directory and its parents for their owner alone, each one's name on disk. */
+    /** Durably creates the directory and its parents, with owner-only permissions. */
     static void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -65,7 +65,7 @@ public final class DurableFile {
         }
     }
 
-    /** Makes the names in a directory as durable as their files. */
+    /** Fsyncs a directory, which makes its entries durable. */
     public static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

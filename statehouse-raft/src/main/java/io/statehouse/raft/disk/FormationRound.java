@@ -12,36 +12,38 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from one round of answers of the other founding members whether a new cluster may start.
+ * Decides from one round of responses of the other founders whether a new cluster may start.
  *
- * <p>A cluster exists when every founder has heard every other one and all have heard the same. Hearing alone is not
- * enough: a member that is wiped and comes back while the others form would be counted under both incarnations, by
- * different nodes. So a node forms only if each peer says in the same round that it heard exactly what this node heard;
- * what a peer has heard last never goes back to an earlier incarnation, and a node that has formed says so. Hence at
- * most one set of incarnations can ever be agreed while any node that agreed still has its disk.
+ * <p>A cluster exists when every founder has seen every other and all have seen the same incarnations. Seeing each
+ * other is not enough: a member that is wiped and restarted during formation could be counted under both incarnations
+ * by different nodes. So a node forms only if, in one round, every peer reports exactly the set that this node saw. A
+ * peer's set never reverts to an earlier incarnation, and a node that has formed reports it. Hence at most one set of
+ * incarnations can be agreed as long as any node that agreed still has its disk.
  */
 final class FormationRound {
-    /** What a round came to. */
+    /** The result of a round. */
     sealed interface Outcome {}
 
-    /** All have met, or a peer had recorded it already. */
+    /** All founders agree, or a peer has already recorded the agreement. */
     record Formed(NodeIdentity identity) implements Outcome {}
 
     /**
-     * Not yet.
+     * The founders do not agree yet.
      *
-     * @param self with what was heard in this round, to be told to peers that ask
-     * @param missing who did not answer or has not heard the same yet
+     * @param self this node's identity with the founders seen in this round, which it reports to peers
+     * @param missing the members that did not respond or reported a different set
      */
     record Waiting(NodeIdentity self, SortedSet<String> missing) implements Outcome {}
 
     private FormationRound() {}
 
     /**
-     * @param self forming
-     * @param expected all founding members, this one included
-     * @param responses by the id of the member that was asked; absent when it did not answer
-     * @throws StartRefusedException when waiting cannot help
+     * Evaluates one round.
+     *
+     * @param self this node's identity, in state FORMING
+     * @param expected all founding members, including this one
+     * @param responses by member id; a member that did not respond is absent
+     * @throws StartRefusedException if waiting cannot help
      */
     static Outcome conclude(
             NodeIdentity self, SortedSet<String> expected, Map<String, IdentityText.Response> responses) {
@@ -80,7 +82,7 @@ final class FormationRound {
         }
     }
 
-    /** Members that begin with different states would stay different for ever. */
+    /** Rejects a founder with a different seed backup, because the two states would never converge. */
     private static void requireSameSeed(NodeIdentity self, NodeIdentity peer) {
         if (peer.isFounder() && !Objects.equals(self.seed(), peer.seed())) {
             throw IdentityCheck.refused(self.nodeId() + " starts from " + named(self.seed()) + ", but " + peer.nodeId()
@@ -103,7 +105,7 @@ final class FormationRound {
         }
     }
 
-    /** A peer has seen the cluster complete; its record counts, if it knows this very incarnation. */
+    /** Adopts the founders recorded by a peer that has formed, provided that they include this incarnation. */
     private static NodeIdentity adopt(NodeIdentity self, NodeIdentity peer) {
         UUID known = peer.founders().get(self.nodeId());
         if (known == null) {
@@ -121,7 +123,7 @@ final class FormationRound {
         return self.formedWith(peer.founders());
     }
 
-    /** How it comes in after all. */
+    /** Returns the instructions for joining the cluster instead. */
     private static String joinAdvice(NodeIdentity self) {
         return self.seed() == null ? "start it with --join" : "empty this one, start it with --join";
     }

@@ -12,17 +12,17 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads which node a data directory belongs to, and refuses one of another node or of a removed one. */
+/** Reads a data directory's identity, and rejects a directory that belongs to another node or cluster. */
 final class IdentityCheck {
     static final String FILE = "identity";
 
-    /** What an operator can do about a disk that must not vote. */
+    /** The remedy for a disk that must not vote. */
     static final String REPAIR =
             "Nothing was changed. Keep this directory, start the node with an empty one and --join,"
                     + " and admit it: statehousectl cluster replace NODE. Restore a single-node cluster from a"
                     + " backup.";
 
-    /** A new, unused file system already has lost+found. */
+    /** Names that do not make a directory count as used. A new file system already contains lost+found. */
     private static final Set<String> MEANS_NOTHING = Set.of(
             DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL, "lost+found");
 
@@ -35,9 +35,9 @@ final class IdentityCheck {
     }
 
     /**
-     * The identity in the directory; null when it is unused.
+     * Returns the directory's identity, or null if it is unused.
      *
-     * @param raft where Ratis keeps one directory per cluster
+     * @param raft the directory in which Ratis keeps one subdirectory per cluster
      */
     @Nullable
     NodeIdentity read(Path raft) throws IOException {
@@ -68,12 +68,12 @@ final class IdentityCheck {
         }
     }
 
-    /** What a directory holds beside what a new one may hold. */
+    /** Returns the names in the directory, except those that an unused one may contain. */
     static List<String> namesInUse(Path directory) throws IOException {
         return unexpectedNames(directory, MEANS_NOTHING);
     }
 
-    /** An empty directory without permission to start a new cluster in it. */
+    /** Returns the error for an empty directory when the node may neither bootstrap nor join a cluster. */
     StartRefusedException refusedEmpty() {
         return refused("the data directory " + directory + " is empty. If " + nodeId
                 + " should bootstrap a new cluster, start it with --init (STATEHOUSE_INIT=1) once. If it was"
@@ -124,7 +124,7 @@ final class IdentityCheck {
         return new StartRefusedException(ExitCode.IDENTITY_REFUSED, message);
     }
 
-    /** The id of one life of a node's disk, drawn when the disk is new. */
+    /** Generates the random id that a data directory gets when it is first used. */
     static UUID newIncarnation() {
         return UUID.randomUUID();
     }

@@ -29,17 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The question "who are you?" between members, on the Raft port.
+ * The identity RPC between members, on the Raft port.
  *
- * <p>It must be answered before Ratis runs, because Ratis is not to run before every peer has answered. So a forming
- * node holds the Raft port itself and gives it free for Ratis, whose server then carries the same service. In between
- * the port is closed, and a peer that asks then asks again.
+ * <p>It must be served before Ratis starts, because Ratis must not start until every peer has responded. A forming node
+ * therefore binds the Raft port itself and later releases it to Ratis, whose server hosts the same service. The port is
+ * closed in between, and peers retry.
  */
 final class IdentityLink implements IdentityProbe {
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(IdentityLink.class);
-    /** A member that gives its port to Ratis may close a connection now and then. */
+    /** Consecutive closed connections before a warning. Handing the port over to Ratis may close a few. */
     static final int CLOSINGS_MIN = 10;
 
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
@@ -51,17 +51,17 @@ final class IdentityLink implements IdentityProbe {
 
     private final MemberTls tls;
 
-    /** By member, what was logged last about how it cannot be understood; empty when it could be. */
+    /** The last configuration mismatch logged for each member, or an empty string if there is none. */
     private final Map<String, String> complaints = new ConcurrentHashMap<>();
 
-    /** By member, how often it has closed the connection at once, time after time. */
+    /** For each member, the number of consecutive connections that it closed immediately. */
     private final Map<String, Integer> closed = new ConcurrentHashMap<>();
 
     IdentityLink(MemberTls tls) {
         this.tls = tls;
     }
 
-    /** Answers with what the supplier says at the moment of the question. */
+    /** Returns a service that responds with the supplier's current value. */
     static ServerServiceDefinition service(Supplier<byte[]> response) {
         return ServerServiceDefinition.builder(SERVICE)
                 .addMethod(WHO, ServerCalls.asyncUnaryCall((request, reply) -> {
@@ -71,7 +71,7 @@ final class IdentityLink implements IdentityProbe {
                 .build();
     }
 
-    /** The Raft port while this node forms. */
+    /** The server that holds the Raft port during cluster formation. */
     static final class FormingPort implements AutoCloseable {
         private final Server server;
 
@@ -115,7 +115,7 @@ final class IdentityLink implements IdentityProbe {
         }
     }
 
-    /** A member that does not run yet is no matter; one that speaks otherwise will never be understood. */
+    /** Logs a connection failure that indicates a configuration mismatch. Ignores members that are not up yet. */
     private void complain(Member peer, Status status) {
         boolean isClosed = ConnectionFailure.isClosedAtOnce(status);
         int closings = isClosed ? closed.merge(peer.id(), 1, Integer::sum) : 0;
@@ -140,14 +140,15 @@ final class IdentityLink implements IdentityProbe {
     }
 
     /**
-     * Asks a node that is to become a member, and may still be starting.
+     * Requests the identity of a joining node, which may still be starting.
      *
-     * @throws LogException.ChangeRefused when it does not say of which cluster it is; the reason says whether it may do so later
+     * @throws LogException.ChangeRefused if the node does not report a cluster; the reason indicates whether a retry
+     *     may succeed
      */
     NodeIdentity queryNewcomer(Member newcomer) {
         try {
             NodeIdentity identity = call(newcomer).identity();
-            // With what a refused first start left, a node forms until it has heard that the others run.
+            // After a refused first start, a node stays in FORMING until it learns that the others are running.
             if (identity.state() == NodeIdentity.State.FORMING
                     && identity.nodeId().equals(newcomer.id())) {
                 throw new LogException.ChangeRefused(
@@ -180,7 +181,7 @@ final class IdentityLink implements IdentityProbe {
     }
 
     private IdentityText.Response call(Member peer) {
-        // A channel of its own for every question: a kept one would back off longer and longer while the peer is down.
+        // Use a new channel per request: a reused one would back off longer and longer while the peer is down.
         ManagedChannel channel = tls.channel(peer.raftAddress())
                 .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                 .build();

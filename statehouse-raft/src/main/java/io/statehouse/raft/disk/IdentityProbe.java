@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** Asks another member for its identity. */
 @FunctionalInterface
 interface IdentityProbe {
-    /** Null when it does not answer in time; it may be down, starting, or between forming and running. */
+    /** Returns the response, or null on timeout: the peer may be down, starting, or handing its port to Ratis. */
     IdentityText.@Nullable Response query(Member peer);
 }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** An identity as text: the same in its file and on the wire. */
+/** The text encoding of an identity, used both in its file and on the wire. */
 final class IdentityText {
     static final int FORMAT = 1;
 
@@ -28,9 +28,9 @@ final class IdentityText {
     private static final int SEED_WORDS = 3;
 
     /**
-     * What a node says about itself.
+     * A node's response to an identity request.
      *
-     * @param expected the members it was configured to found a cluster with
+     * @param expected the founding members that the node is configured with
      */
     record Response(NodeIdentity identity, SortedSet<String> expected) {}
 

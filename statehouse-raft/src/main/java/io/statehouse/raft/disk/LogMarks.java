@@ -14,12 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the log ends, recorded beside it, so that a truncated log is not taken for a shorter one.
+ * Records outside the log where the log ends, so that a damaged log is not mistaken for a shorter one.
  *
- * @param committed the log once held this entry, and it was committed: it is in the log or in the state
- * @param installed the state holds everything up to here by other means than this log, which may end before it
- * @param cutFrom entries from this index on may have been taken back by a new leader, perhaps only half way
- * @param stop what the log was when the node last stopped in order; null as soon as it runs again
+ * @param committed a committed entry that the log once held; it must be in the log or in the state
+ * @param installed the state reached this position without this log, which may end earlier
+ * @param cutFrom entries from this index on may have been truncated for a new leader, perhaps only partially
+ * @param stop the end of the log at the last clean shutdown; null once the node runs again
  */
 record LogMarks(
         LogPosition committed,
@@ -36,10 +36,10 @@ record LogMarks(
     private static final String STOP = "stop";
     private static final int STOP_WORDS = 5;
 
-    /** The last entry, and the file it is in to the byte. */
+    /** The last entry, and the name, size and checksum of its segment file. */
     record CleanStop(LogPosition end, String segment, long bytes, String crc) {}
 
-    /** Raised only: committed entries are never taken back. */
+    /** Advances the committed mark. It never decreases, because committed entries are never truncated. */
     LogMarks withCommitted(LogPosition position) {
         return position.index() <= committed.index() ? this : new LogMarks(position, installed, cutFrom, stop);
     }
@@ -56,7 +56,7 @@ record LogMarks(
         return new LogMarks(committed, installed, cutFrom, at);
     }
 
-    /** The log is proved and begins to change. */
+    /** Returns the marks for a verified log that is about to be written to. */
     LogMarks running() {
         return new LogMarks(committed, installed, Long.MAX_VALUE, null);
     }

@@ -10,10 +10,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a Ratis segment file: varint length, the entry, CRC-32C of both, big-endian.
+ * One record of a Ratis segment file: a varint length, the entry, and a big-endian CRC-32C of both.
  *
- * @param start offset of the length
- * @param end offset behind the checksum
+ * @param start the offset of the length
+ * @param end the offset just after the checksum
  */
 record LogRecord(int start, int end, LogPosition position) {
     static final int CRC_BYTES = 4;
@@ -24,22 +24,22 @@ record LogRecord(int start, int end, LogPosition position) {
     private static final int LOW_BITS = 0x7F;
     private static final int BITS = 7;
 
-    /** The length at an offset: how many bytes say it, and what they say. */
+    /** A decoded length field: the size of the varint, and its value. */
     record Length(int bytes, long value) {
-        /** As Ratis writes it, in as few bytes as possible. */
+        /** Returns whether the length is encoded as Ratis writes it, in the fewest possible bytes. */
         boolean isCanonical() {
             return value > 0
                     && value <= Integer.MAX_VALUE
                     && CodedOutputStream.computeUInt32SizeNoTag((int) value) == bytes;
         }
 
-        /** Where a record that begins at an offset ends by this length. */
+        /** Returns the end offset of a record with this length that starts at the given offset. */
         long endFrom(int start) {
             return start + bytes + value + CRC_BYTES;
         }
     }
 
-    /** Null when there is no end to the varint. */
+    /** Decodes the length at an offset. Returns null if the varint is unterminated. */
     static @Nullable Length lengthAt(byte[] file, int offset) {
         long value = 0;
         for (int i = 0; i < VARINT_BYTES_MAX && offset + i < file.length; i++) {
@@ -51,7 +51,7 @@ record LogRecord(int start, int end, LogPosition position) {
         return null;
     }
 
-    /** The record at an offset if it is whole and its checksum holds, else null. */
+    /** Returns the record at an offset, or null if it is incomplete or fails its checksum. */
     static @Nullable LogRecord intactAt(byte[] file, int offset) {
         Length length = lengthAt(file, offset);
         if (length == null || !length.isCanonical() || length.endFrom(offset) > file.length) {
@@ -70,7 +70,7 @@ record LogRecord(int start, int end, LogPosition position) {
         return ByteBuffer.wrap(file, start + length.bytes(), (int) length.value());
     }
 
-    /** Term and index come first in an entry; null when the bytes are no entry. */
+    /** Parses the term and index, which are an entry's first fields. Returns null if the bytes are not an entry. */
     static @Nullable LogPosition positionAt(byte[] file, int from, int to) {
         long term = 0;
         long index = 0;
@@ -96,7 +96,7 @@ record LogRecord(int start, int end, LogPosition position) {
         return (int) crc.getValue();
     }
 
-    /** The checksum that ends before an offset. */
+    /** Returns the stored checksum that ends at an offset. */
     static int crcAt(byte[] file, int end) {
         return ByteBuffer.wrap(file).getInt(end - CRC_BYTES);
     }

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole Raft log before Ratis does, and lets the node start only if the log has every entry that was acknowledged.
+ * Verifies the whole Raft log before Ratis opens it, and refuses to start if an acknowledged entry is missing.
  *
- * <p>Left alone, Ratis refuses a torn last record, which is harmless, and under some single-bit flips starts without
- * entries it has acknowledged, which is not. Here a record that a crash cut short is taken away, if the log reaches what
- * the marks and the state know of without it. Everything else is a sentence for the operator.
+ * <p>On its own, Ratis rejects a torn last record, which is harmless, but after some single-bit flips starts without
+ * entries that it has acknowledged. This check truncates a torn record if the rest of the log still reaches the
+ * positions known to the marks and the state. It reports any other damage to the operator.
  */
 final class LogTailCheck {
     private static final Logger LOG = LoggerFactory.getLogger(LogTailCheck.class);
@@ -33,8 +33,10 @@ final class LogTailCheck {
     private boolean hasSegments;
 
     /**
-     * @param directory with the segment files
-     * @param durable what the state holds for certain
+     * Creates the check.
+     *
+     * @param directory the directory with the segment files
+     * @param durable the durable position of the state
      */
     LogTailCheck(Path directory, LogMarks marks, LogPosition durable) {
         this.directory = directory;
@@ -43,9 +45,9 @@ final class LogTailCheck {
     }
 
     /**
-     * Makes the log whole. Nothing is changed when it throws.
+     * Verifies the log and repairs the effects of a crash. Changes nothing if it rejects the log.
      *
-     * @return the marks to go on with
+     * @return the marks to continue with
      */
     LogMarks verify() throws IOException {
         List<SegmentFile> segments = SegmentFile.list(directory);
@@ -63,11 +65,11 @@ final class LogTailCheck {
             putRight(scan);
         }
         LogMarks next = marks.withCommitted(durable).running();
-        // Ratis deletes a file without entries, and with it the only sign that the log was purged up to here.
+        // Ratis deletes an empty segment, and with it the only evidence that the log was purged up to here.
         return hasSegments && last.index() < firstIndex ? next.withInstalled(last) : next;
     }
 
-    /** The last entry, once the log is proven. */
+    /** Returns the last entry. Valid only after verification. */
     LogPosition last() {
         return last;
     }
@@ -113,7 +115,7 @@ final class LogTailCheck {
         }
     }
 
-    /** Ratis takes entries back by shortening the file first and renaming it then. */
+    /** Detects an interrupted truncation: Ratis first shortens the file and then renames it. */
     private boolean isCutHalfWay(SegmentScan scan, long named) {
         return scan.last().index() < named
                 && scan.last().index() >= marks.cutFrom() - 1
@@ -126,7 +128,7 @@ final class LogTailCheck {
                 + (damage == null ? "it is truncated in a closed file" : damage);
     }
 
-    /** What is known to have been in the log is in it, or in the state and brought there by a snapshot. */
+    /** Checks that every entry known to have existed is in the log, or reached the state through a snapshot. */
     private void requireReach() {
         if (Math.max(last.index(), durable.index()) < marks.committed().index()) {
             throw refused("the log ends at entry " + last.index() + ", but entry "
@@ -138,7 +140,7 @@ final class LogTailCheck {
         }
     }
 
-    /** After an orderly stop the log is exactly what it was then. */
+    /** Checks that the log is unchanged since a clean shutdown. */
     private void requireAsStopped(@Nullable SegmentScan scan) {
         CleanStop stop = marks.stop();
         if (stop == null) {
@@ -198,7 +200,7 @@ final class LogTailCheck {
         }
     }
 
-    /** What the log is at an orderly stop; null when it has no file. */
+    /** Describes the end of the log at a clean shutdown. Returns null if the log has no segment. */
     static @Nullable CleanStop stopOf(Path directory) throws IOException {
         List<SegmentFile> segments = SegmentFile.list(directory);
         if (segments.isEmpty()) {

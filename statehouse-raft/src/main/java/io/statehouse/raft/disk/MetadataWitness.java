@@ -19,15 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checksums for two files of Ratis that have none: {@code raft-meta} (term and vote) and {@code raft-meta.conf} (the
+ * Keeps checksums for two Ratis files that have none: {@code raft-meta} (term and vote) and {@code raft-meta.conf} (the
  * membership).
  *
- * <p>Ratis believes whatever it reads from the first and silently ignores a second it cannot read. So each replacement
- * of either, in a directory that is watched, first writes both of the file's checksums, the one it has and the one it
- * is about to have, into {@code raft-meta.sums}; only then is the file renamed into place. Whenever the process dies,
- * the file has one of the two. A file with a third one was damaged or came from elsewhere.
+ * <p>Ratis trusts whatever it reads from the first, and silently ignores the second if it is unreadable. In a watched
+ * directory, each replacement of either file first writes the old and the new checksum to {@code raft-meta.sums}, and
+ * only then renames the file into place. After a crash at any point the file has one of the two checksums. Any other
+ * value means that it is corrupt or came from elsewhere.
  *
- * <p>The registry is static because Ratis makes the stream that replaces the files, without knowing whose they are.
+ * <p>The registry is static because Ratis creates the stream that replaces the files, with no reference to the member.
  */
 public final class MetadataWitness {
     static final String META = "raft-meta";
@@ -55,7 +55,7 @@ public final class MetadataWitness {
         this.halt = halt;
     }
 
-    /** From now on, replacements in the directory are witnessed, and a failed one halts this replica. */
+    /** Starts recording checksums for replacements in the directory. A failed replacement halts this replica. */
     static void watch(Path directory, Halt halt) {
         Path key = directory.toAbsolutePath().normalize();
         WATCHED.put(key, new MetadataWitness(key, halt));
@@ -65,7 +65,7 @@ public final class MetadataWitness {
         WATCHED.remove(directory.toAbsolutePath().normalize());
     }
 
-    /** Refuses a directory whose files are not what was last written to them. */
+    /** Rejects a directory whose files do not match their recorded checksums. */
     static void check(Path directory) {
         MetadataWitness witness = new MetadataWitness(directory, (code, reason, cause) -> {});
         try {
@@ -106,8 +106,8 @@ public final class MetadataWitness {
     }
 
     /**
-     * Renames a complete, synced temporary file to its name and forces the directory. Called by the patched
-     * {@code AtomicFileOutputStream} for every file, witnessed or not.
+     * Renames a complete, fsynced temporary file into place and fsyncs the directory. The patched {@code
+     * AtomicFileOutputStream} calls this for every file, watched or not.
      */
     public static void replace(Path temporary, Path file) throws IOException {
         MetadataWitness witness = witnessOf(file);
@@ -118,10 +118,10 @@ public final class MetadataWitness {
         }
     }
 
-    /** A write of term, vote or membership that failed must not be followed by an answer that relies on it. */
+    /** Halts after a failed write of the term, vote or membership, so that no response can rely on it. */
     public static void failed(Path file, IOException cause) {
         MetadataWitness witness = witnessOf(file);
-        // An interrupt is how Ratis stops its own threads; nothing was promised on this write.
+        // Ratis stops its own threads by interrupting them; no response depends on such a write.
         if (witness != null && !(cause instanceof ClosedByInterruptException)) {
             witness.halt.now(ExitCode.STORAGE_FAILED, "cannot write " + file, cause);
         }
@@ -147,7 +147,7 @@ public final class MetadataWitness {
         DurableFile.replace(directory.resolve(SUMS), encode(sums));
         DurableFile.rename(temporary, file);
         if (before.equals(ABSENT)) {
-            // From its first write on, a file that is missing is damage.
+            // Once the file has been written, its absence counts as damage.
             sums.put(name, new Sums(sumOf(file), sumOf(file)));
             DurableFile.replace(directory.resolve(SUMS), encode(sums));
         }

@@ -12,15 +12,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a data directory: a node of one cluster, in one incarnation.
+ * The identity of a data directory: one incarnation of a node in one cluster.
  *
- * <p>An incarnation is drawn when a directory is first used. A node whose directory was lost comes back under another
- * one, so its peers can tell it from the voter they knew, which a name alone cannot do. It is then no founder: to Raft it is
- * a new peer that has to be let in.
+ * <p>A random incarnation is generated when a directory is first used. A node that lost its directory returns with a
+ * new one, which lets its peers distinguish it from the earlier voter of the same name. It is then not a founder: Raft
+ * treats it as a new peer that must be added.
  *
- * @param clusterId null until all founding members have met
- * @param founders node id → incarnation of every founding member; while forming, of those heard so far
- * @param seed the backup that the founders began with; null when they began with nothing
+ * @param clusterId null until all founding members have agreed
+ * @param founders node id → incarnation of every founding member; while forming, of those seen so far
+ * @param seed the backup that the founders started from, or null if they started empty
  */
 public record NodeIdentity(
         @Nullable UUID clusterId,
@@ -29,7 +29,7 @@ public record NodeIdentity(
         State state,
         SortedMap<String, UUID> founders,
         @Nullable SeedBackup seed) {
-    /** Enough that no two incarnations of a node meet, and still readable in a log line. */
+    /** Enough digits to avoid collisions between a node's incarnations, and few enough to read in a log line. */
     private static final int INCARNATION_DIGITS = 12;
 
     private static final long VERSION_MASK = 0xF000L;
@@ -37,15 +37,15 @@ public record NodeIdentity(
     private static final long VARIANT_MASK = 0xC000_0000_0000_0000L;
     private static final long VARIANT_RFC = 0x8000_0000_0000_0000L;
 
-    /** How far this directory has come. */
+    /** The lifecycle state of a data directory. */
     public enum State {
-        /** Has an incarnation and does not know all others. Nothing was voted or stored. */
+        /** Has an incarnation but does not know all founders yet. Has not voted or stored any entries. */
         FORMING,
-        /** Knows the cluster; Ratis's directory is not known to be made yet. */
+        /** Knows its cluster, but the Ratis directory may not exist yet. */
         FORMED,
-        /** May vote. An empty Ratis directory is damage from now on. */
+        /** May vote. From this state on, an empty Ratis directory counts as damage. */
         MEMBER,
-        /** Was told by the leader that it belongs to the cluster no more. It never starts again. */
+        /** The leader has confirmed its removal from the cluster. It never starts again. */
         REMOVED
     }
 
@@ -63,49 +63,49 @@ public record NodeIdentity(
         }
     }
 
-    /** An unused directory. */
+    /** Returns the identity of an unused directory. */
     static NodeIdentity fresh(String nodeId, UUID incarnation) {
         return new NodeIdentity(
                 null, nodeId, incarnation, State.FORMING, new TreeMap<>(Map.of(nodeId, incarnation)), null);
     }
 
-    /** The same, beginning with a backup. */
+    /** Returns a copy that starts from the given backup. */
     NodeIdentity with(SeedBackup begun) {
         return new NodeIdentity(clusterId, nodeId, incarnation, state, founders, begun);
     }
 
-    /** This node as one of the founders it has met. */
+    /** Returns a copy in state FORMED with the given founders. */
     NodeIdentity formedWith(SortedMap<String, UUID> met) {
         return new NodeIdentity(clusterIdOf(met), nodeId, incarnation, State.FORMED, met, seed);
     }
 
-    /** This node once Ratis's directory exists. */
+    /** Returns a copy in state MEMBER, for use once the Ratis directory exists. */
     NodeIdentity asMember() {
         return new NodeIdentity(clusterId, nodeId, incarnation, State.MEMBER, founders, seed);
     }
 
-    /** This node once the cluster goes on without it. */
+    /** Returns a copy in state REMOVED. */
     NodeIdentity asRemoved() {
         return new NodeIdentity(clusterId, nodeId, incarnation, State.REMOVED, founders, seed);
     }
 
-    /** An unused directory of a node that will join an existing cluster. */
+    /** Returns the identity of an unused directory whose node will join the given member's cluster. */
     static NodeIdentity joining(String nodeId, UUID incarnation, NodeIdentity member) {
         return new NodeIdentity(member.clusterId, nodeId, incarnation, State.FORMED, member.founders, null);
     }
 
-    /** Whether this very incarnation was there when the cluster began. */
+    /** Returns whether this incarnation is one of the cluster's founders. */
     public boolean isFounder() {
         return incarnation.equals(founders.get(nodeId));
     }
 
-    /** Who this is to Raft: another one after each loss of the disk, because what was voted and promised is lost with it. */
+    /** Returns the Raft peer id. It changes after each disk loss, because votes and acknowledgments are lost too. */
     public String peerId() {
         String generated = incarnation.toString().replace("-", "");
         return isFounder() ? nodeId : nodeId + Members.OF_INCARNATION + generated.substring(0, INCARNATION_DIGITS);
     }
 
-    /** The cluster these founders make, on whichever of them it is computed. */
+    /** Derives the cluster id from the founders, so that every founder computes the same id. */
     static UUID clusterIdOf(SortedMap<String, UUID> founders) {
         StringBuilder text = new StringBuilder();
         founders.forEach((id, incarnation) ->

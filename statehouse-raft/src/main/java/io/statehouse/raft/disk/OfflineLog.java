@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The Raft log in the data directory of a node that does not run. */
+/** The Raft log in the data directory of a stopped node. */
 public final class OfflineLog {
     private final Path directory;
     private final NodeIdentity identity;
 
-    /** Takes one entry, as Ratis wrote it. */
+    /** Receives one entry in Ratis's encoding. */
     @FunctionalInterface
     public interface Reader {
         void read(LogPosition position, ByteBuffer entry) throws IOException;
@@ -25,9 +25,9 @@ public final class OfflineLog {
     }
 
     /**
-     * The log of a data directory.
+     * Opens the log of a data directory.
      *
-     * @throws StartRefusedException when it is no directory of a node that was a member
+     * @throws StartRefusedException if the directory does not belong to a node that has been a member
      */
     public static OfflineLog of(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(IdentityCheck.FILE);
@@ -57,12 +57,12 @@ public final class OfflineLog {
     }
 
     /**
-     * Makes the log whole as a start does: removes a record that a crash cut short and that was never acknowledged, and refuses
-     * everything else that is not as it must be.
+     * Verifies the log as at startup: truncates a torn record that was never acknowledged, and rejects any other
+     * damage.
      *
-     * @param durable what the state holds for certain
+     * @param durable the durable position of the state
      * @return the last entry
-     * @throws StartRefusedException with the facts; nothing was changed
+     * @throws StartRefusedException with the details; nothing was changed
      */
     public LogPosition verify(LogPosition durable) throws IOException {
         Path marks = directory.resolve(DiskGuard.MARKS);
@@ -71,7 +71,7 @@ public final class OfflineLog {
         return check.last();
     }
 
-    /** Reads the entries behind a position, in order. The log must be proven. */
+    /** Reads the entries after a position, in order. The log must have been verified. */
     public void read(LogPosition after, Reader reader) throws IOException {
         for (SegmentFile segment : SegmentFile.list(segments())) {
             byte[] file = Files.readAllBytes(segment.path());

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param last index of its last entry; null while it is open
  */
 record SegmentFile(Path path, long first, @Nullable Long last) {
-    // The same patterns as Ratis's: what it would load is what must be proved.
+    // The same patterns as in Ratis, so that every file that it would load is verified.
     private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)(?:\\..*)?");
 
@@ -29,7 +29,7 @@ record SegmentFile(Path path, long first, @Nullable Long last) {
         return String.valueOf(path.getFileName());
     }
 
-    /** All segments of a directory in log order; a closed one before an open one that begins at the same entry. */
+    /** Lists a directory's segments in log order. A closed segment precedes an open one with the same first entry. */
     static List<SegmentFile> list(Path directory) throws IOException {
         List<SegmentFile> segments = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory)) {

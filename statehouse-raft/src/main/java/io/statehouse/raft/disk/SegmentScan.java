@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one segment file as they are on the disk.
+ * The result of scanning the records of one segment file.
  *
- * @param last its last intact entry; the entry before the segment when there is none
- * @param intactBytes up to where everything is as it must be
- * @param problem null when the file is sound to its end
- * @param crc of the whole file
+ * @param last the last intact entry, or the entry before the segment if there is none
+ * @param intactBytes the length of the valid prefix
+ * @param problem null if the whole file is valid
+ * @param crc the checksum of the whole file
  */
 record SegmentScan(
         SegmentFile segment,
@@ -26,9 +26,9 @@ record SegmentScan(
     static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * The first thing in a file that is not as it must be.
+     * The first defect in a file.
      *
-     * @param damage null when a crash while writing explains it
+     * @param damage null if a crash during a write explains the defect
      */
     record Problem(long offset, long index, @Nullable String damage) {
         boolean isTorn() {
@@ -37,11 +37,10 @@ record SegmentScan(
     }
 
     /**
-     * Reads a segment. The whole file is taken into memory, as Ratis does with its entries at the same point of the
-     * start.
+     * Scans a segment. Loads the whole file into memory, as Ratis does with its entries at this stage of startup.
      *
-     * @param before the last entry of the log before this segment
-     * @param visitor sees every intact entry in order
+     * @param before the last log entry before this segment
+     * @param visitor receives every intact entry in order
      */
     static SegmentScan of(SegmentFile segment, LogPosition before, Consumer<LogPosition> visitor) throws IOException {
         byte[] file = Files.readAllBytes(segment.path());
@@ -51,7 +50,7 @@ record SegmentScan(
             return new SegmentScan(segment, last, file.length, 0, headerProblem(file, segment), crc);
         }
         int offset = HEADER.length;
-        // Found once: the padding is megabytes, and looking for it again at every entry made a start take minutes.
+        // Computed once: the padding is megabytes long, and scanning it for every entry would take minutes.
         int padding = BadRecord.zerosFrom(file, offset);
         Problem problem = null;
         while (problem == null && offset < padding) {
@@ -70,7 +69,7 @@ record SegmentScan(
         return file.length >= HEADER.length && Arrays.equals(HEADER, Arrays.copyOf(file, HEADER.length));
     }
 
-    /** The header is on disk before the first entry is written, so a torn one is followed by nothing. */
+    /** Classifies a bad header. It is fsynced before the first entry, so only zeros can follow a torn one. */
     private static Problem headerProblem(byte[] file, SegmentFile segment) {
         int matching = 0;
         while (matching < Math.min(file.length, HEADER.length) && file[matching] == HEADER[matching]) {

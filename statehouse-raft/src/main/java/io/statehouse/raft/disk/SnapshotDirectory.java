@@ -27,12 +27,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directories of the live database and of its candidates, and the pointer file that names the live one.
+ * Manages the directories of the live database and its candidates, and the pointer file that names the live one.
  *
- * <p>The directory holds {@code CURRENT} and the {@code db-N} that it names. For a while it may also hold {@code staging-incoming}, a copy
- * from the leader, {@code staging-N}, a backup being restored, and {@code checkpoint-N}, a copy for a follower or a backup. A crash
- * between any two steps leaves a pointer to a complete database. The next start removes the rest, except the copy from
- * the leader, which is resumed.
+ * <p>The directory holds {@code CURRENT} and the {@code db-N} that it names. It may temporarily also hold {@code
+ * staging-incoming} (a copy from the leader), {@code staging-N} (a backup being restored) and {@code checkpoint-N} (a
+ * copy for a follower or a backup). A crash between any two steps leaves a pointer to a complete database. The next
+ * startup removes the rest, except the copy from the leader, which is resumed.
  */
 public final class SnapshotDirectory {
     private static final String POINTER = "CURRENT";
@@ -58,7 +58,7 @@ public final class SnapshotDirectory {
         this.halt = halt;
     }
 
-    /** Makes the first database if there is none, and removes what a crash left behind. */
+    /** Creates the first database if there is none, and removes leftovers from a crash. */
     public void prepare() {
         try {
             if (current() == null) {
@@ -74,7 +74,7 @@ public final class SnapshotDirectory {
     }
 
     private void startFirst() throws IOException {
-        // A crash here may have left an empty database; it is opened for the first time when the pointer names it.
+        // A crash here may have left an empty directory. The database is not opened until the pointer names it.
         Path first = root.resolve(DATABASE + 1);
         remove(root.resolve(POINTER + DurableFile.TEMPORARY_SUFFIX));
         if (isEmptyDirectory(first)) {
@@ -99,7 +99,7 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** The database that the pointer names. */
+    /** Returns the database that the pointer file names. */
     public Path requireCurrent() {
         Path database = current();
         if (database == null || !Files.isDirectory(database)) {
@@ -117,21 +117,21 @@ public final class SnapshotDirectory {
         return state;
     }
 
-    /** The end of a process waits for RocksDB's threads, so it must not be brought about on one of them. */
+    /** Halts from a new thread, because process exit waits for RocksDB's threads and must not run on one of them. */
     private void stop(StoreFailedException failure) {
         Thread.ofPlatform()
                 .name("database-failed")
                 .start(() -> halt.now(ExitCode.STORAGE_FAILED, "the database failed in the background", failure));
     }
 
-    /** The log position of a copy that is not in use. */
+    /** Returns the log position of a copy that is not in use. */
     public LogPosition positionOf(Path copy) {
         try (var state = StateMachine.open(RocksStore.open(copy), limits)) {
             return state.applied();
         }
     }
 
-    /** The progress of a copy that is not in use; it is not changed. */
+    /** Returns the progress of a copy that is not in use, without modifying it. */
     public Applied progressOf(Path copy) {
         try (RocksStore store = RocksStore.openReadOnly(copy)) {
             return AppliedCodec.read(store);
@@ -144,7 +144,7 @@ public final class SnapshotDirectory {
             if (!Files.exists(pointer)) {
                 return null;
             }
-            // Damaged bytes must be answered by the sentence below, so they are read as what cannot be malformed.
+            // ISO 8859-1 decodes any bytes, so that corruption produces the error below and not a decoding error.
             String name = Files.readString(pointer, StandardCharsets.ISO_8859_1).strip();
             if (!DATABASE_NAME.matcher(name).matches()) {
                 throw new StartRefusedException(ExitCode.METADATA_DAMAGED, pointer + " does not name a database");
@@ -170,7 +170,7 @@ public final class SnapshotDirectory {
         return Files.createDirectory(root.resolve(STAGING + nextNumber()), OwnerOnly.directory(root));
     }
 
-    /** A name, not made yet, for a copy that goes elsewhere. */
+    /** Returns a path for a new outgoing checkpoint, without creating it. */
     public Path newCheckpoint() throws IOException {
         return root.resolve(CHECKPOINT + nextNumber());
     }
@@ -184,7 +184,7 @@ public final class SnapshotDirectory {
         return ++copies;
     }
 
-    /** Makes a finished, forced copy the current database. Durable when it returns. */
+    /** Durably makes a complete, fsynced copy the current database. */
     public synchronized void switchTo(Path staging) throws IOException {
         String from = staging.getFileName().toString();
         String name = from.equals(INCOMING) ? DATABASE + nextNumber() : from.replace(STAGING, DATABASE);
@@ -192,7 +192,7 @@ public final class SnapshotDirectory {
         point(name);
     }
 
-    /** Makes the database before a switch current again, unless another switch has followed. */
+    /** Reverts a switch, unless another switch has followed it. */
     public synchronized void switchBack(Path superseding, Path superseded) {
         try {
             if (superseding.equals(current())) {
@@ -204,8 +204,8 @@ public final class SnapshotDirectory {
     }
 
     /**
-     * Removes every database that is neither open nor named by the pointer: the one before, and copies that another one
-     * followed before they were ever opened. What is under way belongs to others.
+     * Removes every database that is neither open nor current: the previous one, and copies that were superseded before
+     * being opened. Leaves staging directories and checkpoints to their owners.
      */
     public synchronized void retireAllBut(Path open) {
         try {
@@ -247,7 +247,9 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** Returns how far this disk is clean of erased data. A copy from the leader may hold any, so it voids the mark. */
+    /**
+     * Returns how far this disk is clean of erased data. A copy from the leader may contain some and voids the mark.
+     */
     public synchronized CleanMark cleanMark() {
         try {
             return isReceiving() ? CleanMark.NONE : CleanMark.read(requireCurrent());
@@ -270,7 +272,7 @@ public final class SnapshotDirectory {
         DurableFile.replace(root.resolve(POINTER), (name + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Forces every file of a copy, and the directory that names them, to the disk. */
+    /** Fsyncs every file in a directory, and the directory itself. */
     public static void fsyncAll(Path directory) throws IOException {
         try (var files = Files.list(directory)) {
             for (Path file : files.toList()) {
@@ -282,7 +284,7 @@ public final class SnapshotDirectory {
         DurableFile.fsyncDirectory(directory);
     }
 
-    /** Removes what a crash left behind. Runs at the start, when nothing else uses the directory. */
+    /** Removes leftovers from a crash. Runs at startup, when nothing else uses the directory. */
     private void removeOthers() throws IOException {
         Path kept = current();
         for (Path path : list()) {
@@ -300,7 +302,7 @@ public final class SnapshotDirectory {
         }
     }
 
-    /** Removes a file, or a directory with all that it holds. */
+    /** Removes a file, or a directory recursively. */
     public static void remove(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             try (var inside = Files.newDirectoryStream(path)) {

@@ -1,4 +1,4 @@
-/** What a node's disk must prove before it may vote. */
+/** The checks that a node's disk must pass before the node may vote. */
 @NullMarked
 package io.statehouse.raft.disk;
 

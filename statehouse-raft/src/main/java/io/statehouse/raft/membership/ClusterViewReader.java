@@ -28,7 +28,7 @@ public record ClusterViewReader(
         Replica replica,
         AppenderRegistry registry,
         SnapshotSender sender) {
-    /** The part of the view that every call may ask for. */
+    /** Returns the part of the view that is cheap enough to read on every request. */
     public Leadership leadership() {
         Member leader = Members.leader(division);
         return new Leadership(
@@ -67,7 +67,7 @@ public record ClusterViewReader(
         };
     }
 
-    /** Whom Ratis sends the log to before the configuration names them. */
+    /** Returns the peers that Ratis replicates to but that are not in the configuration yet. */
     private List<Newcomer> newcomers() {
         var sending = sender.sending();
         var known = division.getRaftConf().getAllPeers().stream()
@@ -88,7 +88,7 @@ public record ClusterViewReader(
         return Math.max(0, last - appender.heldIndex());
     }
 
-    /** Of the voters only: a peer that is about to take the place of one has its name. */
+    /** Returns the lag of voters only, because a peer that is about to replace a voter can have the same name. */
     private Map<String, Long> lags() {
         var voters = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)

@@ -3,23 +3,23 @@ package io.statehouse.raft.membership;
 import java.util.Collection;
 
 /**
- * The election timeout of each voter: each draws from a part of the range of its own, in the order of their names.
+ * Assigns each voter its own slice of the election timeout range, in name order.
  *
- * <p>Two candidates at the same moment split the votes, and each waits a whole timeout more. Raft draws the timeouts at
- * random to make that rare; here each voter draws from a part of the range that is its own, with a gap to the next one, so
- * the survivors of a leader do not meet.
+ * <p>Two simultaneous candidates split the vote, and each waits another full timeout. Raft randomizes timeouts to make
+ * this rare. Here each voter picks a random timeout from its own slice, with a gap to the next slice, so the survivors
+ * of a failed leader do not collide.
  */
 public final class ElectionOrder {
-    // Of a voter's part of the range, the middle half is drawn from: a vote fits into the gap.
+    // Only the middle half of each slice is used, which leaves a gap long enough for a vote.
     private static final double PART_BEGIN = 0.25;
     private static final double PART_USED = 0.5;
 
     private ElectionOrder() {}
 
     /**
-     * How many others of those who may stand come before this one, by name.
+     * Returns the number of possible candidates whose names sort before this voter's.
      *
-     * @param leader the one that fell silent and does not stand; empty when it is not known
+     * @param leader the unresponsive leader, which is not a candidate; empty if unknown
      */
     public static int rank(String self, String leader, Collection<String> voters) {
         return (int) voters.stream()
@@ -32,12 +32,12 @@ public final class ElectionOrder {
     }
 
     /**
-     * The silence after which the voter of this rank stands.
+     * Returns the election timeout of the voter with this rank.
      *
-     * @param turns how many take turns; at least 1
-     * @param minMs the least timeout, milliseconds
-     * @param maxMs the longest timeout, milliseconds
-     * @param random between 0 and 1: where in its part the voter's draw falls
+     * @param turns the number of possible candidates; at least 1
+     * @param minMs the minimum timeout, in milliseconds
+     * @param maxMs the maximum timeout, in milliseconds
+     * @param random a value between 0 and 1 that selects a point in the voter's slice
      * @return milliseconds, from {@code minMs} to {@code maxMs}
      */
     public static long timeoutMs(int rank, int turns, long minMs, long maxMs, double random) {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Enables the commands of a new release once all members run it: a member halts at a command that it does not know. */
+/** Enables a new release's commands once all members run it, because a member halts on an unknown command. */
 public final class FeatureLevels extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevels.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -31,13 +31,13 @@ public final class FeatureLevels extends PeriodicTask {
     private final ClusterViewReader view;
     private final Consumer<Command> log;
 
-    /** What is being raised to: a newcomer must know it, whether it is in force yet or not. */
+    /** The level being raised to. A joining node must support it even if it is not active yet. */
     private volatile int aimed = FeatureLevel.FIRST;
 
-    /** The lowest level that the members have reported since this member leads; its own level before the first report. */
+    /** The lowest level that members have reported during this leadership; this member's own level until then. */
     private volatile int known;
 
-    /** @param log takes a command of the leader's own */
+    /** Creates the task; {@code log} proposes the leader's internal commands. */
     public FeatureLevels(
             RaftOptions options,
             PeerLink link,
@@ -66,7 +66,7 @@ public final class FeatureLevels extends PeriodicTask {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // An exception that left would end all looks.
+            // An uncaught exception would cancel all further polls.
             LOG.warn("the feature level was not raised; it will be retried", e);
         }
     }
@@ -91,7 +91,7 @@ public final class FeatureLevels extends PeriodicTask {
         if (lowest <= current()) {
             return;
         }
-        // In this order, so that a node that joins later is checked against the new level.
+        // Set before checking for newcomers, so that a node that joins later is checked against the new level.
         aimed = lowest;
         if (view.cluster().newcomers().isEmpty()) {
             LOG.info("all members support a higher feature level level={}", lowest);
@@ -104,8 +104,8 @@ public final class FeatureLevels extends PeriodicTask {
     }
 
     /**
-     * Fails when the cluster does not use yet what a command needs: for good when a member does not know it, and for now when
-     * it is only that not all have said that they do.
+     * Throws if the command needs a feature level that is not active: {@code TooNew} if a member does not support the
+     * level, or {@code Unavailable} if some members have not yet reported their support.
      */
     public void requireActive(Command command) {
         int needed = command.neededLevel();
@@ -121,7 +121,7 @@ public final class FeatureLevels extends PeriodicTask {
                 null);
     }
 
-    /** Fails when a node could not follow the log that it would be let in to. */
+    /** Throws if a joining node does not support the cluster's feature level. */
     void requireKnownTo(Member newcomer) {
         int needed = Math.max(aimed, current());
         int known = needed == FeatureLevel.FIRST ? needed : knownTo(newcomer);
@@ -133,7 +133,7 @@ public final class FeatureLevels extends PeriodicTask {
         }
     }
 
-    /** The first call over a stale connection to its address fails. */
+    /** Reads a joining node's feature level, with retries because the first call on a stale connection fails. */
     private int knownTo(Member newcomer) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             try {

@@ -30,16 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership to another voter: finishes pending proposals, waits until the successor has the whole log, and has it
- * start an election.
+ * Transfers leadership to another voter: drains pending proposals, waits until the successor has the whole log, and
+ * makes it start an election.
  *
- * <p>The configuration is not touched. Ratis's own way raises the successor's priority by two changes of membership, and
- * leaves it raised when the leader dies between them.
+ * <p>The configuration is not changed. Ratis's own transfer raises the successor's priority through two membership
+ * changes, and leaves it raised if the leader dies between them.
  */
 public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-    /** A voter that does not say within this time what it has applied is the last choice. */
+    /** A voter that does not report its applied index within this time is the last choice. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long NO_RESPONSE = Long.MIN_VALUE;
@@ -64,7 +64,7 @@ public final class LeadershipTransfer {
         this.timeout = electionMax.multipliedBy(2);
     }
 
-    /** Blocks until another member leads, and returns its id; one at a time. */
+    /** Blocks until the successor is the leader, and returns its id. Fails if another transfer is in progress. */
     public String run(@Nullable String memberId) throws InterruptedException {
         if (!lock.tryLock()) {
             throw new LogException.Unavailable("leadership is already being handed over", null);
@@ -76,7 +76,7 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** The same for a member that leads and is about to leave, as far as there is a successor. */
+    /** Transfers leadership before shutdown, if this member is the leader and there is a successor. */
     public void beforeLeaving() {
         try {
             if (division.getInfo().isLeader()
@@ -97,13 +97,13 @@ public final class LeadershipTransfer {
             return memberId;
         }
         BarrierAppender successor = successor(memberId);
-        // Voters were asked meanwhile, which takes up to a second.
+        // Check again, because polling the voters can take up to a second.
         requireLeading();
         proposals.stop(() -> new LogException.Unavailable("leadership is being handed over", null));
         try {
             return handOver(successor);
         } finally {
-            // Checked after closing: a member that becomes leader later opens its queue itself.
+            // Close before checking: if this member becomes leader later, it opens the queue itself.
             proposals.stop();
             if (division.getInfo().isLeaderReady()) {
                 proposals.open();
@@ -118,8 +118,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * The voter of that name, or the one that has applied most of the log among those heard of lately: a new leader takes no
-     * commands before it has applied what is committed.
+     * Chooses the named voter, or else the responsive voter with the highest applied index. A new leader accepts no
+     * commands until it has applied all committed entries.
      */
     private BarrierAppender successor(@Nullable String memberId) {
         var voters = division.getRaftConf().getCurrentPeers().stream()
@@ -132,7 +132,7 @@ public final class LeadershipTransfer {
                         : Members.name(appender.getFollowerId()).equals(memberId))
                 .map(this::heir)
                 .toList();
-        // All have been asked by now, so they are waited for together.
+        // All requests are already in flight, so the waits overlap.
         return heirs.stream()
                 .max(Comparator.<Heir>comparingLong(heir -> heir.applied.join())
                         .thenComparingLong(heir -> heir.appender.heldIndex()))
@@ -144,7 +144,11 @@ public final class LeadershipTransfer {
                         null));
     }
 
-    /** @param applied the last log index that it has applied; of one of an earlier release, the last that it holds */
+    /**
+     * A possible successor.
+     *
+     * @param applied its last applied log index, or its last stored index if it runs an earlier release
+     */
     private record Heir(BarrierAppender appender, CompletableFuture<Long> applied) {}
 
     private Heir heir(BarrierAppender appender) {
@@ -193,7 +197,7 @@ public final class LeadershipTransfer {
                 throw new LogException.Unavailable("member '" + successor + "' refused to stand for election", null);
             }
         } catch (IOException | StatusRuntimeException e) {
-            // The second is what a successor that has gone looks like; it must not end a close halfway.
+            // A stopped successor causes a StatusRuntimeException, which must not abort this member's shutdown.
             throw new LogException.Unavailable(
                     "the leadership transfer request to member '" + successor + "' failed", e);
         }

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the members connected when their addresses change.
  *
- * <p>Each member announces where it is to all others, at the addresses in the cluster's configuration and at those it was
- * started with. Ratis connects to where a member is found, and the leader changes the configuration (docs/design/membership.md).
+ * <p>Each member announces its address to all others, using both their configured addresses and those in its startup
+ * options. Ratis connects to the verified address, and the leader updates the configuration
+ * (docs/design/membership.md).
  */
 public final class MemberConnections extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnections.class);
@@ -44,16 +45,16 @@ public final class MemberConnections extends PeriodicTask {
     private final Membership membership;
     private final StaleConnections stale;
 
-    /** By the id of each other member: the addresses at which it has found this process. */
+    /** For each other member's id, the addresses of this member that it has verified. */
     private final Map<String, Member> foundAt = new ConcurrentHashMap<>();
 
-    /** Who has been told and has not answered yet. */
+    /** Members with an announcement in flight. */
     private final Set<Member> requested = ConcurrentHashMap.newKeySet();
 
-    /** The Raft ids of those that are looked for at new addresses at the moment. */
+    /** The peer ids whose new addresses are being verified. */
     private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
-    /** By id: members that were not found where they said last. */
+    /** Members, by id, that did not respond at the address that they last announced. */
     private final Map<String, Member> missed = new ConcurrentHashMap<>();
 
     public MemberConnections(
@@ -94,19 +95,19 @@ public final class MemberConnections extends PeriodicTask {
                 membership.updateAddresses(addresses::current);
             }
         } catch (RuntimeException e) {
-            // An exception that left would end all rounds.
+            // An uncaught exception would cancel all further polls.
             LOG.warn("the comparison of member addresses failed; it will be retried", e);
         }
     }
 
-    /** A leader needs the answers of its followers; the others need each other only to find a leader. */
+    /** Returns whether Raft traffic with the peer works. On a follower or candidate, knowing a leader is enough. */
     private boolean isResponsive(RaftPeerId peer) {
         return division.getInfo().isLeader()
                 ? registry.isResponsive(peer)
                 : division.getInfo().getLeaderId() != null;
     }
 
-    /** A peer as Ratis knows it, with the address it has now. */
+    /** Returns the Ratis peer with its current address. */
     private RaftPeer located(RaftPeer peer) {
         RaftPeer configured = Members.configured(division, peer.getId());
         RaftPeer known = configured == null ? peer : configured;
@@ -115,7 +116,7 @@ public final class MemberConnections extends PeriodicTask {
                 .build();
     }
 
-    /** Once to all members, and again as long as the configuration differs, since members may have been restarted. */
+    /** Announces to every member once, and repeatedly while the configuration differs, since members may restart. */
     private void announce(Member configured) {
         Member own = ownAddresses(configured);
         addresses.learn(configured, isFoundByMajority(own) ? own : configured);
@@ -133,8 +134,8 @@ public final class MemberConnections extends PeriodicTask {
     }
 
     /**
-     * What this process is told of its own addresses may be true for its machine only. In the configuration they would make a
-     * member unreachable that the others reach where it was.
+     * Returns whether a majority has verified this member's addresses. They may be valid only on this machine, and
+     * would then make a reachable member unreachable if they entered the configuration.
      */
     private boolean isFoundByMajority(Member own) {
         var voters = division.getRaftConf().getCurrentPeers();
@@ -158,7 +159,7 @@ public final class MemberConnections extends PeriodicTask {
         }
     }
 
-    /** A member may be told to listen at an address that means nothing to others; then what they know stays. */
+    /** Returns the addresses to announce. A local-only listen address does not replace a configured remote one. */
     private Member ownAddresses(Member configured) {
         return new Member(
                 configured.id(),
@@ -173,8 +174,8 @@ public final class MemberConnections extends PeriodicTask {
     }
 
     /**
-     * Whether a member is known to be where it says. Answers at once: at another address the member is looked for meanwhile, and
-     * asks again.
+     * Returns whether the announced address is already verified, without blocking. A new address is verified in the
+     * background, and the member announces it again.
      */
     public boolean isKnown(AddressAnnouncement announcement) {
         RaftPeer peer = Members.configured(division, RaftPeerId.valueOf(announcement.peerId()));
@@ -184,7 +185,7 @@ public final class MemberConnections extends PeriodicTask {
         Member configured = Members.member(peer);
         boolean isKnown = addresses.current(configured).equals(announcement.member());
         if (!isKnown && checked.add(announcement.peerId())) {
-            // A thread for each, as an address that drops packets takes seconds.
+            // One thread per check, because an address that drops packets takes seconds to time out.
             var unused = Thread.ofVirtual()
                     .name(options.self().id() + "-looks-for-" + configured.id())
                     .start(() -> check(configured, announcement));
@@ -214,7 +215,7 @@ public final class MemberConnections extends PeriodicTask {
                     && found.peerId().equals(peerId)
                     && division.getMemberId().getGroupId().getUuid().equals(found.clusterId());
         } catch (RuntimeException e) {
-            // It is no address, or something else listens there.
+            // The address is invalid, or another service listens there.
             LOG.debug("the node at an announced address is not a member address={}", member.raftAddress(), e);
             return false;
         }

@@ -33,11 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members of the cluster, on the leader: one step of joint consensus for each change.
+ * Changes the membership on the leader, with one joint consensus step per change.
  *
- * <p>What a newcomer is, it is asked itself; only one that was let into this cluster's directory and never voted is
- * taken. Ratis copies the state to it first, and changes the configuration when it has caught up. Everything is checked
- * before Ratis is asked: an exception half way through would block every later change (docs/design/membership.md).
+ * <p>The leader requests a joining node's identity, and accepts it only if its directory belongs to this cluster and
+ * has never voted. Ratis copies the state to it and changes the configuration once it has caught up. All checks run
+ * before Ratis is called, because an exception partway through would block every later change
+ * (docs/design/membership.md).
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -50,7 +51,7 @@ public final class Membership {
     private final AtomicLong calls = new AtomicLong();
     private final AtomicReference<@Nullable PendingChange> inFlight = new AtomicReference<>();
 
-    /** A change that this leadership has begun. */
+    /** A change that this member started as the leader of the given term. */
     private record PendingChange(MembershipChange change, long term, CompletableFuture<Void> end) {
         boolean isOver(long present) {
             return end.isDone() || term != present;
@@ -65,8 +66,8 @@ public final class Membership {
     }
 
     /**
-     * Completes when the change is committed, at once when there is nothing to change. Blocks while it asks newcomers. One
-     * change at a time: the same asked again waits for the first, another one is refused at once.
+     * Completes when the change is committed, or immediately if there is nothing to change. Blocks while it contacts
+     * the joining node. Only one change runs at a time: a retry joins it, and a different change is rejected.
      */
     public CompletableFuture<Void> change(MembershipChange change) throws IOException {
         if (!division.getInfo().isLeaderReady()) {
@@ -75,7 +76,7 @@ public final class Membership {
         var requested = new PendingChange(change, division.getInfo().getCurrentTerm(), new CompletableFuture<>());
         var first = Objects.requireNonNull(
                 inFlight.updateAndGet(known -> known == null || known.isOver(requested.term()) ? requested : known));
-        // Each has a future of its own, so this one is in the place only if it was put there now.
+        // Each request has its own future, so the two are equal only if this call installed its request.
         if (!first.equals(requested)) {
             if (first.change().equals(change)) {
                 return first.end().copy();
@@ -93,23 +94,23 @@ public final class Membership {
             });
             return requested.end().copy();
         } catch (IOException | RuntimeException refusal) {
-            // Concurrent requests for the same change get the same answer.
+            // Concurrent requests for the same change get the same result.
             requested.end().completeExceptionally(refusal);
             throw refusal;
         }
     }
 
-    /** Refuses what {@link #change} would refuse now. Blocks while it asks newcomers. */
+    /** Throws if {@link #change} would reject the change now. Blocks while it contacts the joining node. */
     public void requirePossible(MembershipChange change) {
         List<RaftPeer> voters = List.copyOf(division.getRaftConf().getCurrentPeers());
         requireMajority(wanted(change, voters), voters);
     }
 
     /**
-     * Puts the addresses that the voters have now into the configuration, if it has others.
+     * Writes the voters' current addresses to the configuration if they differ.
      *
-     * <p>Ratis takes a change of nothing but addresses for none, so all priorities change with them, to 1 and by the next call
-     * back to 0. They are always equal and mean nothing.
+     * <p>Ratis treats an address-only change as a no-op, so this also sets all priorities to 1, and the next call sets
+     * them back to 0. The priorities are always equal and have no effect.
      */
     void updateAddresses(UnaryOperator<Member> current) {
         List<RaftPeer> voters = List.copyOf(division.getRaftConf().getCurrentPeers());
@@ -165,7 +166,7 @@ public final class Membership {
         };
     }
 
-    /** @param leavingId the voter whose place the newcomer takes; null = none */
+    /** Returns the voters after the newcomer has joined, replacing {@code leavingId} unless that is null. */
     private List<RaftPeer> joined(Member newcomer, @Nullable String leavingId, List<RaftPeer> voters) {
         RaftPeer peer = introduced(newcomer);
         if (find(peer.getId(), voters) != null) {
@@ -189,7 +190,7 @@ public final class Membership {
         return without(leaving, voters);
     }
 
-    /** The newcomer as it says itself that it is. */
+    /** Requests and validates a joining node's identity, and returns its peer. */
     private RaftPeer introduced(Member newcomer) {
         NodeIdentity identity = queryIdentity(newcomer);
         if (!identity.nodeId().equals(newcomer.id())) {
@@ -212,7 +213,7 @@ public final class Membership {
         return Members.peer(identity.peerId(), newcomer);
     }
 
-    /** Founders are members from the beginning: one that is none any more has votes and a log of that time. */
+    /** Rejects a removed founder: founders start as members, so its directory holds old votes and an old log. */
     private void requireUnused(NodeIdentity identity) {
         if (identity.isFounder()
                 && find(
@@ -243,7 +244,7 @@ public final class Membership {
         return voter;
     }
 
-    /** Two voters of one name, or at one address, could not be told apart. */
+    /** Rejects a duplicate name or address, which would make two voters indistinguishable. */
     private static void requireNewName(Member newcomer, List<RaftPeer> others) {
         for (RaftPeer other : others) {
             if (Members.name(other.getId()).equals(newcomer.id())) {
@@ -262,7 +263,7 @@ public final class Membership {
         }
     }
 
-    /** The changed cluster must be able to work at once, or it would be without a quorum and could not be changed again. */
+    /** Requires a responsive majority after the change. Without a quorum, the cluster could not be changed again. */
     private void requireMajority(List<RaftPeer> wanted, List<RaftPeer> voters) {
         long silent = wanted.stream()
                 .filter(peer -> find(peer.getId(), voters) != null && !isResponsive(peer.getId()))

@@ -21,22 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the cluster has removed this member, and ends the process then.
+ * Detects that the cluster has removed this member, and then ends the process.
  *
- * <p>There is doubt when Ratis has closed this replica unasked, when this member does not find itself in the configuration
- * although it once belonged there, and when it knows no leader. One that was killed before it noted its removal would wait
- * for ever otherwise, and serve a stale state.
+ * <p>It asks the leader when Ratis closes this replica unexpectedly, when this member was admitted but is missing from
+ * the configuration, and when no leader is known. Otherwise a member that was killed before recording its removal would
+ * wait forever and serve stale state.
  */
 public final class RemovalDetector extends PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);
 
-    /** How often a running member looks whether there is doubt. */
+    /** The interval at which a running member checks for signs of removal. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Between two rounds of questions to all members. */
+    /** The delay between two rounds of requests to all members. */
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** How many times the longest silence of a leader it goes on asking: the others may be electing one. */
+    /** The number of maximum election timeouts for which to retry, since the others may be electing a leader. */
     private static final int SILENCES_MAX = 2;
 
     private final RaftOptions options;
@@ -47,7 +47,7 @@ public final class RemovalDetector extends PeriodicTask {
     private final AtomicBoolean isReported = new AtomicBoolean();
     private volatile boolean hasSeenLeader;
 
-    /** Only the thread uses it. */
+    /** Accessed only by the task's thread. */
     private boolean isAdmitted;
 
     public RemovalDetector(
@@ -82,25 +82,25 @@ public final class RemovalDetector extends PeriodicTask {
     }
 
     /**
-     * Whether this peer knows that it belongs to the cluster: its latest configuration names it, and it has heard of a leader
-     * since it was started. A member that was removed while it was down never hears of a leader.
+     * Returns whether the latest configuration includes this peer and it has seen a leader since startup. A member that
+     * was removed while it was down never sees a leader.
      */
     public boolean isMember() {
         hasSeenLeader = hasSeenLeader || division.getInfo().getLeaderId() != null;
         return hasSeenLeader && Members.configured(division, division.getId()) != null;
     }
 
-    /** A configuration that is not committed may be rolled back, and a node that was only in it never was a member. */
+    /** An uncommitted configuration may be rolled back, and a node that appeared only in it was never a member. */
     private boolean isConfigurationApplied() {
         return division.getRaftConf().getLogEntryIndex() <= division.getInfo().getLastAppliedIndex();
     }
 
-    /** Called once when the replica is closed. Blocks for a few timeouts of the link at most. */
+    /** Halts after Ratis has closed the replica. Blocks for at most a few peer link timeouts. */
     public void end() {
         if (isReported.get()) {
             return;
         }
-        // A join that was interrupted can end so, too. The node is restarted and can still be let in.
+        // An interrupted join can also close the replica. Such a node is restarted and can still be added.
         if (guard.wasAdmitted() && isRemoved()) {
             reportRemoved();
         } else if (isReported.compareAndSet(false, true)) {
@@ -120,7 +120,7 @@ public final class RemovalDetector extends PeriodicTask {
                 null);
     }
 
-    /** False when no leader says so: a peer that was not removed may be needed. */
+    /** Returns true only if a leader confirms the removal, because the cluster may still need this peer. */
     private boolean isRemoved() {
         long deadline = System.nanoTime()
                 + options.electionTimeoutMax().multipliedBy(SILENCES_MAX).toNanos();
@@ -131,7 +131,7 @@ public final class RemovalDetector extends PeriodicTask {
         return responses.contains(false);
     }
 
-    /** What leaders say: whether this peer is a member. */
+    /** Asks all possible leaders whether this peer is a member, and returns the responses. */
     private Set<Boolean> send() {
         String peerId = guard.identity().peerId();
         var questions = others().stream()
@@ -151,7 +151,7 @@ public final class RemovalDetector extends PeriodicTask {
         return responses;
     }
 
-    /** Possible leaders: the members of the last known configuration, and those of the settings. */
+    /** Returns the possible leaders: the members of the last known configuration and of the startup options. */
     private List<Member> others() {
         var known = division.getRaftConf().getAllPeers().stream().map(Members::member);
         return Stream.concat(known, options.members().stream())

@@ -1,4 +1,4 @@
-/** Who belongs to the cluster, who leads it, and which features all members know. */
+/** Cluster membership, leadership transfer and feature levels. */
 @NullMarked
 package io.statehouse.raft.membership;
 

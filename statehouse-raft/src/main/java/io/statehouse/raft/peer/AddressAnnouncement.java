@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The address that a starting member announces to the others.
  *
- * @param peerId who it is to Raft
+ * @param peerId its Raft peer id
  */
 public record AddressAnnouncement(String peerId, Member member) {
     private static final String SEPARATOR = "\n";
@@ -17,7 +17,11 @@ public record AddressAnnouncement(String peerId, Member member) {
         return String.join(SEPARATOR, peerId, member.raftAddress(), member.apiAddress());
     }
 
-    /** @throws IllegalArgumentException when it is none */
+    /**
+     * Parses an announcement.
+     *
+     * @throws IllegalArgumentException if the text is malformed
+     */
     static AddressAnnouncement parse(String text) {
         List<String> parts = List.of(text.split(SEPARATOR, -1));
         if (parts.size() != PARTS || parts.stream().anyMatch(String::isEmpty)) {

@@ -12,7 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
-/** Corrects what Ratis answers to leaders and candidates, before it is sent. */
+/** Corrects Ratis's responses to leaders and candidates before they are sent. */
 final class CorrectedResponses implements ServerInterceptor {
     private final DeposedLeaders deposed;
     private final FlushedAppends flushed;
@@ -35,7 +35,7 @@ final class CorrectedResponses implements ServerInterceptor {
         };
     }
 
-    /** A call of one leadership or of one candidate: another one makes a call of its own. */
+    /** One call, which belongs to a single leader term or a single candidate. */
     private final class CorrectedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private volatile long leaderTerm;
         private volatile TermIndexProto candidateEnd = TermIndexProto.getDefaultInstance();
@@ -53,7 +53,7 @@ final class CorrectedResponses implements ServerInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // An answer is replaced by an answer.
+        @SuppressWarnings("unchecked") // The corrected response has the same type.
         public void sendMessage(R message) {
             super.sendMessage((R) corrected(message));
         }

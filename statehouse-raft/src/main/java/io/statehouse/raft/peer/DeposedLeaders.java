@@ -9,22 +9,22 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Keeps a member from voting for a candidate that lacks entries which the member acknowledges to the old leader.
+ * Prevents a member from both acknowledging entries to an old leader and voting for a candidate that lacks them.
  *
- * <p>Ratis recognises the leader under the lock of the member, and appends after it has let go of that lock. A vote in between
- * does not see the entries. The old leader would count their acknowledgement for a majority and commit what the new one cuts
- * off. So the member looks at its term again when the entries are in its log, and at its log again when the vote has changed
- * its term: whichever comes second finds the other.
+ * <p>Ratis recognizes the leader under the member's lock, but appends after releasing it. A vote in between does not
+ * see the entries. The old leader would count the acknowledgment toward a majority and commit entries that the new
+ * leader truncates. So the member rechecks its term after appending, and rechecks its log after a vote has changed its
+ * term. Whichever comes second detects the other.
  */
 final class DeposedLeaders {
     private final LongSupplier currentTerm;
 
-    /** @param currentTerm that of this member */
+    /** Creates the check; {@code currentTerm} supplies this member's term. */
     DeposedLeaders(LongSupplier currentTerm) {
         this.currentTerm = currentTerm;
     }
 
-    /** The answer to the leader of a term, or that this member no longer follows it. */
+    /** Returns the response, or NOT_LEADER if this member's term has advanced beyond the leader's. */
     AppendEntriesReplyProto response(long leaderTerm, AppendEntriesReplyProto response) {
         long own = currentTerm.getAsLong();
         return own <= leaderTerm
@@ -36,7 +36,10 @@ final class DeposedLeaders {
                         .build();
     }
 
-    /** The vote, or a refusal when the log has become longer than the candidate's; Ratis adds the end of the log last. */
+    /**
+     * Returns the vote, or a rejection if the log is now ahead of the candidate's. Ratis reads the response's last
+     * entry after it has decided the vote.
+     */
     static RequestVoteReplyProto vote(TermIndexProto candidateEnd, RequestVoteReplyProto vote) {
         return TermIndex.valueOf(vote.getLastEntry()).compareTo(TermIndex.valueOf(candidateEnd)) <= 0
                 ? vote

@@ -8,14 +8,14 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Lets a follower acknowledge only entries that are on its disk.
+ * Ensures that a follower acknowledges only entries that it has fsynced.
  *
- * <p>Ratis waits for the disk with every entry but two kinds: those that have taken the place of others, which had been forced,
- * and those that a leader sends again because it began anew with this follower. Both may still be on their way to the disk, and
- * the leader would count them for a majority.
+ * <p>Ratis waits for the fsync except in two cases: entries that replace others that were already fsynced, and entries
+ * that the leader resends after restarting replication to this follower. Both may not be durable yet, and the leader
+ * would count them toward a majority.
  */
 final class FlushedAppends {
-    /** About a second. After so many looks at the log the leader has to send again what the disk does not have. */
+    /** About one second. After this many polls, the leader is asked to resend the entries that are not flushed. */
     static final int POLLS_MAX = 500;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
@@ -23,13 +23,13 @@ final class FlushedAppends {
     private final LongSupplier flushIndex;
     private final int pollsMax;
 
-    /** @param flushIndex up to where this member's log is on its disk */
+    /** Creates the check; {@code flushIndex} supplies the last fsynced index of this member's log. */
     FlushedAppends(LongSupplier flushIndex, int pollsMax) {
         this.flushIndex = flushIndex;
         this.pollsMax = pollsMax;
     }
 
-    /** The answer as soon as it is true. */
+    /** Returns the response once the entries that it acknowledges are flushed, or a resend request on timeout. */
     AppendEntriesReplyProto afterFlush(AppendEntriesReplyProto response) {
         long flushed = flushIndex.getAsLong();
         for (int polls = 1; flushed < response.getMatchIndex(); polls++) {
@@ -41,7 +41,7 @@ final class FlushedAppends {
         return response;
     }
 
-    /** Were less acknowledged instead, the leader would not ask for the rest before it has a new entry. */
+    /** Requests a resend. After a partial acknowledgment, the leader would not retry until it had a new entry. */
     private static AppendEntriesReplyProto sendAgain(AppendEntriesReplyProto response, long fromIndex) {
         return response.toBuilder()
                 .setResult(AppendResult.INCONSISTENCY)

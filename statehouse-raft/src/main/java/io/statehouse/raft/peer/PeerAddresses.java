@@ -5,22 +5,22 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The addresses of the other members: those of the cluster's configuration, unless a member has announced a newer one. */
+/** The other members' addresses: the configured ones, unless a member has announced newer ones. */
 public final class PeerAddresses {
-    /** By the member as the configuration has it. */
+    /** Maps a configured member to the same member with its announced addresses. */
     private final Map<Member, Member> moved = new ConcurrentHashMap<>();
 
-    /** The member with the addresses it has now. */
+    /** Returns the member with its current addresses. */
     public Member current(Member configured) {
         return moved.getOrDefault(configured, configured);
     }
 
-    /** Forgets what was said of members that the configuration does not have any more, or at another address. */
+    /** Drops the announcements of members that were removed or whose configured addresses have changed. */
     public void retain(Collection<Member> configured) {
         moved.keySet().retainAll(configured);
     }
 
-    /** Takes note of where a member is; the caller has made sure that it answers there. */
+    /** Records a member's addresses. The caller has verified that it responds there. */
     public void learn(Member configured, Member now) {
         if (configured.equals(now)) {
             moved.remove(configured);

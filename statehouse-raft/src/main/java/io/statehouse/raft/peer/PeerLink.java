@@ -28,11 +28,11 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls of this member to other members, over the Raft port. */
+/** The client for this member's RPCs to other members on the Raft port. */
 public final class PeerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** A leader that is gone without a word sends nothing more, and would be waited for for ever. */
+    /** The snapshot stream's idle timeout. Without it, a leader that vanished would be awaited forever. */
     private static final Duration STALL_MAX = Duration.ofSeconds(60);
 
     private final UUID clusterId;
@@ -40,57 +40,60 @@ public final class PeerLink implements AutoCloseable {
     private final PeerAddresses addresses = new PeerAddresses();
     private final Duration readTimeout;
 
-    /** By where a member is; one that moved gets another. */
+    /** Channels by member address; a member that moves gets a new channel. */
     private final ConcurrentMap<Member, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** By the id of each member that did not answer the last question: why. */
+    /** The cause of the failure, by member id, for each member that did not respond to the last request. */
     private final ConcurrentMap<String, String> failures = new ConcurrentHashMap<>();
 
-    /** A question for a number fails after the timeout, so that another member can be asked. */
+    /** Creates a link whose unary calls fail after {@code readTimeout}, so that another member can be tried. */
     public PeerLink(UUID clusterId, MemberTls tls, Duration readTimeout) {
         this.clusterId = clusterId;
         this.tls = tls;
         this.readTimeout = readTimeout;
     }
 
-    /** Where its questions go. */
+    /** Returns the addresses that requests are sent to. */
     public PeerAddresses addresses() {
         return addresses;
     }
 
-    /** Asks a leader for a log index that covers every commit acknowledged before. */
+    /** Requests a read index from the leader, which covers every commit acknowledged before the request. */
     public CompletableFuture<Long> readIndex(Member leader) {
         return send(leader, PeerMethods.READ_INDEX);
     }
 
-    /** Asks a member for its clock, in milliseconds since 1970. */
+    /** Requests a member's clock, in milliseconds since the epoch. */
     public CompletableFuture<Long> readClock(Member member) {
         return send(member, PeerMethods.READ_CLOCK);
     }
 
-    /** Asks a member for the time that it goes by, in milliseconds since 1970; 0 when it does not know yet. */
+    /** Requests a member's agreed time, in milliseconds since the epoch; 0 if it has none yet. */
     public CompletableFuture<Long> readAgreedTime(Member member) {
         return send(member, PeerMethods.READ_AGREED_TIME);
     }
 
-    /** Asks a member whether a peer belongs to the cluster; only the leader answers. */
+    /** Asks a member whether a peer belongs to the cluster. Fails unless that member is the leader. */
     public CompletableFuture<Boolean> readMembership(Member member, String peerId) {
         return send(member, PeerMethods.READ_MEMBERSHIP, PeerMethods.request(clusterId, peerId))
                 .thenApply(result -> result == 1);
     }
 
-    /** Tells a member where a peer is. False as long as it has not found the peer there; a member of an earlier release fails. */
+    /**
+     * Announces a peer's address to a member, and returns whether the member has verified it. Fails if the member runs
+     * an earlier release.
+     */
     public CompletableFuture<Boolean> announce(Member member, AddressAnnouncement announcement) {
         return send(member, PeerMethods.ANNOUNCE, PeerMethods.request(clusterId, announcement.toText()))
                 .thenApply(result -> result == 1);
     }
 
-    /** Asks a member for the last log index that it has applied; one of an earlier release fails. */
+    /** Requests a member's last applied log index. Fails if the member runs an earlier release. */
     public CompletableFuture<Long> readApplied(Member member) {
         return send(member, PeerMethods.READ_APPLIED);
     }
 
-    /** Asks a member for the highest feature level that it knows. One that does not know the question knows the first. */
+    /** Requests a member's highest supported feature level. A member without this RPC supports only the first. */
     public CompletableFuture<Integer> readFeatureLevel(Member member) {
         return send(member, PeerMethods.READ_FEATURE_LEVEL)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
@@ -142,7 +145,7 @@ public final class PeerLink implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                // Without effect after a reply.
+                // No effect if a response has arrived.
                 result.completeExceptionally(
                         new LogException.Unavailable("the member ended the call without a response", null));
             }
@@ -150,7 +153,7 @@ public final class PeerLink implements AutoCloseable {
         return result;
     }
 
-    /** What the asker is told: an answer that is a refusal as it came, and anything else with the member's name. */
+    /** Passes an error response through, and turns a connection failure into an exception that names the member. */
     private Throwable translate(Member member, ManagedChannel channel, Throwable failure) {
         Status status = Status.fromThrowable(failure);
         if (!ConnectionFailure.isOne(status)) {
@@ -162,19 +165,19 @@ public final class PeerLink implements AutoCloseable {
             LOG.warn("{}", described);
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && channels.remove(member, channel)) {
-            // A member that went away without closing its connections may be back at another address of the same
-            // name, and TCP would not find out for many minutes. What is still under way here may end.
+            // A member that vanished without closing its connections may be back at another address under the same
+            // name, and TCP would take many minutes to notice. Calls in flight may still finish.
             channel.shutdown();
         }
         return new LogException.Unavailable(described, failure);
     }
 
-    /** Whether a member has answered the last question. */
+    /** Returns whether the member responded to the last request. */
     public boolean isReached(String memberId) {
         return !failures.containsKey(memberId);
     }
 
-    /** The text with a sentence for each member that did not answer the last question. */
+    /** Appends a description of each member that did not respond to the last request. */
     public String withFailures(String text) {
         return Stream.concat(Stream.of(text), new TreeMap<>(failures).values().stream())
                 .collect(Collectors.joining("; "));
@@ -199,8 +202,8 @@ public final class PeerLink implements AutoCloseable {
                         .maxInboundMessageSize(RaftSettings.MESSAGE_BYTES_MAX)
                         .build());
         if (channel.getState(false) != ConnectivityState.READY) {
-            // A member that comes back is reached at its second question at the latest, not when a backoff of up to
-            // minutes ends. This also has its name resolved again.
+            // Reach a restarted member by the second request at the latest, instead of after a backoff of up to
+            // minutes. This also resolves its name again.
             channel.resetConnectBackoff();
         }
         return channel;

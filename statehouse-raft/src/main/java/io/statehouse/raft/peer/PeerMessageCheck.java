@@ -20,11 +20,11 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts a message of Raft only if it is addressed to this peer and comes from the node that its certificate names.
+ * Accepts a Raft message only if it is addressed to this peer and its sender matches the client certificate.
  *
- * <p>A node that lost its disk comes back at the old address as another peer, and Ratis does not look whom a message is
- * for: the new peer would vote in the name of the old one, whose votes and promises it does not know. And a node
- * must not speak for another one, which the certificate alone does not keep it from.
+ * <p>A node that lost its disk returns at the old address as a new peer, and Ratis does not check a message's
+ * recipient. The new peer would vote on behalf of the old one without knowing its votes and acknowledgments. A valid
+ * certificate alone also does not stop one node from impersonating another.
  */
 final class PeerMessageCheck implements ServerInterceptor {
     private final ByteString self;

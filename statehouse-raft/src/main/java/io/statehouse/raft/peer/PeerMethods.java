@@ -13,14 +13,14 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 
 /**
- * The calls between running members on the Raft port beside Raft.
+ * The RPCs that running members exchange on the Raft port in addition to Raft.
  *
- * <p>Each request begins with the id of the cluster, so that a member of another one is refused.
+ * <p>Each request starts with the cluster id, so that members of other clusters are rejected.
  */
 public final class PeerMethods {
     static final String SERVICE = "statehouse.raft.PeerLink";
 
-    /** Cluster id → eight bytes: a log index that the leader has just confirmed. */
+    /** Cluster id → eight bytes: a read index that the leader has just confirmed. */
     public static final MethodDescriptor<byte[], byte[]> READ_INDEX = method("ReadIndex", MethodType.UNARY);
 
     /**
@@ -29,22 +29,22 @@ public final class PeerMethods {
      */
     static final MethodDescriptor<byte[], byte[]> FETCH_SNAPSHOT = method("FetchSnapshot", MethodType.SERVER_STREAMING);
 
-    /** Cluster id → eight bytes: the member's own clock, in milliseconds since 1970. */
+    /** Cluster id → eight bytes: the member's own clock, in milliseconds since the epoch. */
     static final MethodDescriptor<byte[], byte[]> READ_CLOCK = method("ReadClock", MethodType.UNARY);
 
-    /** Cluster id → eight bytes: the time that the member goes by, in milliseconds since 1970; 0 when it does not know yet. */
+    /** Cluster id → eight bytes: the member's agreed time, in milliseconds since the epoch; 0 if it has none yet. */
     static final MethodDescriptor<byte[], byte[]> READ_AGREED_TIME = method("ReadAgreedTime", MethodType.UNARY);
 
-    /** Cluster id and the asking peer's id → eight bytes: 1 when it belongs to the cluster, 0 when not; the leader answers. */
+    /** Cluster id and the caller's peer id → eight bytes: 1 if it is a member, else 0. Served by the leader. */
     static final MethodDescriptor<byte[], byte[]> READ_MEMBERSHIP = method("ReadMembership", MethodType.UNARY);
 
-    /** Cluster id → eight bytes: the highest feature level that the member knows. Those of earlier releases have no answer. */
+    /** Cluster id → eight bytes: the member's highest supported feature level. Earlier releases do not implement it. */
     static final MethodDescriptor<byte[], byte[]> READ_FEATURE_LEVEL = method("ReadFeatureLevel", MethodType.UNARY);
 
-    /** Cluster id → eight bytes: the last log index that the member has applied. Those of earlier releases have no answer. */
+    /** Cluster id → eight bytes: the member's last applied log index. Earlier releases do not implement it. */
     static final MethodDescriptor<byte[], byte[]> READ_APPLIED = method("ReadApplied", MethodType.UNARY);
 
-    /** Cluster id and an {@link AddressAnnouncement} → eight bytes: 1 when the member has found the peer there, 0 when not yet. */
+    /** Cluster id and an {@link AddressAnnouncement} → eight bytes: 1 if the address has been verified, else 0. */
     static final MethodDescriptor<byte[], byte[]> ANNOUNCE = method("Announce", MethodType.UNARY);
 
     /** Cluster id → eight bytes: the member's forwarding key. Earlier releases do not implement it. */
@@ -53,14 +53,14 @@ public final class PeerMethods {
     /** Cluster id and a request to the member's scrubber → its status. Only members at feature level 11 are called. */
     static final MethodDescriptor<byte[], byte[]> CLEAN_UP = method("CleanUp", MethodType.UNARY);
 
-    /** Whom a call is meant for. At the address where a member was, another one may answer. */
+    /** The header with a call's intended recipient, since another member may now be at the same address. */
     static final Metadata.Key<String> MEMBER = Metadata.Key.of("statehouse-member", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final int CLUSTER_ID_BYTES = 2 * Long.BYTES;
 
     private PeerMethods() {}
 
-    /** Has every call of a connection say which member it is meant for. */
+    /** Returns an interceptor that adds the intended recipient to every call. */
     static ClientInterceptor meantFor(String memberId) {
         var headers = new Metadata();
         headers.put(MEMBER, memberId);
@@ -71,7 +71,7 @@ public final class PeerMethods {
         return request(clusterId, "");
     }
 
-    /** @param text what the method wants to know besides */
+    /** Encodes a request whose payload is the given text. */
     static byte[] request(UUID clusterId, String text) {
         return request(clusterId, text.getBytes(StandardCharsets.UTF_8));
     }

@@ -28,9 +28,9 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** Answers other members on the Raft port, and refuses the calls of Ratis's own client services. */
+/** Serves other members' RPCs on the Raft port, and rejects calls to Ratis's own client services. */
 public final class PeerService implements GrpcServices.Customizer, ServerInterceptor {
-    /** Ratis's own services for its clients; this project submits in process, so they are not needed. */
+    /** Ratis's client services, which are not needed because entries are submitted in process. */
     private static final Set<String> CLOSED =
             Set.of("ratis.grpc.RaftClientProtocolService", "ratis.grpc.AdminProtocolService");
 
@@ -38,18 +38,18 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
     private final Handlers handlers;
     private final List<ServerServiceDefinition> others;
 
-    /** Who answers here. */
+    /** The identity of the serving member. */
     public record Self(UUID clusterId, String peerId, MemberTls tls) {}
 
     /**
-     * Where the answers come from.
+     * The handlers that produce the responses.
      *
-     * @param featureLevelMax what this member knows
-     * @param isMember whether a peer belongs to the cluster, as this leader knows it
-     * @param takeAnnouncement hears where a member is; true when it was found there
-     * @param flushIndex up to where this member's log is on its disk
-     * @param appliedIndex up to where this member has applied its log
-     * @param currentTerm the latest that this member knows
+     * @param featureLevelMax the highest feature level that this member supports
+     * @param isMember tests whether a peer is in this leader's configuration
+     * @param takeAnnouncement receives a member's address and returns whether it has been verified
+     * @param flushIndex the last fsynced index of this member's log
+     * @param appliedIndex the last index that this member has applied
+     * @param currentTerm the latest term that this member knows
      * @param scrubber responds to the leader's requests about the disk cleanup after erasures
      * @param forwardingKey the secret with which other members authenticate to this member's API
      */
@@ -79,7 +79,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 new DeposedLeaders(handlers.currentTerm),
                 new FlushedAppends(handlers.flushIndex, FlushedAppends.POLLS_MAX)));
         builder.intercept(new PeerMessageCheck(self.peerId));
-        // The last one is asked first, and the certificates come before all.
+        // Interceptors run in reverse order of registration, so the certificate check runs first.
         builder.intercept(this);
         builder.addService(definition());
         others.forEach(builder::addService);
@@ -101,7 +101,7 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
                 .build();
     }
 
-    /** A call that members of other clusters are refused. */
+    /** Returns a unary handler that rejects members of other clusters. */
     private ServerCallHandler<byte[], byte[]> unary(ServerCalls.UnaryMethod<byte[], byte[]> method) {
         return ServerCalls.asyncUnaryCall((request, reply) -> {
             if (!isUnknownMember(request, reply)) {

@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces connections of Ratis to a member that answers on other connections only.
+ * Replaces Ratis's connection to a member that responds only on other connections.
  *
- * <p>A machine that loses its power closes nothing. When its member comes back at another address, TCP would go on sending to
- * the old one for a quarter of an hour.
+ * <p>A machine that loses power does not close its connections. If its member returns at another address, TCP would
+ * keep retransmitting to the old one for about 15 minutes.
  */
 public final class StaleConnections {
-    /** Longer than any election; Ratis reconnects by itself where a connection was closed. */
+    /** Longer than any election. Ratis reconnects by itself if a connection was closed. */
     public static final Duration SILENT_MAX = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleConnections.class);
@@ -28,14 +28,14 @@ public final class StaleConnections {
     private final Consumer<RaftPeerId> renew;
     private final LongSupplier nanoTime;
 
-    /** By peer: when it was heard last, or its connection was renewed. */
+    /** For each peer, when it last responded or its connection was replaced. */
     private final Map<RaftPeerId, Long> since = new HashMap<>();
 
     /**
-     * Looks at connections when it is told to.
+     * Creates a checker, which acts only when {@code check} is called.
      *
-     * @param isHeard whether Ratis has what it needs of the peer
-     * @param isReached whether the peer answers on another connection
+     * @param isHeard tests whether Raft traffic with the peer works
+     * @param isReached tests whether the peer responds on another connection
      */
     public StaleConnections(
             Predicate<RaftPeerId> isHeard,
@@ -48,7 +48,7 @@ public final class StaleConnections {
         this.nanoTime = nanoTime;
     }
 
-    /** By one thread only. */
+    /** Replaces the stalled connections. Not thread-safe. */
     public void check(Collection<RaftPeerId> others) {
         long now = nanoTime.getAsLong();
         since.keySet().retainAll(others);

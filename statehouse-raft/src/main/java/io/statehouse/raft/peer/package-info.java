@@ -1,4 +1,4 @@
-/** Calls between members beside Raft, and the connections they use. */
+/** Peer RPCs outside Raft, and the connections that they use. */
 @NullMarked
 package io.statehouse.raft.peer;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** One log entry that was handed to Ratis, with the callers that wait for its replies; answered once, by the first result. */
+/** A log entry submitted to Ratis, with the callers that wait for its replies. The first result completes it. */
 public final class BatchInFlight {
-    /** Each caller's work on its reply keeps the next entry waiting. */
+    /** The largest batch that is completed on the apply thread, where each callback delays the next entry. */
     private static final int INLINE_MAX = 4;
 
     private final List<PendingCommand> commands;
@@ -17,7 +17,7 @@ public final class BatchInFlight {
     private final AtomicBoolean hasResponded = new AtomicBoolean();
     private volatile boolean mayBeInLog;
 
-    /** Runs the given act after its callers have been answered. */
+    /** Creates a batch that runs {@code afterwards} once its replies have been completed. */
     BatchInFlight(List<PendingCommand> commands, CommitTimes times, Runnable afterwards) {
         this.commands = commands;
         this.times = times;
@@ -28,7 +28,7 @@ public final class BatchInFlight {
         return times;
     }
 
-    /** From now on the entry may be applied, whatever its caller hears. */
+    /** Records that the entry may be applied from now on, even if its callers see a failure. */
     public void enterLog() {
         mayBeInLog = true;
     }
@@ -37,7 +37,7 @@ public final class BatchInFlight {
         return mayBeInLog;
     }
 
-    /** Whether the thread that applied the entry may answer: the callers are few and do nothing but tell of their commits. */
+    /** Returns whether the apply thread may complete the replies: the callers are few and only relay their commits. */
     boolean isCompletedInline(List<Reply> replies) {
         return commands.size() <= INLINE_MAX
                 && commands.stream().allMatch(PendingCommand::isCompletedInline)

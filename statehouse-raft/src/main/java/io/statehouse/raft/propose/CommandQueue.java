@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pending commands of many callers, bounded by bytes and handed to one proposer in batches.
+ * Queues the commands of many callers, bounded by bytes, and hands them to one proposer in batches.
  *
- * <p>Callers take turns, a command each, so one that brings many waits for itself; those of one caller keep their order. With more
- * than one command waiting, a caller has at most {@value #TIMES_FREE} times the bytes that are free. A batch has one part of a large
- * value at most, however many wait: other commands shall not wait for them.
+ * <p>Commands are taken round-robin by caller, so a busy caller delays only itself, and each caller's commands stay in
+ * order. A caller with more than one queued command may use at most {@value #TIMES_FREE} times the free bytes. A batch
+ * contains at most one part of a large value, so that parts do not delay other commands.
  */
 public final class CommandQueue {
-    /** With less room than this the queue is full, though a smaller command may still be taken. */
+    /** The queue reports itself as full with less room than this, although a smaller command may still fit. */
     private static final long TYPICAL_COMMAND_BYTES = 1 << 10;
 
     private static final int TIMES_FREE = 3;
@@ -29,26 +29,26 @@ public final class CommandQueue {
     private final Condition hasBatch = lock.newCondition();
 
     /**
-     * By caller, in the order of their next turns; only callers with a command are in it. Guarded by the lock, as all below:
-     * {@link #bytes} and {@link #size} are of all, and it is empty while closed.
+     * The callers that have commands, in round-robin order; empty while the queue is closed. {@link #bytes} and {@link
+     * #size} are totals over all callers. The lock guards this field and all below.
      */
     private final LinkedHashMap<String, Line> waiting = new LinkedHashMap<>();
 
     private long bytes;
     private int size;
 
-    /** A batch was taken and is not yet {@link #settled}: it neither waits here nor is known as under way. */
+    /** Whether a batch has been taken but not {@link #settled}: it is neither queued nor registered as in flight. */
     private boolean isTaken;
 
-    /** Commands that were proposed and are not answered yet. */
+    /** Commands that have been proposed and have no reply yet. */
     private int inFlight;
 
-    /** The caps of the batch that the proposer waits for. */
+    /** The limits of the batch that the proposer is waiting for. */
     private int commandsAwaited;
 
     private long bytesAwaited;
 
-    /** Null = open. Asked for each refusal, because who leads instead changes. */
+    /** Null while the queue is open. Called for each rejection, because the leader hint changes. */
     private @Nullable Supplier<LogException> closedBecause;
 
     /** The commands of one caller. */
@@ -57,7 +57,7 @@ public final class CommandQueue {
         private long bytes;
     }
 
-    /** Starts closed for the reason. */
+    /** Creates a queue that is initially closed with the given reason. */
     public CommandQueue(long bytesMax, Supplier<LogException> closedBecause) {
         this.bytesMax = bytesMax;
         this.closedBecause = closedBecause;
@@ -99,10 +99,10 @@ public final class CommandQueue {
     }
 
     /**
-     * Waits for a batch and takes it, within the caps; one command always fits.
+     * Waits for a batch and takes it, within the limits. A single command always fits.
      *
-     * <p>While nothing is under way, one command is a batch. Otherwise it takes as many as are under way, or a full batch: an entry
-     * costs every member much more than a command does.
+     * <p>If nothing is in flight, one command makes a batch. Otherwise this waits for as many commands as are in
+     * flight, or for a full batch, because an entry costs every member much more than a command does.
      */
     public List<PendingCommand> take(int commandsMax, int batchBytesMax) throws InterruptedException {
         lock.lockInterruptibly();
@@ -161,7 +161,7 @@ public final class CommandQueue {
         }
     }
 
-    /** What was taken last is known as under way. */
+    /** Records that the last batch taken is now registered as in flight. */
     public void settled() {
         lock.lock();
         try {
@@ -171,7 +171,7 @@ public final class CommandQueue {
         }
     }
 
-    /** So many more commands are under way, or fewer. */
+    /** Adjusts the number of commands in flight. */
     void countInFlight(int change) {
         lock.lock();
         try {
@@ -182,7 +182,7 @@ public final class CommandQueue {
         }
     }
 
-    /** Whether a batch is in the taker's hands only. */
+    /** Returns whether a batch has been taken but is not yet registered as in flight. */
     boolean isBetween() {
         lock.lock();
         try {
@@ -201,7 +201,7 @@ public final class CommandQueue {
         }
     }
 
-    /** Refuses what comes from now on and fails what waits, for the same reason. */
+    /** Fails the queued commands and rejects new ones, both with the given reason. */
     public void close(Supplier<LogException> reason) {
         List<PendingCommand> refused;
         lock.lock();
@@ -228,7 +228,7 @@ public final class CommandQueue {
         }
     }
 
-    /** Whether as much waits as may: a usual command would be refused. */
+    /** Returns whether a command of typical size would be rejected. */
     boolean isFull() {
         lock.lock();
         try {

@@ -10,10 +10,10 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
 /**
- * One stage of a batch of commits, for Java Flight Recorder; costs next to nothing without a recording.
+ * A Java Flight Recorder event for one stage of a batch. It costs almost nothing unless a recording is running.
  *
- * <p>On the leader {@code propose}, {@code replicate} and {@code answer}, tied together by the batch; on every replica
- * {@code apply}, by the log index; and {@code flush}, which commits do not wait for.
+ * <p>The leader records {@code propose}, {@code replicate} and {@code answer} by batch number. Every replica records
+ * {@code apply} by log index, and {@code flush}, which commits do not wait for.
  */
 @Name("io.statehouse.CommitStage")
 @Label("Commit Stage")
@@ -56,14 +56,14 @@ public final class CommitStage extends Event {
         this.index = index;
     }
 
-    /** A stage of the leader's, from now on. */
+    /** Begins a leader stage, identified by batch number. */
     static CommitStage ofBatch(String stage, long batch) {
         var event = new CommitStage(stage, batch, 0);
         event.begin();
         return event;
     }
 
-    /** A stage of any replica's, from now on. */
+    /** Begins a replica stage, identified by log index. */
     public static CommitStage atIndex(String stage, long index) {
         var event = new CommitStage(stage, 0, index);
         event.begin();

@@ -4,8 +4,8 @@ import io.statehouse.raft.LogObserver;
 import java.util.List;
 
 /**
- * The latencies of one batch on the member that proposes it, by stage. The stages follow each other in this order, on the
- * proposer's and the apply thread, and on the one that answers.
+ * Measures the stages of one batch on the member that proposes it. The methods are called sequentially in the order
+ * declared, from the proposer thread, the apply thread and the thread that responds.
  */
 final class CommitTimes {
     private final LogObserver observer;
@@ -15,7 +15,7 @@ final class CommitTimes {
     private volatile CommitStage stage;
     private volatile long submittedNanos;
 
-    /** The commands were taken from the queue. */
+    /** Starts timing when the commands are taken from the queue. */
     CommitTimes(LogObserver observer, long batch, List<PendingCommand> commands) {
         this.observer = observer;
         this.batch = batch;
@@ -25,7 +25,7 @@ final class CommitTimes {
         this.stage = CommitStage.ofBatch(CommitStage.PROPOSE, batch);
     }
 
-    /** The entry is about to be handed to Ratis. */
+    /** Called just before the entry is submitted to Ratis. */
     void submitted(int bytes) {
         CommitStage proposed = stage;
         proposed.bytes = bytes;

@@ -24,27 +24,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns the pending commands of many callers into Raft entries: one thread, which waits for no timer.
+ * Batches the pending commands of many callers into Raft entries, on one thread and without linger time.
  *
- * <p>While some entries are under way the commands that arrive form the next one, so batches grow with the load by
- * themselves and a lone command goes at once. Ratis serialises appends in any case, so more threads would only queue.
- * Replies do not travel through Ratis, which would keep each of them in its retry cache: apply hands them over here.
+ * <p>Commands that arrive while entries are in flight form the next entry, so batches grow with the load and a single
+ * command is sent immediately. Ratis serializes appends anyway, so more threads would only queue. Replies bypass Ratis,
+ * which would keep each one in its retry cache; the apply thread delivers them here.
  */
 public final class GroupCommit implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
-    /** Hands an entry to Ratis. */
+    /** Submits an entry to Ratis. */
     @FunctionalInterface
     public interface Submission {
         CompletableFuture<RaftClientReply> submit(long batchId, byte[] entry) throws IOException;
     }
 
-    /** What the log of this member is asked about itself. */
+    /** Explains why this member rejects commands. */
     public interface Leadership {
-        /** Why this member takes no commands now. */
+        /** Returns why this member currently accepts no commands. */
         LogException refusal();
 
-        /** Why an entry was not taken into the log. */
+        /** Returns why an entry was not appended to the log. */
         LogException refusal(@Nullable Throwable cause);
     }
 
@@ -76,7 +76,7 @@ public final class GroupCommit implements AutoCloseable {
                 .unstarted(this::proposeUntilClosed);
     }
 
-    /** What a proposer is made of. */
+    /** The proposer's dependencies. */
     public record Wiring(
             RaftOptions options, LeaderStamp stamps, RaftEnvironment environment, Executor repliesThread) {}
 
@@ -84,17 +84,17 @@ public final class GroupCommit implements AutoCloseable {
         thread.start();
     }
 
-    /** This member leads: take commands. */
+    /** Starts accepting commands, once this member is the leader. */
     public void open() {
         queue.open();
     }
 
-    /** Take no more commands, for a reason asked for at each refusal; what is under way goes on. */
+    /** Stops accepting commands; the reason is evaluated for each rejection. Batches in flight continue. */
     public void stop(Supplier<LogException> reason) {
         queue.close(reason);
     }
 
-    /** This member does not lead: refuse what waits. */
+    /** Stops accepting commands and fails the queued ones, because this member is not the leader. */
     public void stop() {
         stop(leadership::refusal);
     }
@@ -153,7 +153,7 @@ public final class GroupCommit implements AutoCloseable {
         return entry;
     }
 
-    /** Apply answers before Ratis does, so callers hear of this only where apply did not. */
+    /** Fails the batch unless apply has already completed it, which on success happens before Ratis replies. */
     private void onRatisReply(BatchInFlight batch, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         failLater(batch, failure != null || reply == null ? failure : reply.getException());
     }
@@ -163,13 +163,13 @@ public final class GroupCommit implements AutoCloseable {
                 () -> batch.fail(() -> batch.mayBeInLog() ? RatisFailures.lost(cause) : leadership.refusal(cause)));
     }
 
-    /** The batch about to be appended, or null when another member proposed it. */
+    /** Returns the batch that is about to be appended, or null if another member proposed it. */
     @Nullable
     public BatchInFlight find(long batchId) {
         return inFlight.get(batchId);
     }
 
-    /** Apply has executed a batch: answers its callers if they are here. */
+    /** Completes the replies of an applied batch, if this member proposed it. */
     public void applied(LoggedBatch logged, List<Reply> replies) {
         if (logged.proposerId() != proposerId) {
             return;
@@ -185,7 +185,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Why a command would be refused now; null when it would be taken. */
+    /** Returns why a command would be rejected now, or null if it would be accepted. */
     @Nullable
     public NotReady obstacle() {
         if (!queue.isOpen()) {
@@ -198,7 +198,7 @@ public final class GroupCommit implements AutoCloseable {
                 : null;
     }
 
-    /** Asked after {@link #stop}: nothing is under way, nor on its way there. */
+    /** Returns whether no batch is in flight or about to be. Meaningful only after {@link #stop}. */
     public boolean isIdle() {
         return !queue.isBetween() && inFlight.isEmpty();
     }

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.command.Stamp;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 
-/** The only place that reads the clock and draws random values for a log entry; replicas take both from the log. */
+/** The only source of time and randomness for a log entry. Replicas read both from the log. */
 public final class LeaderStamp {
     private static final int SALT_BYTES = 16;
 

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A command that waits for its reply.
  *
- * @param caller whose turn it is taken in; empty = this member's own
- * @param bytes no less than the size of the command in a log entry; the caps on batches and on the queue count it
- * @param arrivedNanos when it came, by {@link System#nanoTime}
- * @param isCompletedInline whether the thread that applies it may complete the reply
+ * @param caller the key for round-robin scheduling; empty for this member's internal commands
+ * @param bytes an upper bound on the command's size in a log entry, counted against batch and queue limits
+ * @param arrivedNanos the arrival time, from {@link System#nanoTime}
+ * @param isCompletedInline whether the apply thread may complete the reply
  */
 public record PendingCommand(
         String caller,
@@ -22,12 +22,12 @@ public record PendingCommand(
         CompletableFuture<Reply> reply,
         long arrivedNanos,
         boolean isCompletedInline) {
-    /** One that comes now. */
+    /** Creates a command that arrives now. */
     PendingCommand(String caller, Command command, int bytes, CompletableFuture<Reply> reply) {
         this(caller, command, bytes, reply, System.nanoTime(), false);
     }
 
-    /** The same for a caller whose work on the reply is short and asks nothing of the log. */
+    /** Returns a copy that the apply thread may complete. Its callbacks must be short and must not call the log. */
     public PendingCommand completedInline() {
         return new PendingCommand(caller, command, bytes, reply, arrivedNanos, true);
     }
@@ -42,7 +42,7 @@ public record PendingCommand(
         }
     }
 
-    /** Whether it is large and no caller waits for it alone. */
+    /** Returns whether this stores one part of a large value, which no caller waits for individually. */
     boolean isPart() {
         return command instanceof StorePart;
     }

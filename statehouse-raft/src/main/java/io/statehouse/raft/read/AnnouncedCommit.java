@@ -2,7 +2,7 @@ package io.statehouse.raft.read;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The commit index that was last sent to one follower, whether it has answered or not. */
+/** The commit index last sent to one follower, whether or not it has responded. */
 final class AnnouncedCommit {
     private final AtomicLong index = new AtomicLong(-1);
 

@@ -10,31 +10,31 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/** The log appenders of the current leadership, and the listener for the replies of their followers. */
+/** Tracks the log appenders of the current leadership, and passes their followers' replies to the read barrier. */
 public final class AppenderRegistry {
-    /** A follower that has said nothing for so long is not waited for. */
+    /** A follower that has not responded for this long no longer holds back log purging. */
     private static final Duration AWAY_AFTER = Duration.ofSeconds(5);
 
-    /** Guarded by this: the appenders all belong to this leadership. */
+    /** The leadership that all appenders belong to. Guarded by this. */
     private @Nullable LeaderState leadership;
 
     private final Map<RaftPeerId, BarrierAppender> appenders = new LinkedHashMap<>();
 
     private volatile @Nullable ReadBarrier listener;
 
-    /** Whether this thread tells of nothing that an appender could act upon. */
+    /** Whether wakeups from this thread are suppressed because they give appenders nothing to send. */
     private final ThreadLocal<Boolean> isQuiet = ThreadLocal.withInitial(() -> false);
 
     private final ThreadLocal<Boolean> isReplyOver = ThreadLocal.withInitial(() -> false);
 
     private final Duration silentMax;
 
-    /** @param silentMax a follower that has not answered for so long does not count for a majority */
+    /** Creates a registry in which a follower stops counting toward a majority after {@code silentMax} of silence. */
     public AppenderRegistry(Duration silentMax) {
         this.silentMax = silentMax;
     }
 
-    /** Has a barrier told of every new appender and, in the thread of the reply, of what a follower answered. */
+    /** Registers the barrier to be notified of each new appender, and of each reply on the thread that receives it. */
     void attach(ReadBarrier barrier) {
         listener = barrier;
     }
@@ -60,7 +60,7 @@ public final class AppenderRegistry {
         }
     }
 
-    /** Does something in this thread at which appenders stay asleep, because it gives them nothing to send. */
+    /** Runs an action on this thread without waking the appenders, because it gives them nothing to send. */
     void withoutWaking(Runnable act) {
         isQuiet.set(true);
         try {
@@ -74,19 +74,19 @@ public final class AppenderRegistry {
         return isQuiet.get();
     }
 
-    /** All that a reply changes has been said: Ratis now wakes the appender that got it, from this thread. */
+    /** Records that a reply has been processed. Ratis next wakes the appender that received it, from this thread. */
     void replyIsOver() {
         isReplyOver.set(true);
     }
 
-    /** Whether what wakes an appender now is no more than the end of a reply; asked once. */
+    /** Returns whether the current wakeup only signals the end of a reply, and clears that flag. */
     boolean takeReplyIsOver() {
         boolean isOver = isReplyOver.get();
         isReplyOver.set(false);
         return isOver;
     }
 
-    /** Whether a follower has answered lately enough to count for a majority. */
+    /** Returns whether a follower has responded recently enough to count toward a majority. */
     public boolean isResponsive(RaftPeerId follower) {
         BarrierAppender appender = appenders().get(follower);
         return appender != null

@@ -7,20 +7,20 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.util.TimeDuration;
 
-/** The appender of Ratis to one follower, with heartbeats on request and a pause between tries at a follower that is down. */
+/** Ratis's log appender for one follower, with on-demand heartbeats and a backoff when the follower is down. */
 public final class BarrierAppender extends GrpcLogAppender {
-    /** No call wanted: smaller than every call id. */
+    /** No heartbeat is requested. Lower than every call id. */
     private static final long NONE = -1;
 
-    /** A follower that has not answered for so long is not tried without a pause. */
+    /** Retries back off once a follower has not responded for this long. */
     private static final long SILENT_AFTER_MILLIS = 500;
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** When no entry has taken it along by then, a follower is told by itself up to where is committed. */
+    /** If no append carries the commit index within this time, send it in a heartbeat. */
     private static final long ANNOUNCE_COMMIT_AFTER_MILLIS = 10;
 
-    /** The earliest call that has to go out as a heartbeat soon. */
+    /** A heartbeat is pending until a request with at least this call id has been sent. */
     private final AtomicLong wantedCall = new AtomicLong(NONE);
 
     private final AppenderRegistry registry;
@@ -42,7 +42,7 @@ public final class BarrierAppender extends GrpcLogAppender {
         this.announced = announced;
     }
 
-    /** Neither what a follower has committed nor the end of its answer is a reason to wake, unless there is something to send. */
+    /** Suppresses wakeups for a follower's commit index, and for the end of a reply if there is nothing to send. */
     @Override
     public void notifyLogAppender() {
         boolean isReplyOver = registry.takeReplyIsOver();
@@ -52,16 +52,18 @@ public final class BarrierAppender extends GrpcLogAppender {
     }
 
     /**
-     * The last entry that the follower is known to have on its disk. It acknowledges an entry once, and if that is lost, Ratis
-     * takes the entry to be missing until there is a new one. What it has committed it tells with every heartbeat.
+     * Returns the last entry that the follower is known to have on disk. A follower acknowledges an entry only once,
+     * and if that response is lost, Ratis considers the entry missing until the next append. The follower's commit
+     * index, which every heartbeat response carries, covers this case.
      */
     public long heldIndex() {
         return Math.max(getFollower().getMatchIndex(), getFollower().getCommitIndex());
     }
 
     /**
-     * Ratis asks for a snapshot when the log starts exactly at the follower's next entry, because the term before it is purged. The
-     * follower answers that it needs none, and Ratis asks again for ever. After that answer it can append without the term.
+     * Avoids a snapshot loop. Ratis requests a snapshot install when the log starts exactly at the follower's next
+     * entry, because the preceding term is purged. The follower responds that it needs none, and Ratis repeats the
+     * request forever. After that response it can append without the term.
      */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
@@ -73,16 +75,15 @@ public final class BarrierAppender extends GrpcLogAppender {
         return !isAdjacent && super.shouldInstallSnapshot(hasSnapshot);
     }
 
-    /** Sends a request now. */
+    /** Sends a new heartbeat immediately. */
     void sendFresh() {
         wantedCall.accumulateAndGet(getCallId(), Math::max);
         triggerHeartbeat();
     }
 
     /**
-     * Ratis tries a follower that is behind as fast as the processor can; one that is down and needs a snapshot, at every
-     * turn with nothing to send; and after every lost stream it turns without a pause, sending nothing, until the next
-     * heartbeat is due. New entries end the pause.
+     * Adds a pause where Ratis would spin: when retrying a lagging follower, when a follower that needs a snapshot is
+     * down, and after a lost stream until the next heartbeat is due. New entries end the pause.
      */
     @Override
     public long getWaitTimeMs() {
@@ -96,8 +97,9 @@ public final class BarrierAppender extends GrpcLogAppender {
     }
 
     /**
-     * Entries take along up to where is committed. With none to send, and when the follower has answered all that was sent, a
-     * heartbeat does, not at its next turn but a little after whatever was sent last.
+     * Sends the commit index early. Appends normally carry it. If there are none to send and the follower has
+     * acknowledged everything, a heartbeat carries it shortly after the last request instead of at the regular
+     * interval.
      */
     @Override
     public long getHeartbeatWaitTimeMs() {
@@ -111,7 +113,7 @@ public final class BarrierAppender extends GrpcLogAppender {
         if (isAnnounced && getRaftLog().getNextIndex() == committed + 1) {
             return Long.MAX_VALUE;
         }
-        // There may soon be something to tell.
+        // The commit index may advance soon.
         boolean isWaiting =
                 isAnnounced || getFollower().getMatchIndex() + 1 < getFollower().getNextIndex();
         long sinceLast = getFollower().getLastRpcSendTime().elapsedTimeMs();
@@ -119,8 +121,8 @@ public final class BarrierAppender extends GrpcLogAppender {
     }
 
     /**
-     * Ratis calls this only when it opens a new stream to the follower, under the lock that guards the next index. By then it
-     * has forgotten which requests the last stream left without an answer.
+     * Hooks into the opening of a new stream, the only time that Ratis calls this. Ratis holds the lock that guards the
+     * next index, and has already discarded the previous stream's unacknowledged requests.
      */
     @Override
     protected TimeDuration getWaitTimeMin() {
@@ -129,13 +131,13 @@ public final class BarrierAppender extends GrpcLogAppender {
     }
 
     /**
-     * A heartbeat finds entries that the follower lacks, but not an acknowledgement that was lost. The next entry would bring
-     * it, and that one may have to wait until this one is committed.
+     * Resends the last entry if it is unacknowledged. A heartbeat detects missing entries, but not a lost
+     * acknowledgment. The next entry would recover it, but that entry may be waiting for this one to commit.
      */
     private void sendLastAgainIfUnanswered() {
         FollowerInfo follower = getFollower();
         long last = getRaftLog().getNextIndex() - 1;
-        // A follower refuses an entry that it knows to be committed.
+        // A follower rejects an entry that it knows to be committed.
         long settled = Math.max(follower.getMatchIndex(), getRaftLog().getLastCommittedIndex());
         if (settled < last && follower.getNextIndex() > last && !hasPendingDataRequests()) {
             follower.setNextIndex(last);
@@ -145,8 +147,8 @@ public final class BarrierAppender extends GrpcLogAppender {
     @Override
     protected void resetHeartbeatTrigger() {
         super.resetHeartbeatTrigger();
-        // Ratis resets the trigger after it has numbered a request. A heartbeat that was asked for between the two
-        // would be forgotten until the next regular one.
+        // Ratis resets the trigger after assigning a call id. A heartbeat requested between the two steps would be lost
+        // until the next regular one.
         if (getCallId() <= wantedCall.get()) {
             triggerHeartbeat();
         }

@@ -4,9 +4,9 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
-/** The gRPC transport of Ratis with the appenders of the read barrier; Ratis creates it by its name. */
+/** Ratis's gRPC transport with the read barrier's appenders. Ratis instantiates it by class name. */
 public final class BarrierRpcType implements RpcType {
-    /** Under which the parameters of a server hold its {@link AppenderRegistry}. */
+    /** The key of the {@link AppenderRegistry} in a server's parameters. */
     public static final String REGISTRY = "statehouse.appender.registry";
 
     @Override

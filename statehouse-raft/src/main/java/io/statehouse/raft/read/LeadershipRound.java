@@ -20,10 +20,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * One proof that this member still leads: after its start, a majority has answered requests that were sent after its
- * start, in its term.
+ * One heartbeat round that confirms leadership: a majority responds, in this term, to requests sent after the round
+ * started.
  *
- * <p>The index it proves is the commit index from before, so it covers every commit acknowledged before the start.
+ * <p>The result is the commit index at the start, which covers every commit acknowledged before then.
  */
 final class LeadershipRound {
     private final RaftServer.Division division;
@@ -32,7 +32,7 @@ final class LeadershipRound {
     private final CompletableFuture<Long> verifier = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
 
-    /** Guarded by this: from which call of which appender on a reply counts. */
+    /** For each follower, the appender and the first call id whose reply counts. Guarded by this. */
     private final Map<RaftPeerId, Sent> sent = new HashMap<>();
 
     /** Guarded by this. */
@@ -43,14 +43,14 @@ final class LeadershipRound {
 
     private record Sent(LogAppender appender, long firstCall) {}
 
-    /** A round that has not asked any follower yet; it has failed already where this member does not lead. */
+    /** Creates a round without sending any request. It fails immediately if this member is not the leader. */
     LeadershipRound(RaftServer.Division division) {
         this.division = division;
         this.term = division.getInfo().getCurrentTerm();
         if (!leadsStill()) {
             verifier.completeExceptionally(RatisFailures.notLeading(division));
         }
-        // Read after the check: a leader that is not ready yet may not know what earlier leaders committed.
+        // Read after the check: a leader that is not ready may not know what earlier leaders committed.
         this.commitIndex = division.getRaftLog().getLastCommittedIndex();
     }
 
@@ -59,8 +59,8 @@ final class LeadershipRound {
     }
 
     /**
-     * Asks as many followers as make a majority with this member, in the given order; all of them while the members change.
-     * The caller has made sure that their replies reach {@link #onReply}.
+     * Contacts just enough followers for a majority, in the given order, or all of them during a membership change. The
+     * caller must ensure that their replies reach {@link #onReply}.
      */
     void send(List<BarrierAppender> appenders) {
         var configuration = division.getRaftConf();
@@ -94,12 +94,12 @@ final class LeadershipRound {
         }
     }
 
-    /** An appender that was made anew has been asked as soon as it was there. */
+    /** Returns whether no request was sent to the follower. A recreated appender is contacted when it registers. */
     private synchronized boolean isNotContacted(BarrierAppender appender) {
         return !sent.containsKey(appender.getFollowerId());
     }
 
-    /** Who had answered when the proof was there. */
+    /** Returns the followers that had responded when leadership was confirmed. */
     Set<RaftPeerId> confirmedBy() {
         return provenBy;
     }
@@ -142,7 +142,7 @@ final class LeadershipRound {
         }
     }
 
-    /** No peers at all, as before the first change of membership, need no majority. */
+    /** An empty set, such as the previous peers before any membership change, needs no majority. */
     private synchronized boolean hasMajority(Collection<RaftPeer> peers) {
         long votes = peers.stream()
                 .map(RaftPeer::getId)

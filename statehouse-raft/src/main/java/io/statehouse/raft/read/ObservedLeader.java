@@ -9,7 +9,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** The leader state of Ratis; passes the replies of followers to the registry and everything else through. */
+/** Wraps Ratis's leader state to pass the followers' replies to the registry. */
 record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCommit announced) implements LeaderState {
     @Override
     public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
@@ -27,7 +27,7 @@ record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCo
     public AppendEntriesRequestProto newAppendEntriesRequestProto(
             FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
         var request = leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
-        // No more than what the follower is known to have with this request, so it can act upon it.
+        // This index never exceeds what the follower is known to have after this request, so it can act on it.
         announced.announce(request.getLeaderCommit());
         return request;
     }
@@ -44,7 +44,7 @@ record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCo
 
     @Override
     public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
-        // Ratis wakes every appender at this, before the reply counts towards the commit.
+        // Ratis wakes every appender here, before the reply counts toward the commit.
         registry.withoutWaking(() -> leader.onFollowerCommitIndex(follower, commitIndex));
     }
 

@@ -19,16 +19,16 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms leadership for a linearizable read, and returns the log index that the reader must have applied.
+ * Confirms leadership for a linearizable read, and returns the read index that the reader must have applied.
  *
- * <p>Ratis's own answer is not used: it takes an old proof of leadership for a new one while the commit index stands
- * still, so a leader that was cut off serves stale reads (docs/design/replication.md).
+ * <p>Ratis's own read index is not used. It reuses an old confirmation while the commit index is unchanged, so a
+ * partitioned leader would serve stale reads (docs/design/replication.md).
  */
 public final class ReadBarrier {
-    /** Asking a majority costs less than asking all; if it does not answer, the others are asked at the second look. */
+    /** A round contacts only a majority at first. The others are contacted if it is still open at the second poll. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(3);
 
-    /** In one of so many rounds all followers are asked, to learn which answer first. */
+    /** One in this many rounds contacts all followers, to find out which respond fastest. */
     private static final int ALL_IN_ROUNDS = 64;
 
     private final Supplier<RaftServer.Division> division;
@@ -36,7 +36,7 @@ public final class ReadBarrier {
     private final Duration roundTimeout;
     private final SharedRounds rounds = new SharedRounds(this::startRound);
 
-    /** The only round under way, or the last one. */
+    /** The round in flight, or the last one. */
     private volatile @Nullable LeadershipRound round;
 
     private final AtomicInteger roundsStarted = new AtomicInteger();
@@ -49,14 +49,14 @@ public final class ReadBarrier {
         registry.attach(this);
     }
 
-    /** A log index that covers every commit acknowledged before this call; fails where this member does not lead. */
+    /** Returns a read index that covers every commit acknowledged before this call. Fails on a non-leader. */
     CompletableFuture<Long> confirm() {
         return rounds.join();
     }
 
     /**
-     * As {@link #confirm}, for a member that will wait until it has applied as much: members not asked hear by a question
-     * up to where is committed, and not only with the next heartbeat.
+     * Works like {@link #confirm}, then sends a heartbeat to the followers that the round skipped. A follower that
+     * waits to apply the index thus learns the commit index before the next regular heartbeat.
      */
     public CompletableFuture<Long> confirmToAll() {
         return rounds.join().whenComplete((index, failure) -> {
@@ -77,12 +77,12 @@ public final class ReadBarrier {
             }
             return starting.confirmation();
         } catch (RuntimeException e) {
-            // Ratis answers with unchecked exceptions while it starts and while it closes.
+            // Ratis throws unchecked exceptions while it starts or closes.
             return CompletableFuture.failedFuture(new LogException.Unavailable("this member is not running", e));
         }
     }
 
-    /** Those first who answered first the last time. */
+    /** Contacts the fastest followers of the previous round first. */
     private void sendHeartbeats(LeadershipRound starting, Set<RaftPeerId> first) {
         var appenders = new ArrayList<>(registry.appenders().values());
         appenders.sort(Comparator.comparing(appender -> !first.contains(appender.getFollowerId())));
@@ -95,7 +95,7 @@ public final class ReadBarrier {
         }
     }
 
-    /** One look at a time for however many rounds: it goes on while there are rounds, and sleeps when there are none. */
+    /** Schedules the single timer that all rounds share. It runs only while there are rounds. */
     private void schedulePoll(@Nullable LeadershipRound seen) {
         var unused = new CompletableFuture<@Nullable LeadershipRound>()
                 .completeOnTimeout(seen, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
@@ -117,13 +117,13 @@ public final class ReadBarrier {
             return;
         }
         isPolling.set(false);
-        // A round may have begun since, and relied on this look.
+        // A round may have started in the meantime and relied on this timer.
         if (!Objects.equals(round, present) && isPolling.compareAndSet(false, true)) {
             schedulePoll(null);
         }
     }
 
-    /** This member lost leadership: waiting reads may ask the next leader at once. */
+    /** Fails the round in flight on loss of leadership, so that waiting reads can retry with the next leader. */
     public void onNotLeader() {
         var waiting = round;
         if (waiting != null) {

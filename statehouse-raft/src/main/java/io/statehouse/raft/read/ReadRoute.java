@@ -14,10 +14,9 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes any member readable: it asks the leader for the index that it must have applied, and waits until it has.
+ * Makes reads linearizable on any member: gets a read index from the leader and waits until it is applied.
  *
- * <p>A question that fails, because leadership moves at that moment, is asked again of the next leader, and always anew:
- * an index from before is never used again.
+ * <p>A request that fails during a leader change is retried with the next leader. An earlier index is never reused.
  */
 public final class ReadRoute {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
@@ -29,7 +28,7 @@ public final class ReadRoute {
     private final Duration timeout;
     private final SharedRounds rounds = new SharedRounds(this::confirm);
 
-    /** Both the question and the wait for apply end after the timeout. */
+    /** Creates a route whose timeout applies separately to getting the index and to applying it. */
     public ReadRoute(
             Supplier<RaftServer.Division> division,
             ReadBarrier barrier,
@@ -65,7 +64,7 @@ public final class ReadRoute {
                         : pause().thenCompose(paused -> send(deadline)));
     }
 
-    /** Ends also when this member has ended: what is asked then fails by itself. */
+    /** Delays a retry. Completes even after this member has closed, in which case the retry fails. */
     private static CompletableFuture<@Nullable Void> pause() {
         return new CompletableFuture<@Nullable Void>()
                 .completeOnTimeout(null, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

@@ -5,19 +5,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round at a time for all waiting callers; one that comes during a round waits for the next.
+ * Coalesces concurrent callers into one round at a time. A caller that arrives during a round waits for the next.
  *
- * <p>So the answer of a round is never older than the request of any caller that gets it.
+ * <p>A round's result is therefore never older than the request of any caller that receives it.
  */
 final class SharedRounds {
     private final Supplier<CompletableFuture<Long>> round;
 
-    /** Guarded by this, as is the next: the next exists only while one runs. */
+    /** This field and {@code next} are guarded by this. A next round exists only while one is running. */
     private @Nullable CompletableFuture<Long> running;
 
     private @Nullable CompletableFuture<Long> next;
 
-    /** The round must end, with an answer or a failure, in bounded time. */
+    /** Creates the coalescer. Each round must complete or fail in bounded time. */
     SharedRounds(Supplier<CompletableFuture<Long>> round) {
         this.round = round;
     }
@@ -39,7 +39,7 @@ final class SharedRounds {
         return copy;
     }
 
-    /** Runs rounds until one takes its time. Not by recursion: rounds that end at once may be many, one after another. */
+    /** Runs rounds until one is asynchronous. Uses a loop, because many rounds in a row may complete immediately. */
     private void start(CompletableFuture<Long> first) {
         CompletableFuture<Long> waiting = first;
         while (waiting != null) {
@@ -58,7 +58,7 @@ final class SharedRounds {
         }
     }
 
-    /** A round that cannot start counts as failed; otherwise its callers would wait for ever. */
+    /** Treats an exception at the start as a failed round; otherwise its callers would wait forever. */
     private CompletableFuture<Long> send() {
         try {
             return round.get();
@@ -67,7 +67,7 @@ final class SharedRounds {
         }
     }
 
-    /** Ends a round, makes the next one the one that runs, and returns it; null when no caller waits for one. */
+    /** Completes a round and promotes the next one. Returns it, or null if no caller is waiting. */
     private @Nullable CompletableFuture<Long> finish(
             CompletableFuture<Long> waiting, CompletableFuture<Long> response) {
         CompletableFuture<Long> successor;

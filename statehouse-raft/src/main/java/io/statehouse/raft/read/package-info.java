@@ -1,4 +1,4 @@
-/** Proves that a read sees every acknowledged commit. */
+/** The read index protocol, which ensures that a read sees every acknowledged commit. */
 @NullMarked
 package io.statehouse.raft.read;
 

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The replicated log on Apache Ratis.
  *
- * <p>What must hold: an acknowledged commit is on the disks of a majority; apply is a function of the log alone; a
- * reader who waited sees every commit acknowledged before; and a member that cannot keep any of this stops.
+ * <p>Invariants: an acknowledged commit is on the disks of a majority; apply depends only on the log; a read after the
+ * barrier sees every commit acknowledged before it; and a member that cannot uphold these stops.
  */
 public final class RatisLog implements ReplicatedLog {
     private final RaftOptions options;
@@ -56,7 +56,7 @@ public final class RatisLog implements ReplicatedLog {
         this.environment = environment;
     }
 
-    /** Prepares this member of a cluster for {@link #start}; nothing is touched before. */
+    /** Creates a cluster member, which has no side effects until {@link #start}. */
     public static ReplicatedLog open(RaftOptions options, LogObserver observer) {
         return open(
                 options,
@@ -64,15 +64,15 @@ public final class RatisLog implements ReplicatedLog {
                         Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}));
     }
 
-    /** The same with the outer world given. */
+    /** Creates a cluster member with the given environment. */
     static RatisLog open(RaftOptions options, RaftEnvironment environment) {
         return new RatisLog(options, environment);
     }
 
     /**
-     * Proves the data directory, waits for the other founders of a new cluster, and joins.
+     * Verifies the data directory, waits for the other founders if the cluster is new, and joins.
      *
-     * @throws StartRefusedException with the exit code and the sentence for the operator
+     * @throws StartRefusedException with the exit code and a message for the operator
      */
     @Override
     public void start() {
@@ -101,7 +101,7 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    /** Ratis would end the process with a number of its own. */
+    /** Checks the port in advance, because Ratis would exit the process with its own exit code. */
     private void requireFreePort() {
         String raftAddress = options.self().raftAddress();
         @Nullable
@@ -282,15 +282,15 @@ public final class RatisLog implements ReplicatedLog {
     private CompletableFuture<Void> changeNow(MembershipChange change) {
         var view = cluster();
         if (isOwnEnd(change) && view.isReady() && view.voters().size() > 1) {
-            // What is refused anyway should not cost a change of leader.
+            // Do not transfer leadership for a change that would be rejected anyway.
             running().membership.requirePossible(change);
-            // The new leader does what was asked: the failure names it, as it would have if it had led before.
+            // The failure names the new leader, so the caller retries the change there.
             throw new LogException.NotLeader(member(view, transferNow(null)));
         }
         return running().change(change);
     }
 
-    /** Whether this process would be outside afterwards. One that took the place of its own name stays. */
+    /** Returns whether the change removes this process. It does not if this process is itself the successor. */
     private boolean isOwnEnd(MembershipChange change) {
         String self = options.self().id();
         return switch (change) {
@@ -335,7 +335,7 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    /** Leaves as if the process had been killed: for tests. */
+    /** Stops as if the process had been killed. For tests. */
     void abandon() {
         var member = running;
         running = null;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The callbacks of Ratis, each forwarded to the part that handles it. Their contract is in docs/design/replication.md. */
+/** Forwards Ratis's callbacks to the components that handle them. See docs/design/replication.md for the contract. */
 final class RatisStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -50,7 +50,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
-        // The state was opened before, because the log had to be proven against it.
+        // The state is already open, because the log had to be verified against it.
         getLifeCycle().startAndTransition(() -> resumeAt(replica.durable().position()));
     }
 
@@ -92,11 +92,11 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The last position that survives a crash. It has no files: followers fetch a checkpoint over the peer link instead. */
+    /** Returns the last durable position, without files: followers fetch a checkpoint over the peer link instead. */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         var position = replica.durable().position();
-        // With null Ratis replays its log from the beginning.
+        // Null makes Ratis replay its log from the beginning.
         return position.index() < 0 ? null : new FileListSnapshotInfo(List.of(), position.term(), position.index());
     }
 
@@ -146,7 +146,7 @@ final class RatisStateMachine extends BaseStateMachine {
         halt.now(ExitCode.STORAGE_FAILED, "the Raft log cannot be written", cause);
     }
 
-    /** One of the threads that Ratis keeps for this member has ended by an exception. */
+    /** Handles an uncaught exception in one of this member's Ratis threads. */
     void onThreadFailed(Thread thread, Throwable cause) {
         if (isAlive()) {
             halt.now(ExitCode.ZOMBIE, "a Ratis thread failed: " + thread.getName(), cause);
@@ -155,7 +155,7 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Ratis closes the log and other parts while its threads may still use them. */
+    /** Returns false during shutdown, when Ratis closes the log and other parts that its threads may still use. */
     private boolean isAlive() {
         try {
             return getServer().join().getDivision(getGroupId()).getInfo().isAlive();

@@ -3,8 +3,8 @@ package io.statehouse.raft.server;
 import org.apache.ratis.util.Daemon;
 
 /**
- * The group of the threads that Ratis keeps for a member. Ratis does not notice when one of them fails: a leader without its
- * event thread goes on leading and commits nothing.
+ * The thread group of a member's Ratis threads. Ratis does not notice when one of them dies: a leader without its event
+ * thread stays leader but commits nothing.
  */
 final class RatisThreads extends ThreadGroup {
     private final Thread.UncaughtExceptionHandler onFailure;
@@ -16,7 +16,7 @@ final class RatisThreads extends ThreadGroup {
 
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
-        // Pools that one of these threads is the first to use are in this group, too, and replace what fails.
+        // Pools first used by one of these threads also join this group, but they replace their failed threads.
         if (thread instanceof Daemon) {
             onFailure.uncaughtException(thread, failure);
         } else {

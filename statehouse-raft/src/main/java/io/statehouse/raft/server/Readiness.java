@@ -12,7 +12,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether this member would accept a write if it leads, and whether it knows a leader if it does not. */
+/** Reports whether this member would accept a write as the leader, or otherwise whether it knows a leader. */
 final class Readiness {
     private final RaftServer.Division division;
     private final AppenderRegistry registry;
@@ -33,14 +33,14 @@ final class Readiness {
         this.link = link;
     }
 
-    /** Null when nothing is in the way. */
+    /** Returns why this member is not ready, or null if it is. */
     @Nullable
     NotReady obstacle() {
         NotReady ofMember = obstacleOfMember();
         return ofMember == null && division.getInfo().isLeader() ? proposals.obstacle() : ofMember;
     }
 
-    /** The same without a look at what this member does with commands: the reason why it takes none. */
+    /** Returns why this member is not ready, ignoring the command queue. Explains why the queue is closed. */
     private @Nullable NotReady obstacleOfMember() {
         if (division.getInfo().isLeader()) {
             return obstacleOfLeader();

@@ -73,11 +73,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a member that runs, made in the order of the constructor and closed in reverse. */
+/** The components of a running member, created in constructor order and closed in reverse. */
 public final class RunningMember implements GroupCommit.Leadership, TimedCommands.Watched {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
 
-    // The parts that are not private are what the port of the log and Ratis's callbacks reach by this member.
+    // RatisLog and the Ratis callbacks access the non-private fields directly.
     final DiskGuard guard;
     final ReadRoute reads;
     final MemberTime time;
@@ -169,7 +169,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         properties.set(RaftConfigKeys.Rpc.TYPE_KEY, BarrierRpcType.class.getName());
         change.accept(properties);
         SettingsCheck.check(properties, guard.raftDirectory());
-        // A peer that was not there when the cluster began learns from the leader who belongs to it.
+        // A peer that is not a founder learns the membership from the leader.
         List<RaftPeer> peers = guard.identity().isFounder()
                 ? options.members().stream().map(Members::peer).toList()
                 : List.of();
@@ -184,7 +184,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 .build();
     }
 
-    /** What Ratis's connections to other members are to use. */
+    /** Returns the parameters for Ratis's connections to other members. */
     private Parameters parameters() {
         var parameters = new Parameters();
         parameters.put(BarrierRpcType.REGISTRY, registry, AppenderRegistry.class);
@@ -246,7 +246,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         return proposals.propose(command);
     }
 
-    /** Proposes what no caller waits for: whether it gets into the log is not of interest, the next one is like it. */
+    /** Proposes an internal command and ignores the outcome, because a later attempt proposes an equivalent one. */
     private void proposeUnasked(Command command) {
         var unused = propose(PendingCommand.of("", command));
     }
@@ -259,7 +259,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         }
     }
 
-    /** Has Ratis replicate the bytes of an entry, without a network between. */
+    /** Submits an entry to Ratis in process. */
     CompletableFuture<RaftClientReply> submit(long batchId, byte[] entry) throws IOException {
         var request = RaftClientRequest.newBuilder()
                 .setClientId(clientId)
@@ -269,7 +269,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
-        // Past RaftServer's own method, which costs a thread and blocks it for each request.
+        // Bypass RaftServer's own method, which blocks a thread for each request.
         return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
     }
 
@@ -300,7 +300,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 division.getInfo().getCurrentTerm(),
                 replica.commits().reached());
         time.logTime().restart();
-        // At once, but in the first moments of a process.
+        // Runs immediately, except just after startup, when the clocks have not been compared yet.
         var unused = time.clock().agreed().thenRun(this::openIfLeading);
     }
 
@@ -317,21 +317,21 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         barrier.onNotLeader();
     }
 
-    /** Brings the state to a checkpoint of the leader, and returns where that one is in the log. */
+    /** Installs a checkpoint from the leader, and completes with its log position. */
     CompletableFuture<TermIndex> fetchSnapshot(Member leader, TermIndex firstInLog) {
         return install.start(leader, firstInLog);
     }
 
-    /** Ratis is done with the state machine. */
+    /** Called when Ratis closes the state machine. */
     void onClosed() {
         if (!isClosing) {
-            // Ratis closes a replica that its cluster goes on without, and one that it cannot keep alive.
+            // Ratis closes a replica that was removed from the cluster or that it cannot keep running.
             removal.end();
         }
         replica.close(new LogException.Unavailable("this member is closed", null));
     }
 
-    /** Blocks while newcomers are asked who they are. */
+    /** Starts a membership change. Blocks while it requests the joining node's identity. */
     CompletableFuture<Void> change(MembershipChange change) {
         try {
             return membership.change(change);
@@ -340,19 +340,19 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         }
     }
 
-    /** Leaves as if the process had been killed, as far as this can be done from inside: for tests. */
+    /** Stops as if the process had been killed, as far as that is possible in process. For tests. */
     void abandon() {
         closeThreads();
         boolean unused = closeServer();
         guard.close();
     }
 
-    /** Hands leadership over, forces the state to the disk, and leaves. */
+    /** Transfers leadership, flushes the state to disk, and stops. */
     void close() {
         transfer.beforeLeaving();
         closeThreads();
         replica.makeDurable();
-        // Only a log that was closed in order holds all that was written to it.
+        // Only a log that was closed cleanly contains everything that was written to it.
         if (closeServer()) {
             guard.recordCleanStop();
         }

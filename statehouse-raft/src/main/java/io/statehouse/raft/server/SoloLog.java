@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A log of one member in this process, without Raft: for tests and for the in-memory mode. Nothing survives it. */
+/** A single-member, in-process log without Raft, for tests and the in-memory mode. It is not durable. */
 public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
     private static final Logger LOG = LoggerFactory.getLogger(SoloLog.class);
     private static final int BATCH_COMMANDS_MAX = 1_024;
@@ -76,7 +76,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         applyThread = Thread.ofPlatform().name(self.id() + "-apply").daemon().unstarted(this::applyUntilClosed);
     }
 
-    /** A log that owns the state machine from now on and closes it with itself. */
+    /** Creates a log that takes ownership of the state machine and closes it when the log is closed. */
     public static ReplicatedLog open(Member self, StateMachine state, Clock clock, RandomGenerator random) {
         return new SoloLog(self, state, clock, random);
     }
@@ -87,11 +87,10 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         applyThread.start();
         upkeep.start();
         cleanup.start();
-        // A single member needs no other's answer.
+        // There are no other members whose feature levels need checking.
         proposeUnasked(new RaiseFeatureLevel(FeatureLevel.LATEST));
     }
 
-    /** There is no other voter. */
     @Override
     public boolean isLeading() {
         return true;
@@ -149,7 +148,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
 
     @Override
     public CompletableFuture<Void> awaitReadable() {
-        // A reply is given after its commit is applied, and no other member could have acknowledged one.
+        // A reply is sent only after its commit is applied, and no other member can acknowledge commits.
         return CompletableFuture.completedFuture(null);
     }
 

@@ -1,16 +1,17 @@
 package io.statehouse.raft.server;
 
 /**
- * Notices that something has to go on and does not: a number stands below another one at many looks in turn.
+ * Detects a stall: a counter that stays unchanged below its target for many consecutive checks.
  *
- * <p>Looks are counted and not seconds, because a process that was stopped itself has missed nothing. For one thread.
+ * <p>It counts checks instead of seconds, so that a pause of the whole process is not taken for a stall. Not
+ * thread-safe.
  */
 final class StallDetector {
     private final int checksMax;
     private long reached = Long.MIN_VALUE;
     private int checks;
 
-    /** @param checksMax so many looks without progress are a standstill */
+    /** Creates a detector that reports a stall after {@code checksMax} checks without progress. */
     StallDetector(int checksMax) {
         this.checksMax = checksMax;
     }
@@ -21,12 +22,12 @@ final class StallDetector {
         return checks >= checksMax;
     }
 
-    /** Returns whether a condition that should pass has held for the allowed number of checks. */
+    /** Returns whether a condition that should be transient has held for the allowed number of checks. */
     boolean isFound(boolean isWaiting) {
         return isFound(0, isWaiting ? 1 : 0);
     }
 
-    /** There is a reason for it that passes: looks count from now on. */
+    /** Resets the count, because the lack of progress has a known, transient cause. */
     void excuse() {
         checks = 0;
     }

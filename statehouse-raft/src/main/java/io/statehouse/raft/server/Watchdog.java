@@ -34,8 +34,9 @@ final class Watchdog extends PeriodicTask {
     private static final int FLUSH_CHECKS_MAX = 30;
 
     /**
-     * Consecutive checks allowed while an installed snapshot is not opened. Ratis opens it when the leader asks again; a new leader whose log
-     * reaches back far enough never asks, and Ratis takes no entries either. A restart opens it.
+     * Consecutive checks allowed while an installed snapshot is not opened. Ratis opens it when the leader repeats its
+     * install request. A new leader whose log reaches back far enough never does, and Ratis accepts no entries
+     * meanwhile. A restart opens it.
      */
     private static final int RELOAD_CHECKS_MAX = 30;
 
@@ -62,7 +63,7 @@ final class Watchdog extends PeriodicTask {
     @Override
     protected void poll() {
         try {
-            // Halts by itself when the disk failed in the background, where nothing else may write for long.
+            // Halts on a background disk failure, which no write may otherwise reveal for a long time.
             replica.requireHealthy();
             checkMember();
         } catch (LogException.Unavailable e) {
@@ -74,7 +75,7 @@ final class Watchdog extends PeriodicTask {
 
     private void checkMember() {
         if (!division.getInfo().isAlive()) {
-            // It may see this before Ratis tells the state machine.
+            // The watchdog may notice this before Ratis notifies the state machine.
             removal.end();
         } else if (!proposals.isAlive()) {
             halt.now(ExitCode.ZOMBIE, "a thread of this replica has died", null);
@@ -91,7 +92,7 @@ final class Watchdog extends PeriodicTask {
         long committed = log.getLastCommittedIndex();
         long activity = replica.query(StateMachine::activity);
         if (activity != lastActivity) {
-            // An entry of an earlier release may take minutes. A restart would only begin it again.
+            // An entry from an earlier release may take minutes, and a restart would only repeat it.
             apply.excuse();
             lastActivity = activity;
         }
@@ -102,7 +103,7 @@ final class Watchdog extends PeriodicTask {
             String found = "apply has been stuck at index " + applied + " for " + APPLY_CHECKS_MAX * EVERY.toSeconds()
                     + " seconds while " + committed + " is committed";
             if (replica.query(StateMachine::storeStatistics).isHoldingWrites()) {
-                // A restart would begin the merge of files anew that writes wait for, and never come to its end.
+                // A restart would repeat the compaction that writes are waiting for, so it would never finish.
                 apply.excuse();
                 LOG.warn("{}: writes are stalled until compaction catches up", found);
             } else {
@@ -120,7 +121,7 @@ final class Watchdog extends PeriodicTask {
         }
     }
 
-    /** Without its own disk a leader commits nothing, and goes on leading: heartbeats need no disk. */
+    /** A leader with a hung disk commits nothing but stays leader, because heartbeats need no disk. */
     private boolean leadsOthers() {
         return division.getInfo().isLeader()
                 && division.getRaftConf().getCurrentPeers().size() > 1;

@@ -1,4 +1,4 @@
-/** The two logs behind the port, and how a running member is put together from the other packages. */
+/** The two implementations of the replicated log, and the assembly of a running member. */
 @NullMarked
 package io.statehouse.raft.server;
 

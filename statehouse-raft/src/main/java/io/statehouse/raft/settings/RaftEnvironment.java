@@ -8,10 +8,11 @@ import java.util.random.RandomGenerator;
 import org.apache.ratis.conf.RaftProperties;
 
 /**
- * What a member is told from outside.
+ * A member's external dependencies.
  *
- * @param observer hears what the log does
- * @param change may alter what {@link RaftSettings} chose, before it is checked; tests show so what a setting does
+ * @param observer receives log events
+ * @param change may modify the properties from {@link RaftSettings} before they are checked; tests use it to show the
+ *     effect of a setting
  */
 public record RaftEnvironment(
         Clock clock, RandomGenerator random, Halt halt, LogObserver observer, Consumer<RaftProperties> change) {}

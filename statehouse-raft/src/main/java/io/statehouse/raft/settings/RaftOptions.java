@@ -13,18 +13,18 @@ import java.util.List;
 /**
  * The options of one member of a Raft cluster.
  *
- * @param members all members of a new cluster, this one included; a running cluster remembers its own, and one that joins
- *     asks them which cluster it is
- * @param dataDirectory belongs to this member alone
- * @param firstStart what an empty data directory may become
- * @param electionTimeoutMin a follower waits at least this long for its leader before it stands for election
- * @param entriesInFlightMax Raft entries under way at once; transactions that arrive meanwhile form the next one
- * @param queueBytesMax commands waiting at the leader; beyond it they are refused as QueueFull
- * @param flushInterval the longest time applied state stays in memory only; bounds what a restart has to apply again
- * @param retention how much of the Raft log stays on the disk; history is kept elsewhere and does not depend on it
- * @param tls how members reach each other
- * @param featureLevelMax what this member takes part in at most: {@link FeatureLevel#LATEST} but for a member that shall
- *     behave as one of an earlier release
+ * @param members all members of a new cluster, including this one; a running cluster uses its stored membership, and a
+ *     joining node asks these members for the cluster id
+ * @param dataDirectory used exclusively by this member
+ * @param firstStart the startup behavior for an empty data directory
+ * @param electionTimeoutMin the minimum time that a follower waits for its leader before starting an election
+ * @param entriesInFlightMax the limit on Raft entries in flight; commands that arrive meanwhile form the next entry
+ * @param queueBytesMax the limit on commands queued at the leader; further ones fail as QueueFull
+ * @param flushInterval the longest time that applied state stays unflushed, which bounds replay after a restart
+ * @param retention how much of the Raft log stays on disk; history is stored separately and does not depend on it
+ * @param tls the TLS configuration between members
+ * @param featureLevelMax the highest supported feature level: {@link FeatureLevel#LATEST}, unless this member should
+ *     behave like an earlier release
  */
 public record RaftOptions(
         Member self,
@@ -49,8 +49,8 @@ public record RaftOptions(
     public static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMillis(1_500);
 
     /**
-     * Free disk space that a member needs: with less it could not even write down that it is in trouble. Well below what a node
-     * keeps free for deletes, so that one that became full starts again.
+     * The free disk space that a member needs; with less it could not even record a failure. It is well below the
+     * reserve for deletes, so that a node whose disk became full can restart.
      */
     public static final long FREE_BYTES_MIN = 128L << 20;
 
@@ -62,7 +62,7 @@ public record RaftOptions(
         members = List.copyOf(members);
     }
 
-    /** The defaults for a member of a cluster. */
+    /** Returns the default options for a cluster member. */
     public static RaftOptions of(Member self, List<Member> members, Path dataDirectory, FirstStart firstStart) {
         return new RaftOptions(
                 self,
@@ -82,12 +82,12 @@ public record RaftOptions(
                 FeatureLevel.LATEST);
     }
 
-    /** The same with another measure of how much Raft log is kept. */
+    /** Returns a copy with a different log retention. */
     public RaftOptions with(LogRetention kept) {
         return with(kept, featureLevelMax);
     }
 
-    /** The same as a member of an earlier release. */
+    /** Returns a copy that behaves like an earlier release with the given feature level. */
     public RaftOptions withFeatureLevelMax(int level) {
         return with(retention, level);
     }

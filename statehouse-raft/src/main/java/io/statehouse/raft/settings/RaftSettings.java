@@ -16,16 +16,16 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Every setting of Ratis that Statehouse does not leave to its default. {@link SettingsCheck} refuses the unsafe ones.
+ * The Ratis settings that differ from their defaults. {@link SettingsCheck} rejects unsafe ones.
  *
- * <p>Each line that differs from Ratis has its reason in docs/design/replication.md. What an operator chooses, such as the election
- * timeout, has its default in {@link RaftOptions}.
+ * <p>docs/design/replication.md gives the reason for each. Settings that an operator chooses, such as the election
+ * timeout, have their defaults in {@link RaftOptions}.
  */
 public final class RaftSettings {
-    /** The largest entry; also the largest one that can be read back, so it may never become smaller. */
+    /** The maximum entry size. It also limits reading the log back, so it must never decrease. */
     public static final int ENTRY_BYTES_MAX = 16 << 20;
 
-    /** Below it Ratis does not start. A node that was stopped on a full disk must start again, to delete and to be read. */
+    /** Ratis does not start with less. A node stopped on a full disk must restart to serve deletes and reads. */
     static final SizeInBytes FREE_SPACE_MIN = SizeInBytes.valueOf(RaftOptions.FREE_BYTES_MIN);
 
     public static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -48,7 +48,7 @@ public final class RaftSettings {
     private static final Duration PAUSE_MAX = Duration.ofDays(36_500);
 
     private static final Duration RETRY_CACHE_EXPIRY = Duration.ofSeconds(3);
-    // After ten quick tries a follower that is away is tried every half second for ever; more would delay its return.
+    // After ten quick attempts, retry every 500 ms indefinitely. A longer backoff would delay a follower's return.
     private static final String APPENDER_RETRY = "1ms,10, 500ms,1000000000";
 
     private RaftSettings() {}

@@ -13,17 +13,17 @@ import org.apache.ratis.server.RaftServerConfigKeys.Read;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 
-/** Refuses to start on a setting of Ratis under which an acknowledged commit could be lost or a read be stale. */
+/** Refuses to start with a Ratis setting that could lose an acknowledged commit or allow a stale read. */
 public final class SettingsCheck {
-    /** What Ratis adds to an entry when it writes it. */
+    /** The bytes that Ratis adds to an entry when writing it. */
     private static final int WRITE_BUFFER_SLACK = 8;
 
     private SettingsCheck() {}
 
     /**
-     * Checks the settings that Ratis is about to get.
+     * Checks the settings before they are passed to Ratis.
      *
-     * @throws StartRefusedException naming the setting and what it would do
+     * @throws StartRefusedException naming the unsafe setting and its consequence
      */
     public static void check(RaftProperties properties, Path raftDirectory) {
         checkStorage(properties, raftDirectory);
@@ -138,7 +138,7 @@ public final class SettingsCheck {
     }
 
     private static void ignore(String line) {
-        // Ratis would log each setting it reads, a second time.
+        // Ratis would otherwise log each setting a second time.
     }
 
     private static void require(boolean isSafe, String setting, String consequence) {

@@ -1,4 +1,4 @@
-/** What a member is told at its start, and what it tells Ratis. */
+/** A member's startup options, and the Ratis configuration derived from them. */
 @NullMarked
 package io.statehouse.raft.settings;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 
-/** Ends a stream of frames when the next one does not come in time. */
+/** Cancels a stream of frames if the next frame does not arrive in time. */
 public final class FrameTimeout implements Iterator<byte[]>, AutoCloseable {
     private final Iterator<byte[]> frames;
     private final ClientCall<byte[], byte[]> call;

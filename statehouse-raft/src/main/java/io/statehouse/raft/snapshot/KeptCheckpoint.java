@@ -20,17 +20,17 @@ final class KeptCheckpoint implements AutoCloseable {
     private int transfers;
     private long generation;
 
-    /** @param idleMax how long the checkpoint is kept while no transfer is in flight */
+    /** Creates a holder that keeps a checkpoint for {@code idleMax} while no transfer is in flight. */
     KeptCheckpoint(Duration idleMax) {
         this.idleMax = idleMax;
     }
 
-    /** Returns a new reader of the kept checkpoint, or null if there is none that the log still continues. */
+    /** Returns a new reader of the kept checkpoint, or null if there is none or the entries after it are purged. */
     synchronized @Nullable StateCopy resume(long logStartIndex) {
         return kept != null && index() + 1 >= logStartIndex ? kept.share() : null;
     }
 
-    /** Keeps the checkpoint of a transfer that begins, in place of any other. */
+    /** Starts a transfer and keeps its checkpoint, replacing any other. */
     synchronized void begin(StateCopy copy) {
         StateCopy shared = copy.share();
         close();

@@ -34,7 +34,7 @@ public final class SnapshotFetch {
         this(staging, () -> staging.toFile().getUsableSpace());
     }
 
-    /** @param freeBytes returns the free space of the disk */
+    /** Creates a fetch that reads the free disk space from {@code freeBytes}. */
     SnapshotFetch(Path staging, LongSupplier freeBytes) throws IOException {
         this.staging = staging;
         this.freeBytes = freeBytes;

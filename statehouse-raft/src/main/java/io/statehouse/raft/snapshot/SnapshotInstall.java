@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs a checkpoint of the leader on this member, when the leader's log no longer has the entries that it lacks.
+ * Installs a checkpoint from the leader when the leader's log no longer has the entries that this member lacks.
  *
- * <p>Pull → verify → fsync → switch the pointer → tell Ratis, which then has the state
- * reopened. The pointer is switched before Ratis hears of it, because Ratis drops its log at once: a crash in between
- * must find the new state, not the old one with its log gone.
+ * <p>The steps are: pull, verify, fsync, switch the pointer, and notify Ratis, which then reopens the state. The
+ * pointer is switched first because Ratis drops its log immediately: a crash in between must find the new state, not
+ * the old state without its log.
  *
  * <p>An interrupted copy stays on disk, and the next attempt fetches only what is missing.
  */
@@ -66,7 +66,7 @@ public final class SnapshotInstall implements AutoCloseable {
                 this::removeIfObsolete, CLEANUP_SECONDS, CLEANUP_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Returns at once. Ratis asks again when the future fails, and goes on by log when it gives null. */
+    /** Starts an install without blocking. Ratis retries if the future fails, and uses the log if it yields null. */
     public CompletableFuture<TermIndex> start(Member leader, TermIndex firstInLog) {
         return CompletableFuture.supplyAsync(
                 () -> isWithinReach(firstInLog) ? presentState(firstInLog) : install(leader, firstInLog), thread);
@@ -76,15 +76,15 @@ public final class SnapshotInstall implements AutoCloseable {
         return firstInLog.getIndex() <= replica.entries().reached() + 1;
     }
 
-    /** The leader believes this member is further back than it is; it goes on from what it is told here. */
+    /** Reports the current position to a leader that underestimates it, so that replication continues from there. */
     private @Nullable TermIndex presentState(TermIndex firstInLog) {
         if (firstInLog.getIndex() <= RaftLog.LEAST_VALID_LOG_INDEX) {
-            // The leader has all entries and finds out by itself which to send. Ratis closes a replica that names its
-            // state although its log reaches farther, as after a join that was interrupted.
+            // The leader has all entries and works out which to send. Ratis would close a replica that reports a state
+            // position while its log extends further, as it can after an interrupted join.
             return null;
         }
         var position = replica.makeDurable().position();
-        // Ratis takes the answer for an install and drops its log up to there.
+        // Ratis treats this result as an install and drops its log up to the position.
         guard.recordInstall(position);
         LOG.info("no snapshot needed, the leader's log reaches back far enough index={}", position.index());
         return position.index() < 0 ? null : TermIndex.valueOf(position.term(), position.index());
@@ -156,7 +156,7 @@ public final class SnapshotInstall implements AutoCloseable {
         }
     }
 
-    /** A crash after it starts with the new database, so what comes behind that one in the log must be kept from here on. */
+    /** Switches to the new database. A crash then restarts from it, so the log after it must not be purged. */
     private void switchTo(Path staging, LogPosition installed, TermIndex firstInLog) throws IOException {
         replica.expectReload();
         boolean isSwitched = false;

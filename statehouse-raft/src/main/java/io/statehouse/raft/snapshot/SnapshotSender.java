@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
-    /** Checkpoints under way at once; each keeps files alive that RocksDB would like to drop. */
+    /** The limit on concurrent transfers, each of which pins files that RocksDB would otherwise delete. */
     private static final int TRANSFERS_MAX = 2;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -39,13 +39,13 @@ public final class SnapshotSender implements AutoCloseable {
     private final KeptCheckpoint kept = new KeptCheckpoint(RESUME_WAIT);
     private final ExecutorService threads;
 
-    /** Bytes of all transfers since the last time without one. */
+    /** The byte counts of all transfers since the sender was last idle. */
     private final AtomicReference<Sending> sending = new AtomicReference<>(Sending.NONE);
 
     /** The last log index in each checkpoint that is being sent. */
     private final Queue<Long> indexes = new ConcurrentLinkedQueue<>();
 
-    /** How much is being sent at the moment. */
+    /** The progress of the transfers in flight. */
     public record Sending(int transfers, long sentBytes, long allBytes) {
         static final Sending NONE = new Sending(0, 0, 0);
 
@@ -112,8 +112,7 @@ public final class SnapshotSender implements AutoCloseable {
                     ? List.of()
                     : SnapshotManifest.decode(offer).files();
             StateCopy resumed = offered.isEmpty() ? null : kept.resume(logStartIndex.getAsLong());
-            // The follower times out when nothing comes for a while, and verifying all files first takes longer than
-            // that.
+            // Verify file by file: verifying all files first would exceed the follower's idle timeout.
             try (StateCopy copy = resumed == null ? replica.copyFileByFile(directory) : resumed) {
                 copy.skip(offered);
                 transfer(copy, follower, ready);

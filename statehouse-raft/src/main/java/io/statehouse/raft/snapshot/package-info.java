@@ -1,4 +1,4 @@
-/** Checkpoints of the state: kept, sent and installed. */
+/** Retains, sends and installs checkpoints of the state. */
 @NullMarked
 package io.statehouse.raft.snapshot;
 

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Certificates that are read again when their files change: each handshake uses files that were read at most {@link
- * #CHECK_INTERVAL} before.
+ * Certificates that are reloaded when their files change. Each handshake uses files that were checked at most {@link
+ * #CHECK_INTERVAL} earlier.
  *
- * <p>Files that cannot be used, such as a new certificate whose key is still the old one, change nothing: the last good ones
- * stay in use, and the files are looked at again. Connections that stand are not touched.
+ * <p>If the files are unusable, for example a new certificate with the old key, the last good ones stay in use and the
+ * files are checked again later. Established connections are not affected.
  */
 public final class LiveCertificates {
-    /** How often, at most, the files are looked at; a handshake looks, so without one they are not. */
+    /** The minimum interval between checks of the files. Only a handshake triggers a check. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveCertificates.class);
@@ -31,13 +31,13 @@ public final class LiveCertificates {
     private final TlsFiles files;
     private final ReentrantLock checking = new ReentrantLock();
     private volatile LoadedCertificates current;
-    /** For a handshake that began with them. */
+    /** The previous generation, for handshakes that started with it. */
     private volatile @Nullable LoadedCertificates previous;
 
     /** Guarded by {@code checking}. */
     private long checkedNanos;
 
-    /** Guarded by {@code checking}: the complaint that was logged last, so that it is logged once. */
+    /** The last problem logged, so that each is logged only once. Guarded by {@code checking}. */
     private String complaint = "";
 
     private LiveCertificates(TlsFiles files, LoadedCertificates first) {
@@ -47,9 +47,9 @@ public final class LiveCertificates {
     }
 
     /**
-     * Those of some files.
+     * Loads the certificates from files.
      *
-     * @throws StartRefusedException when the files cannot be used; it says why
+     * @throws StartRefusedException with the reason if the files are unusable
      */
     public static LiveCertificates of(TlsFiles files) {
         try {
@@ -75,7 +75,7 @@ public final class LiveCertificates {
         return new TrustedAuthorities(this);
     }
 
-    /** Both, for those who take a context. */
+    /** Returns a context with both the key manager and the trust manager. */
     public SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -86,9 +86,9 @@ public final class LiveCertificates {
         }
     }
 
-    /** What a handshake that begins now uses. */
+    /** Returns the certificates for a new handshake. */
     LoadedCertificates now() {
-        // One looks; the others go on with what there is.
+        // One thread checks the files; the others use the current certificates without waiting.
         if (checking.tryLock()) {
             try {
                 check();
@@ -129,7 +129,7 @@ public final class LiveCertificates {
         }
     }
 
-    /** What a handshake that began with a generation goes on with; null when that is too long ago. */
+    /** Returns the generation that a handshake started with, or null if it is no longer kept. */
     @Nullable
     LoadedCertificates of(long generation) {
         LoadedCertificates before = previous;

@@ -20,10 +20,10 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The certificates and the key that were read from files.
+ * The certificates and key loaded from files.
  *
- * @param generation counts the readings
- * @param marks what the files looked like, to see whether they changed
+ * @param generation incremented on each reload
+ * @param marks file fingerprints, for detecting changes
  */
 record LoadedCertificates(
         long generation, List<String> marks, X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
@@ -34,7 +34,7 @@ record LoadedCertificates(
     }
 
     static LoadedCertificates read(TlsFiles files, long generation) throws IOException, GeneralSecurityException {
-        // Before the reading, which tells of a file that is not there: one that changes meanwhile is read again.
+        // Taken before reading, so that a file that changes meanwhile is reloaded. Reading reports missing files.
         List<String> marks = marks(files);
         Pem.Identity own = Pem.identity(files.certificate(), files.key());
         return new LoadedCertificates(generation, marks, keys(own.key(), own.chain()), trust(files));
@@ -75,7 +75,7 @@ record LoadedCertificates(
                 .orElseThrow(() -> new GeneralSecurityException("this JVM provides no " + type.getSimpleName()));
     }
 
-    /** What tells one state of the files from the next, without reading them. */
+    /** Returns each file's fingerprint (modification time, size and file key) without reading its contents. */
     static List<String> marks(TlsFiles files) throws IOException {
         List<Path> all = new ArrayList<>(List.of(files.certificate(), files.key()));
         Path authorities = files.authorities();
