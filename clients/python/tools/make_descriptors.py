@@ -21,6 +21,7 @@ SERVICES = (
     "access",
     "caller",
     "quota",
+    "erasure",
     "admin",
     "large_value",
     "timeline",

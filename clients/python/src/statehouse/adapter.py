@@ -12,6 +12,7 @@ from .aio._calls import AsyncCalls
 from .aio.client import AsyncClient
 from .aio.transactions import AsyncClientTransaction
 from .changes import Condition, Delete, Operation
+from .erasure import Erasure, Target
 from .exceptions import OutcomeUnknown
 from .sync._conflicts import until_no_conflict
 from .sync.client import Client
@@ -97,6 +98,11 @@ class AsyncAdapter:
         if fate.commit is None:
             raise error
         return fate.commit
+
+    async def _forget(self, conversation_id: str, targets: Iterable[Target], reason: str) -> Sequence[Erasure]:
+        """Erases a conversation's keys, and its recorded runs in the namespace of the underlying client."""
+        runs = self._client.options.namespace
+        return await self._db.erasures.forget(conversation_id, targets, reason=reason, runs_namespace=runs)
 
     async def _delete_keys(self, agent: str, keys: Sequence[str]) -> None:
         """Deletes keys that readers already ignore, in batches."""

@@ -7,6 +7,7 @@ each entry that has a UUID. A transcript that is deleted and written again gets 
 
 import json
 import re
+from collections.abc import Sequence
 from typing import Any
 from urllib.parse import unquote
 
@@ -21,6 +22,7 @@ from claude_agent_sdk import (
 )
 from statehouse import Append, AsyncClient, AsyncClientTransaction, Client, Delete, Entry, Exists, LimitExceeded
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.erasure import Erasure, Target
 
 
 class StatehouseSessionStore(AsyncAdapter, SessionStore):
@@ -105,6 +107,13 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
             agent = f"{project}/{one}"
             old = [item async for item in self._db.keys(agent) if int(item.partition("/")[0]) < live]
             await self._delete_keys(agent, old)
+
+    async def forget(self, key: SessionListSubkeysKey, *, reason: str) -> Sequence[Erasure]:
+        """Erases a session, its subagents and its runs from all history. Needs the operator role, and cannot be undone."""
+        project, name = _project(key["project_key"]), _escaped(key["session_id"])
+        logs = [f"{project}/{name}", *[agent async for agent in self._db.agents(f"{project}/{name}/")]]
+        heads = [Target.key(project, log.removeprefix(f"{project}/")) for log in logs]
+        return await self._forget(key["session_id"], [*heads, *map(Target.agent, logs)], reason)
 
     async def _append_prefix(self, key: SessionKey, entries: list[SessionStoreEntry]) -> int:
         """Appends as many entries as fit in one commit, and returns their number."""

@@ -35,6 +35,7 @@ from statehouse import (
     item_key,
 )
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.erasure import Erasure, Target
 
 from ._state import Delta, additions, merged, unpacked
 
@@ -144,6 +145,15 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         live = head.value["log"] if head.exists else head.version + 1
         agent = _log_agent(app_name, user_id, session_id)
         await self._delete_keys(agent, [one async for one in self._db.keys(agent) if int(one.partition("/")[0]) < live])
+
+    async def forget_session(self, *, app_name: str, user_id: str, session_id: str, reason: str) -> Sequence[Erasure]:
+        """Erases a session and its recorded runs from all history. Needs the operator role, and cannot be undone.
+
+        The state of the user and of the app stays.
+        """
+        session_id = session_id.strip()
+        head = Target.key(_app(app_name), _head_key(user_id, session_id))
+        return await self._forget(session_id, [head, Target.agent(_log_agent(app_name, user_id, session_id))], reason)
 
     async def get_user_state(self, *, app_name: str, user_id: str) -> dict[str, Any]:
         """Returns the state that a user's sessions share, without the `user:` prefix."""

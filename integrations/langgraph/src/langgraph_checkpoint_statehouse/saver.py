@@ -17,8 +17,9 @@ from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
 from statehouse.adapter import Role
+from statehouse.erasure import Erasure, Target
 
-from . import _index, _inflight, _reads, _threads, _transcripts, _versions
+from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
 from ._checkpoints import Checkpoints
 from ._clients import connect
 from ._codec import Codec
@@ -194,6 +195,23 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         await arun(self._adb, _threads.delete(self._codec, str(thread_id)))
         self._memory.deleted(str(thread_id))
 
+    def forget_thread(self, thread_id: str, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
+        """Erases a thread from all history. Needs the operator role, and cannot be undone.
+
+        `runs_namespace` names the namespace in which its runs are recorded, so that they are erased too.
+        """
+        self.delete_thread(thread_id)
+        targets = _erasure_targets(str(thread_id))
+        return self._db.erasures.forget(str(thread_id), targets, reason=reason, runs_namespace=runs_namespace)
+
+    async def aforget_thread(
+        self, thread_id: str, *, reason: str, runs_namespace: str | None = None
+    ) -> Sequence[Erasure]:
+        """Async version of `forget_thread`."""
+        await self.adelete_thread(thread_id)
+        targets = _erasure_targets(str(thread_id))
+        return await self._adb.erasures.forget(str(thread_id), targets, reason=reason, runs_namespace=runs_namespace)
+
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
         """Deletes the checkpoints whose metadata has one of these run ids, in all threads."""
         run(self._db, _threads.delete_for_runs(self._checkpoints, run_ids))
@@ -286,3 +304,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
             # A listing cannot be repeated once it has emitted results, so a cheap read does the waiting.
             yield from self._settled(config, round_trip, is_async=is_async)
         yield from listing.run(config)
+
+
+def _erasure_targets(thread_id: str) -> Sequence[Target]:
+    return [Target.agent(_names.agent(thread_id)), Target.index(_index.AGENT)]

@@ -29,6 +29,7 @@ from statehouse import (
     item_key,
 )
 from statehouse.adapter import AsyncAdapter, KeyedLocks, pack, unpack
+from statehouse.erasure import Erasure, Target
 
 from ._runs import Run, Runs
 
@@ -126,6 +127,10 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         await await_session_mutation(clear())
         if wrapper is not None:
             self._runs.record_read(self, wrapper, (await self._head()).versions)
+
+    async def forget(self, *, reason: str) -> Sequence[Erasure]:
+        """Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone."""
+        return await self._forget(str(self.session_id), [Target.agent(self._agent)], reason)
 
     def at(self, moment: int | datetime) -> "PastSession":
         """Returns a read-only view of the session at a time or a `commit_ts`."""

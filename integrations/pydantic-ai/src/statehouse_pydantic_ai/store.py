@@ -21,6 +21,7 @@ from pydantic_ai.conversation_store import (
 )
 from statehouse import AsyncClient, AsyncClientTransaction, Client, Entry, Refused, UnserializableValue, new_id
 from statehouse.adapter import AsyncAdapter, pack, unpack
+from statehouse.erasure import Erasure, Target
 
 from . import _index
 
@@ -157,6 +158,17 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
             entries = [key async for key in self._db.keys(log) if key != _STATE]
             await self._delete_keys(_PLACES, entries)
             await self._delete_keys(log, [*entries, _STATE])
+
+    async def forget(self, conversation_id: str, *, reason: str) -> Sequence[Erasure]:
+        """Erases a conversation and its recorded runs from all history. Needs the operator role, and cannot be undone.
+
+        Its forks lose the messages that they share with it.
+        """
+        prefix = _agent(f"{conversation_id}/")
+        logs = [agent async for agent in self._db.agents(prefix) if "/" not in agent.removeprefix(prefix)]
+        records = [Target.key(agent, conversation_id) for agent in (_RECORDS, _LARGE_RECORDS)]
+        indexes = [Target.index(_PLACES), Target.index("index")]
+        return await self._forget(conversation_id, [*records, *map(Target.agent, logs), *indexes], reason)
 
     async def _ensure_index(self) -> bool:
         """Indexes the records that version 0.1 stored, once. Returns False if this client may not write the index."""

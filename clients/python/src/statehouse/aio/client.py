@@ -18,6 +18,7 @@ from .admin import AsyncAdmin
 from .approvals import AsyncApprovals
 from .budgets import AsyncBudgets
 from .documents import AsyncDocuments
+from .erasures import AsyncErasures
 from .history import AsyncHistory
 from .leases import AsyncLeases
 from .sessions import AsyncSessions
@@ -287,6 +288,11 @@ class AsyncClient(AsyncHistory):
     def admin(self) -> AsyncAdmin:
         """The admin API: members, tokens, quotas, retention, verification and backups."""
         return AsyncAdmin(self._calls)
+
+    @property
+    def erasures(self) -> AsyncErasures:
+        """The API for erasing data from all history."""
+        return AsyncErasures(self._calls)
 
     async def query(self, method: str, params: Fields = {}) -> Any:
         """Calls a read-only method of the agent layer by name, such as `get_user`."""

@@ -19,6 +19,7 @@ from .admin import Admin
 from .approvals import Approvals
 from .budgets import Budgets
 from .documents import Documents
+from .erasures import Erasures
 from .history import History
 from .leases import Leases
 from .sessions import Sessions
@@ -288,6 +289,11 @@ class Client(History):
     def admin(self) -> Admin:
         """The admin API: members, tokens, quotas, retention, verification and backups."""
         return Admin(self._calls)
+
+    @property
+    def erasures(self) -> Erasures:
+        """The API for erasing data from all history."""
+        return Erasures(self._calls)
 
     def query(self, method: str, params: Fields = {}) -> Any:
         """Calls a read-only method of the agent layer by name, such as `get_user`."""

@@ -8,6 +8,7 @@ import dev.langchain4j.data.message.SystemMessage;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.internal.CurrentInvocation;
 import dev.langchain4j.store.memory.chat.ChatMemoryStore;
+import io.statehouse.client.Erasure;
 import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.memory.Conversations;
@@ -99,5 +100,16 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
     @Override
     public CompletableFuture<Void> deleteMessagesAsync(Object memoryId) {
         return CompletableFuture.runAsync(() -> deleteMessages(memoryId), Runnable::run);
+    }
+
+    /**
+     * Erases a memory from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
+     *
+     * @param memoryId the ID
+     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @return the receipt
+     */
+    public Erasure forget(Object memoryId, String reason) {
+        return conversations.forget(memoryId.toString(), reason);
     }
 }

@@ -1,5 +1,7 @@
 package io.statehouse.langgraph4j;
 
+import io.statehouse.client.Erasure;
+import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.RefusalCode;
 import io.statehouse.client.StateKey;
@@ -239,5 +241,16 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         runs.forget(threadId, run -> isOwn(run, threadId));
         GuardedCommits.delete(client, AgentNames.of(threadId), SavedThread.ALL);
         return new Tag(threadId, checkpoints);
+    }
+
+    /**
+     * Erases a graph thread from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
+     *
+     * @param threadId the ID
+     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @return the receipt
+     */
+    public Erasure forget(String threadId, String reason) {
+        return client.erasures().forget(threadId, reason, List.of(ErasureTarget.agent(AgentNames.of(threadId))));
     }
 }

@@ -2,6 +2,8 @@ package io.statehouse.memory;
 
 import io.statehouse.client.Commit;
 import io.statehouse.client.Condition;
+import io.statehouse.client.Erasure;
+import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.Range;
 import io.statehouse.client.Read;
@@ -284,5 +286,17 @@ public final class Conversations {
         lastRead.remove();
         questions.forget(id, run -> !run.isShared() && run.isNamed(request));
         GuardedCommits.delete(client, AgentNames.of(id), Conversation.ITEMS);
+    }
+
+    /**
+     * Erases a conversation from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
+     *
+     * @param id the ID
+     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @return the receipt
+     */
+    public Erasure forget(String id, String reason) {
+        lastRead.remove();
+        return client.erasures().forget(id, reason, List.of(ErasureTarget.agent(AgentNames.of(id))));
     }
 }

@@ -1,5 +1,6 @@
 package io.statehouse.springai;
 
+import io.statehouse.client.Erasure;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.memory.Conversations;
 import io.statehouse.memory.Conversations.Step;
@@ -75,5 +76,17 @@ public final class StatehouseChatMemoryRepository implements ChatMemoryRepositor
     public void deleteByConversationId(String conversationId) {
         requireText(conversationId);
         conversations.delete(conversationId, conversationId);
+    }
+
+    /**
+     * Erases a conversation from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
+     *
+     * @param conversationId the ID
+     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @return the receipt
+     */
+    public Erasure forget(String conversationId, String reason) {
+        requireText(conversationId);
+        return conversations.forget(conversationId, reason);
     }
 }

@@ -1,0 +1,131 @@
+"""The targets and receipts of erasure. See `Client.erasures`."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+
+@dataclass(frozen=True)
+class Target:
+    """Data to erase, within one namespace. Create one with a static method; all of these cover every timeline."""
+
+    kind: str
+    agent_id: str = ""
+    name: str = ""
+    version: int = 0
+    timeline_id: int = 0
+    commit_ts: int = 0
+
+    @staticmethod
+    def whole_namespace() -> "Target":
+        """Everything in the namespace, including the records that keep tools from running again."""
+        return Target("NAMESPACE")
+
+    @staticmethod
+    def agent(agent: str) -> "Target":
+        """All keys of an agent."""
+        return Target("AGENT", agent)
+
+    @staticmethod
+    def prefix(agent: str, prefix: str) -> "Target":
+        """An agent's keys with a prefix, which must not be empty."""
+        return Target("PREFIX", agent, prefix)
+
+    @staticmethod
+    def key(agent: str, key: str) -> "Target":
+        """All versions of a key."""
+        return Target("KEY", agent, key)
+
+    @staticmethod
+    def past(agent: str, key: str) -> "Target":
+        """All versions of a key except its current one on main."""
+        return Target("PAST", agent, key)
+
+    @staticmethod
+    def session(id: str) -> "Target":
+        """An event session, with its tool results, approvals and pauses."""
+        return Target("SESSION", name=id)
+
+    @staticmethod
+    def tool_call(key: str) -> "Target":
+        """The result of a tool call. The call stays recorded, so the tool does not run again."""
+        return Target("TOOL_CALL", name=key)
+
+    @staticmethod
+    def approval(id: str) -> "Target":
+        """An approval request, with its arguments and its decision."""
+        return Target("APPROVAL", name=id)
+
+    @staticmethod
+    def index(agent: str) -> "Target":
+        """The entries that the other targets' commits wrote to an index whose keys each belong to one conversation."""
+        return Target("INDEX", agent)
+
+
+@dataclass(frozen=True)
+class Match:
+    """A version in which `find` found a text."""
+
+    agent: str
+    key: str
+    version: int
+    commit_ts: int
+    timeline_id: int
+    """The number of the timeline on which it was written; 0 is main."""
+    place: str
+    """One of `value`; `name` for the key or agent; or `label` for the commit's labels, actor or trace id."""
+
+    @property
+    def target(self) -> Target:
+        """The target for this version and its commit's labels, or for the whole key if the text is in its name."""
+        if self.place == "name":
+            return Target.key(self.agent, self.key)
+        return Target("VERSION", self.agent, self.key, self.version, self.timeline_id, self.commit_ts)
+
+
+@dataclass(frozen=True)
+class Preview:
+    """An estimate of what an erasure would remove."""
+
+    versions: int
+    commits: int
+    legacy_commits: int
+    """Commits from before feature level 11, whose hashes on disk can still confirm a guess."""
+    timelines: int
+    readers: tuple[int, ...]
+    """Up to 100 other commits that recorded a read of the data, and so may hold copies."""
+    is_complete: bool
+    """False if counting stopped at its limit, so that the numbers are lower bounds."""
+
+
+@dataclass(frozen=True)
+class Disk:
+    """The state of one member's disk after an erasure."""
+
+    node_id: str
+    clean_at: datetime | None
+    is_removed: bool
+    """Whether the member has left the cluster."""
+    waiting_for: str
+
+
+@dataclass(frozen=True)
+class Erasure:
+    """The receipt of an erasure. It holds no agent or key names."""
+
+    number: int
+    namespace: str
+    reason: str
+    actor: str
+    names: bool
+    requested: datetime
+    finished_ts: int
+    """The commit since which no API returns the data; 0 while the erasure is running."""
+    versions: int
+    commits: int
+    legacy_commits: int
+    """Commits from before feature level 11, whose hashes on disk can still confirm a guess."""
+    shared_parts: int
+    """How often a part of a large value stayed because a value outside the erasure has the same content."""
+    members: tuple[Disk, ...]
+    is_clean: bool
+    """Whether the erasure has finished and all members have removed the bytes from their disks."""
