@@ -45,7 +45,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
 
     /** A request as one about the timeline; refused where it cannot be. */
     <Q> Q placed(Q request) {
-        return TimelineField.put(request, timeline);
+        return TimelineField.put(request, RunHooks.timeline(this));
     }
 
     /** Asks something as fresh as {@code how} says: the leader where that saves a hop, anyone otherwise. */

@@ -56,14 +56,17 @@ final class Reads {
 
     CompletableFuture<Entry> get(StateKey key, Read how) {
         StateKey full = key.in(namespace());
+        var observer = RunHooks.observer(caller);
         return CallSender.map(
-                caller.get(request(full, how), how), result -> ResponseMapper.entry(full, result, values));
+                caller.get(request(full, how), how),
+                result -> observer.saw(full, ResponseMapper.entry(full, result, values)));
     }
 
     /** The same by a thread that waits, and makes the value of the answer itself: that may take further calls. */
     Entry awaitGet(StateKey key, Read how) {
         StateKey full = key.in(namespace());
-        return ResponseMapper.entry(full, caller.await(caller.awaited().get(request(full, how), how)), values);
+        var response = caller.await(caller.awaited().get(request(full, how), how));
+        return RunHooks.observer(caller).saw(full, ResponseMapper.entry(full, response, values));
     }
 
     private static GetStateRequest request(StateKey full, Read how) {
@@ -85,7 +88,8 @@ final class Reads {
                 .setOptions(RequestMapper.read(Read.linearizable()))
                 .build();
         var result = caller.read(StatehouseServiceGrpc.getGetStateAtVersionMethod(), request, Read.linearizable());
-        return CallSender.map(result, response -> ResponseMapper.entry(full, response, values));
+        var observer = RunHooks.observer(caller);
+        return CallSender.map(result, response -> observer.saw(full, ResponseMapper.entry(full, response, values)));
     }
 
     CompletableFuture<Page<String>> keys(Range range, @Nullable Page<?> after) {
@@ -111,7 +115,8 @@ final class Reads {
                 .setOptions(options(range, after))
                 .build();
         var result = caller.read(StatehouseServiceGrpc.getScanPrefixMethod(), request, how(range, after));
-        return CallSender.map(result, response -> page(request.getList(), response, entry -> entry(entry, response)));
+        var observer = RunHooks.observer(caller);
+        return CallSender.map(result, response -> entries(request, response, observer));
     }
 
     Listing<EntryOutline> outlines(Range range, int startBytes) {
@@ -157,15 +162,16 @@ final class Reads {
         }
         batch.ranges().forEach(range -> request.addScans(request(range)));
         var result = caller.read(StatehouseServiceGrpc.getGetStatesMethod(), request.build(), batch.read());
+        var observer = RunHooks.observer(caller);
         return CallSender.map(result, response -> {
             List<Entry> entries = new ArrayList<>();
             for (GetStateResponse entry : response.getGetsList()) {
                 StateKey full = batch.keys().get(entries.size()).in(namespace());
-                entries.add(ResponseMapper.entry(full, entry, values));
+                entries.add(observer.saw(full, ResponseMapper.entry(full, entry, values)));
             }
             List<Page<Entry>> pages = new ArrayList<>();
             for (ScanPrefixResponse scan : response.getScansList()) {
-                pages.add(page(request.getScans(pages.size()).getList(), scan, entry -> entry(entry, scan)));
+                pages.add(entries(request.getScans(pages.size()), scan, observer));
             }
             return new ReadBatch.Answer(entries, pages, response.getReadTs());
         });
@@ -180,8 +186,13 @@ final class Reads {
                 .setList(RequestMapper.list(range));
     }
 
-    private Entry entry(StateEntry entry, ScanPrefixResponse response) {
-        return ResponseMapper.entry(entry, response.getReadTs(), namespace(), values);
+    private Page<Entry> entries(ScanPrefixRequest request, ScanPrefixResponse response, RunHooks.Observer observer) {
+        return page(
+                request.getList(),
+                response,
+                entry -> observer.saw(
+                        new StateKey(namespace(), request.getAgentId(), entry.getKey()),
+                        ResponseMapper.entry(entry, response.getReadTs(), namespace(), values)));
     }
 
     private static <T> Page<T> page(

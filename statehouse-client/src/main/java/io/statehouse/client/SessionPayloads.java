@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.statehouse.proto.agent.EventContract;
+import io.statehouse.proto.agent.RunContract;
 import io.statehouse.proto.v1.AgentRequest;
 import io.statehouse.proto.v1.PutPartRequest;
 import io.statehouse.proto.v1.ValueParts;
@@ -23,19 +24,25 @@ final class SessionPayloads {
     private static final String PAYLOAD = "payload";
     private static final String PAYLOAD_PARTS = "payload_parts";
     private static final String DATA_PARTS = "data_parts";
-    private static final Set<String> WRITES = Set.of(EventContract.APPEND.name(), EventContract.IMPORT.name());
+    private static final Set<String> WRITES =
+            Set.of(EventContract.APPEND.name(), EventContract.IMPORT.name(), RunContract.RECORD.name());
     private static final Set<String> READS = Set.of(EventContract.READ.name(), EventContract.STATE.name());
 
     private SessionPayloads() {}
 
     /** Returns the request with references in place of large payloads, and adds their parts to {@code parts}. */
     static AgentRequest referring(AgentRequest request, Set<PutPartRequest> parts) {
-        if (request.getParams().size() <= INLINE_BYTES_MAX || !WRITES.contains(request.getMethod())) {
+        if (request.getParams().size() <= INLINE_BYTES_MAX) {
             return request;
         }
         JsonObject params =
                 JsonParser.parseString(request.getParams().toStringUtf8()).getAsJsonObject();
-        for (JsonObject event : events(params)) {
+        // Several methods record a run's events through their parameter "record".
+        JsonObject holder = params.get("record") instanceof JsonObject record ? record : params;
+        if (!params.has("record") && !WRITES.contains(request.getMethod())) {
+            return request;
+        }
+        for (JsonObject event : events(holder)) {
             if (event.has(PAYLOAD) && utf8(event).size() > INLINE_BYTES_MAX) {
                 ByteString payload = utf8(event.remove(PAYLOAD));
                 event.add(PAYLOAD_PARTS, reference(LargeValues.cut(payload, request.getNamespace(), parts)));

@@ -29,6 +29,11 @@ public final class TimelineClient {
         this.ids = ids;
     }
 
+    /** Returns the sender, which knows the number of the client's timeline. */
+    CallSender caller() {
+        return caller;
+    }
+
     /**
      * Forks a timeline from the current state of the client's timeline; see {@link #create(NewTimeline)}.
      *

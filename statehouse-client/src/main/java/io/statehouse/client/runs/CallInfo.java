@@ -1,0 +1,20 @@
+package io.statehouse.client.runs;
+
+import io.statehouse.client.RunHooks;
+import java.util.Optional;
+
+/**
+ * Identifies the running tool call.
+ *
+ * @param sessionId the session
+ * @param callId the ID that the model gave the call
+ * @param tool the tool's name
+ * @param idempotencyKey the same for every attempt at this side effect with these arguments; pass it to providers that
+ *     deduplicate requests
+ */
+public record CallInfo(String sessionId, String callId, String tool, String idempotencyKey) {
+    /** {@return the call that the tool or reconcile function on this thread serves, or empty elsewhere} */
+    public static Optional<CallInfo> current() {
+        return RunHooks.current() instanceof RunningTool tool ? Optional.of(tool.info()) : Optional.empty();
+    }
+}

@@ -1,0 +1,116 @@
+package io.statehouse.client.runs;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules under which a tool runs at most once. Immutable: each method returns a changed copy. */
+public final class Guard {
+    @Nullable
+    Function<ToolArguments, String> key;
+
+    Predicate<ToolArguments> approval = arguments -> false;
+    Function<ToolArguments, Finding> reconcile = arguments -> Finding.UNKNOWN;
+    List<Class<? extends Exception>> safeErrors = List.of();
+    Duration settleAfter = Duration.ofSeconds(30);
+    Duration claim = Duration.ofSeconds(30);
+    Duration keep = Duration.ofDays(30);
+
+    private Guard() {}
+
+    /** {@return a guard that runs the tool at most once per call that the model plans} */
+    public static Guard perCall() {
+        return new Guard();
+    }
+
+    /**
+     * {@return a guard that runs the tool at most once per business key, across sessions} A later call with the same
+     * arguments gets the stored result, and one with different arguments is rejected. Use it for money.
+     *
+     * @param key returns the non-empty key of a call
+     */
+    public static Guard perKey(Function<ToolArguments, String> key) {
+        return perCall().copy(guard -> guard.key = Objects.requireNonNull(key));
+    }
+
+    /**
+     * {@return a guard that pauses for a person's approval} The approval is valid for exactly the call's arguments.
+     *
+     * @param isNeeded selects the calls that need one
+     */
+    public Guard approval(Predicate<ToolArguments> isNeeded) {
+        return copy(guard -> guard.approval = isNeeded);
+    }
+
+    /**
+     * {@return a guard that looks up unknown outcomes before it pauses}
+     *
+     * @param lookup asks the external system; an exception counts as {@link Finding#UNKNOWN}
+     */
+    public Guard reconcile(Function<ToolArguments, Finding> lookup) {
+        return copy(guard -> guard.reconcile = lookup);
+    }
+
+    /**
+     * {@return a guard for which an exception proves that nothing happened} After any other one, including a timeout,
+     * the outcome is unknown. Call it once per type.
+     *
+     * @param type the exception's class or a superclass
+     */
+    public Guard safeError(Class<? extends Exception> type) {
+        return copy(guard -> guard.safeErrors =
+                Stream.concat(safeErrors.stream(), Stream.of(type)).toList());
+    }
+
+    /**
+     * {@return a guard with another settling time} {@link Finding#NOT_DONE} must hold before and after it.
+     *
+     * @param time how long a request that failed may still take effect; 30 seconds by default
+     */
+    public Guard settleAfter(Duration time) {
+        return copy(guard -> guard.settleAfter = positive("settleAfter", time));
+    }
+
+    /**
+     * {@return a guard with another claim timeout}
+     *
+     * @param time how long after its last heartbeat a worker counts as dead; 30 seconds by default
+     */
+    public Guard claim(Duration time) {
+        return copy(guard -> guard.claim = positive("claim", time));
+    }
+
+    /**
+     * {@return a guard with another retention} After it, the same business key runs the tool again.
+     *
+     * @param time how long a result is kept; 30 days by default
+     */
+    public Guard keep(Duration time) {
+        return copy(guard -> guard.keep = positive("keep", time));
+    }
+
+    private static Duration positive(String name, Duration time) {
+        if (time.toMillis() <= 0) {
+            throw new IllegalArgumentException(name + " is " + time + "; it must be at least one millisecond");
+        }
+        return time;
+    }
+
+    private Guard copy(Consumer<Guard> change) {
+        var copy = new Guard();
+        copy.key = key;
+        copy.approval = approval;
+        copy.reconcile = reconcile;
+        copy.safeErrors = safeErrors;
+        copy.settleAfter = settleAfter;
+        copy.claim = claim;
+        copy.keep = keep;
+        change.accept(copy);
+        return copy;
+    }
+}

@@ -1,0 +1,315 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import io.statehouse.client.RefusalCode;
+import io.statehouse.client.StatehouseException;
+import io.statehouse.client.StatehouseException.OutcomeUnknown;
+import io.statehouse.client.StatehouseException.Refused;
+import io.statehouse.client.StatehouseException.Unavailable;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** One session's log and its unsent writes, which wait while the cluster is unreachable. Callers synchronize on it. */
+final class Journal {
+    /** A commit's read set holds 1,000 entries; the rest is for the event's causes. */
+    private static final int READS_PER_COMMIT = 900;
+
+    private static final int CAUSES_MAX = 100;
+
+    final Journals owner;
+    final String sessionId;
+
+    /** The responses that this process has returned to the agent, and whether they came from the log. */
+    final Map<String, Boolean> returned = new HashMap<>();
+
+    /** The digests of masked messages, by a cheaper hash of the originals. */
+    final Map<String, String> messageDigests = new HashMap<>();
+
+    /** The reads outside tools since the last model request. */
+    final StepReads waitingReads = new StepReads();
+
+    private final Settings settings;
+    private final Deque<Write> outbox = new ArrayDeque<>();
+    private RunLog log = new RunLog();
+    private boolean isLoaded;
+    private long storedCount;
+    private long droppedCount;
+
+    Journal(Journals owner, Settings settings, String sessionId) {
+        this.owner = owner;
+        this.settings = settings;
+        this.sessionId = sessionId;
+    }
+
+    RunLog log() {
+        return log;
+    }
+
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /** Reads the events of other workers. Unless that is required, a failure leaves the log as it is. */
+    void catchUp(boolean isRequired) {
+        boolean mustSucceed = isRequired || settings.isStrict();
+        if (owner.isDown() && !mustSucceed) {
+            return;
+        }
+        try {
+            flush();
+            read();
+        } catch (StatehouseException failure) {
+            if (mustSucceed) {
+                throw failure;
+            }
+            if (!(failure instanceof Refused)) {
+                owner.defer(this, 0);
+            }
+        }
+    }
+
+    /** Records a write now, or later if the cluster is unreachable. A refusal of its method is only logged. */
+    void append(Write write) {
+        write.events.forEach(log::add);
+        outbox.add(write);
+        if (owner.isDown() && write.method == null && !settings.isStrict()) {
+            defer(write);
+            return;
+        }
+        // An outcome must be recorded even if the thread was interrupted, as by a server that shuts down.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            flush();
+        } catch (Unavailable | OutcomeUnknown failure) {
+            defer(write);
+            if (settings.isStrict()) {
+                throw failure;
+            }
+        } catch (Refused refusal) {
+            if (settings.isStrict()) {
+                throw refusal;
+            }
+            warn("reading other workers' events", refusal);
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Calls the write's method and returns its response, which has {@code recorded} only if the events were written. */
+    JsonObject commit(Write write) {
+        flush();
+        JsonObject response = send(write);
+        owner.markUp();
+        try {
+            fold(write, response);
+        } catch (StatehouseException failure) {
+            // The method has taken effect, so its caller must get the response.
+            warn("reading other workers' events", failure);
+        }
+        return response;
+    }
+
+    /** Sends the buffered writes in order. */
+    void flush() {
+        while (!outbox.isEmpty()) {
+            Write write = outbox.getFirst();
+            JsonObject response;
+            try {
+                response = deliver(write);
+            } catch (Refused refusal) {
+                drop("the cluster refused them: " + refusal.getMessage());
+                if (settings.isStrict()) {
+                    throw refusal;
+                }
+                continue;
+            }
+            outbox.removeFirst();
+            owner.release(write.bufferedBytes);
+            fold(write, response);
+        }
+        if (droppedCount > 0) {
+            Lane lane = new Lane(settings.agent(), null);
+            try {
+                send(new Write(List.of(
+                        RunEvent.of("gap", "gap/" + UUID.randomUUID(), lane, Trees.object("dropped", droppedCount)))));
+            } catch (Refused refusal) {
+                warn("recording the gap", refusal);
+            }
+            droppedCount = 0;
+        }
+    }
+
+    /** Makes {@code reads} the read set of the write's last event. Those beyond a commit's limit are recorded separately. */
+    void attachReads(Write write, StepReads.Snapshot reads) {
+        for (int start = 0; start < reads.listed().size() && !write.events.isEmpty(); start += READS_PER_COMMIT) {
+            RunEvent event = write.events.get(write.events.size() - 1);
+            int end = Math.min(start + READS_PER_COMMIT, reads.listed().size());
+            JsonObject fields = Trees.object("reads", reads.listed().subList(start, end));
+            JsonElement readSet = Trees.of(reads.readSet().subList(start, end));
+            if (start == 0) {
+                Trees.merge(event.payload, Trees.with(fields, "as_of", reads.asOf()));
+                write.options.add("reads", readSet);
+            } else {
+                String key = event.key() + "/reads/" + start / READS_PER_COMMIT;
+                var extra = new Write(List.of(RunEvent.of("state_read", key, event.lane(), fields)));
+                extra.options.add("reads", readSet);
+                append(extra);
+                event.after(key);
+            }
+        }
+    }
+
+    private void defer(Write write) {
+        if (outbox.contains(write)) {
+            write.bufferedBytes = write.events.stream()
+                    .mapToLong(event -> event.payload.toString().length())
+                    .sum();
+        }
+        if (!owner.defer(this, write.bufferedBytes)) {
+            drop("the outage buffer is full");
+        }
+    }
+
+    /** Drops all unsent events, since later ones refer to earlier ones. Their methods are still called. */
+    private void drop(String reason) {
+        List<Write> dropped = List.copyOf(outbox);
+        long count = dropped.stream().mapToLong(write -> write.events.size()).sum();
+        Journals.LOG.log(
+                System.Logger.Level.ERROR, "dropped " + count + " events of session " + sessionId + ": " + reason);
+        droppedCount += count;
+        outbox.clear();
+        for (Write write : dropped) {
+            owner.release(write.bufferedBytes);
+            if (write.method != null) {
+                outbox.add(new Write(List.of()).calling(write.method, write.params));
+            }
+        }
+        reset();
+    }
+
+    private void reset() {
+        log = new RunLog();
+        storedCount = 0;
+        isLoaded = false;
+    }
+
+    /** Sends a write. If the whole is refused, sends its parts separately. */
+    private JsonObject deliver(Write write) {
+        String method = write.method;
+        if (method != null && !write.events.isEmpty()) {
+            try {
+                JsonObject response = send(write);
+                if (Trees.has(response, "recorded")) {
+                    return response;
+                }
+                method = null;
+            } catch (Refused refusal) {
+                warn(method + " with its events", refusal);
+            }
+        }
+        if (method != null) {
+            try {
+                settings.calls().execute(method, write.params);
+            } catch (Refused refusal) {
+                warn(method, refusal);
+            }
+        }
+        write.method = null;
+        try {
+            return write.events.isEmpty() ? new JsonObject() : send(write);
+        } catch (Refused refusal) {
+            if (write.options.remove("reads") == null) {
+                throw refusal;
+            }
+            warn("recording a read set", refusal);
+            return send(write);
+        }
+    }
+
+    private JsonObject send(Write write) {
+        List<JsonObject> events = write.events.stream().map(this::encode).toList();
+        JsonObject record =
+                Trees.object("session_id", sessionId, "events", events, "create", Map.of("labels", settings.labels()));
+        Trees.merge(record, write.options);
+        return write.method == null
+                ? Trees.object("recorded", settings.calls().execute("events.record", record))
+                : settings.calls().execute(write.method, Trees.merge(Trees.object("record", record), write.params));
+    }
+
+    private JsonObject encode(RunEvent event) {
+        List<Long> after = event.causes.stream()
+                .map(log::get)
+                .map(cause -> cause == null ? 0 : cause.sequence)
+                .filter(sequence -> sequence > 0)
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .limit(CAUSES_MAX)
+                .sorted()
+                .toList();
+        return Trees.object(
+                "key",
+                event.key(),
+                "type",
+                event.type,
+                "metadata",
+                event.metadata,
+                "after",
+                after,
+                "payload",
+                event.payload);
+    }
+
+    /** Notes where the events were stored, and reads those that another worker stored before them. */
+    private void fold(Write write, JsonObject response) {
+        if (!Trees.has(response, "recorded")) {
+            return;
+        }
+        JsonObject recorded = response.getAsJsonObject("recorded");
+        JsonArray sequences = recorded.getAsJsonArray("sequences");
+        long count = Trees.number(recorded, "event_count");
+        long expected = storedCount + write.events.size();
+        if (sequences.contains(JsonNull.INSTANCE) || count < expected) {
+            // Another worker stored its own version of an event, or the session was erased.
+            reset();
+        } else {
+            for (int index = 0; index < sequences.size(); index++) {
+                write.events.get(index).sequence = sequences.get(index).getAsLong();
+            }
+            if (count == expected) {
+                storedCount = count;
+                isLoaded = true;
+                write.events.forEach(log::add);
+                return;
+            }
+        }
+        read();
+    }
+
+    private void read() {
+        try {
+            storedCount = settings.calls().readEvents(sessionId, storedCount, (event, stored) -> log.add(event));
+        } catch (Refused refusal) {
+            if (refusal.code() != RefusalCode.KEY_NOT_FOUND) {
+                throw refusal;
+            }
+            reset();
+        }
+        isLoaded = true;
+        outbox.forEach(write -> write.events.forEach(log::add));
+    }
+
+    private void warn(String action, StatehouseException failure) {
+        Journals.LOG.log(
+                System.Logger.Level.WARNING, action + " failed in session " + sessionId + ": " + failure.getMessage());
+    }
+}

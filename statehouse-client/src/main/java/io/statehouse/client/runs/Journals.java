@@ -1,0 +1,127 @@
+package io.statehouse.client.runs;
+
+import io.statehouse.client.StatehouseException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The recently used sessions of one agent, and the background thread that retries their buffered writes. */
+final class Journals {
+    static final System.Logger LOG = System.getLogger("io.statehouse.client.runs");
+
+    private static final int CACHED_SESSIONS_MAX = 256;
+    private static final long BUFFER_BYTES_MAX = 32 << 20;
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
+    private final Settings settings;
+    private final Map<String, Journal> cached = new LinkedHashMap<>();
+    private final Map<String, Journal> behind = new LinkedHashMap<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private long bufferedBytes;
+    private @Nullable Thread retrying;
+    private volatile boolean isDown;
+
+    Journals(Settings settings) {
+        this.settings = settings;
+    }
+
+    synchronized Journal get(String sessionId) {
+        Journal journal = cached.remove(sessionId);
+        if (journal == null) {
+            journal =
+                    Objects.requireNonNullElseGet(behind.get(sessionId), () -> new Journal(this, settings, sessionId));
+        }
+        cached.put(sessionId, journal);
+        if (cached.size() > CACHED_SESSIONS_MAX) {
+            cached.remove(cached.keySet().iterator().next());
+        }
+        return journal;
+    }
+
+    /** Returns whether the last attempt failed. Runs then wait for the cluster only if a guard or a budget needs it. */
+    boolean isDown() {
+        return isDown;
+    }
+
+    void markUp() {
+        isDown = false;
+    }
+
+    /** Schedules a retry for a journal whose buffer grew by {@code bytes}. Returns false if the buffers are full. */
+    synchronized boolean defer(Journal journal, long bytes) {
+        behind.put(journal.sessionId, journal);
+        bufferedBytes += bytes;
+        isDown = true;
+        if (retrying == null || !retrying.isAlive()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "Statehouse is unreachable; buffering the events of " + settings.agent());
+            retrying = new Thread(this::retry, "statehouse-runs-retry");
+            retrying.setDaemon(true);
+            retrying.start();
+        }
+        return bufferedBytes <= BUFFER_BYTES_MAX;
+    }
+
+    synchronized void release(long bytes) {
+        bufferedBytes -= bytes;
+    }
+
+    /** Writes all buffered events, or throws the exception that prevents it. */
+    void flush() {
+        for (Journal journal = nextBehind(); journal != null; journal = nextBehind()) {
+            // A run must not wait for the journal's lock while a call times out.
+            settings.calls().client().health();
+            synchronized (journal) {
+                journal.flush();
+                caughtUp(journal);
+            }
+        }
+    }
+
+    /** Ends the retry thread and all calls of {@link #awaitClose}. */
+    void close() {
+        closed.countDown();
+    }
+
+    /** Waits for at most {@code timeout}, and returns whether the recorder was closed. */
+    boolean awaitClose(Duration timeout) throws InterruptedException {
+        return closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized @Nullable Journal nextBehind() {
+        if (behind.isEmpty()) {
+            retrying = null;
+            isDown = false;
+            return null;
+        }
+        return behind.values().iterator().next();
+    }
+
+    private synchronized void caughtUp(Journal journal) {
+        behind.remove(journal.sessionId);
+    }
+
+    private synchronized boolean isRetryThread() {
+        return Thread.currentThread().equals(retrying);
+    }
+
+    private void retry() {
+        while (isRetryThread()) {
+            try {
+                if (awaitClose(RETRY_INTERVAL)) {
+                    return;
+                }
+                flush();
+            } catch (StatehouseException failure) {
+                LOG.log(System.Logger.Level.DEBUG, "retrying the buffered events failed", failure);
+            } catch (InterruptedException stopped) {
+                return;
+            }
+        }
+    }
+}

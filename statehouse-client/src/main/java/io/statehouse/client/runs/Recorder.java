@@ -1,0 +1,289 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonObject;
+import io.statehouse.client.Json;
+import io.statehouse.client.RunHooks;
+import io.statehouse.client.StateKey;
+import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.StatehouseException;
+import java.math.BigDecimal;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records and guards the runs of one agent. Each conversation becomes a session. This class is thread-safe.
+ *
+ * <p>Guards and budgets fail closed when the cluster is unreachable. Events are buffered, up to 32 MiB, and retried.
+ */
+public final class Recorder implements AutoCloseable {
+    private final Settings settings;
+    private final Journals journals;
+
+    /** Computes the cost of model calls. */
+    @FunctionalInterface
+    public interface Prices {
+        /**
+         * {@return the cost in USD, or null if it is unknown}
+         *
+         * @param model the model's name
+         * @param usage the tokens of the call
+         */
+        @Nullable
+        BigDecimal cost(String model, Usage usage);
+    }
+
+    private Recorder(Settings settings) {
+        this.settings = settings;
+        this.journals = new Journals(settings);
+    }
+
+    /**
+     * {@return a builder}
+     *
+     * @param client the client whose namespace holds the sessions, approvals, budgets and tool results; the caller remains
+     *     responsible for closing it
+     * @param agent the agent's name, which labels its sessions and selects the budget {@code agent:NAME}
+     */
+    public static Builder builder(StatehouseClient client, String agent) {
+        return new Builder(client, agent);
+    }
+
+    /** {@return the paused sessions whose approval was decided or has expired, or whose tool call was reconciled} */
+    public List<String> ready() {
+        Set<String> sessions = new TreeSet<>();
+        JsonObject request = Trees.object("agent", settings.agent(), "ready", true);
+        do {
+            JsonObject page = settings.calls().query("events.list_pauses", request);
+            Trees.objects(page, "pauses").forEach(pause -> sessions.add(Trees.text(pause, "session_id")));
+            request.add("after", page.get("next"));
+        } while (Trees.has(request, "after"));
+        return List.copyOf(sessions);
+    }
+
+    /**
+     * {@return the text of the user's last message to this agent, as it was recorded} Send it again to resume.
+     *
+     * @param sessionId the session
+     * @throws NoSuchElementException if the session has no such message
+     */
+    public String lastInput(String sessionId) {
+        Journal journal = journals.get(sessionId);
+        synchronized (journal) {
+            journal.catchUp(true);
+            List<String> inputs = Replayer.inputs(journal.log(), new Lane(settings.agent(), null));
+            if (inputs.isEmpty()) {
+                throw new NoSuchElementException(
+                        "session " + sessionId + " has no user message to " + settings.agent());
+            }
+            return inputs.get(inputs.size() - 1);
+        }
+    }
+
+    /**
+     * Runs code that reads state for a prompt. Its reads on this thread join the read set of the session's next model
+     * request; reads inside tools are recorded without this.
+     *
+     * @param <T> the type of the result
+     * @param sessionId the session
+     * @param reader the code that reads
+     * @return the result of {@code reader}
+     */
+    public <T> T reading(String sessionId, Supplier<T> reader) {
+        Replayer replayer = Rerun.active(sessionId);
+        RunHooks.Scope scope = replayer == null ? journals.get(sessionId).waitingReads : replayer;
+        try {
+            return RunHooks.within(scope, reader::get);
+        } catch (RuntimeException failure) {
+            throw failure;
+        } catch (Exception impossible) {
+            throw new IllegalStateException("a Supplier threw a checked exception", impossible);
+        }
+    }
+
+    /**
+     * {@return the values that the conversation had read when it planned a tool call, and those that the tool read; newest
+     * first}
+     *
+     * @param sessionId the session
+     * @param callId the ID that the model gave the call
+     * @throws NoSuchElementException if the session has no such call
+     */
+    public List<Source> explain(String sessionId, String callId) {
+        return new Provenance(settings.calls()).sources(sessionId, callId);
+    }
+
+    /**
+     * {@return the sessions that read a version of a key}
+     *
+     * @param key the key; an empty namespace means the client's
+     * @param version the version
+     */
+    public List<String> affected(StateKey key, long version) {
+        return new Provenance(settings.calls()).readers(key, version);
+    }
+
+    /**
+     * For bindings: checks that every guard applies.
+     *
+     * @param tools the names of the tools that the binding intercepts
+     * @throws GuardException if a guard names none of them
+     */
+    public void requireTools(Collection<String> tools) {
+        Set<String> missing = new TreeSet<>(guardedTools());
+        tools.forEach(missing::remove);
+        if (!missing.isEmpty()) {
+            throw new GuardException("the guard for " + String.join(", ", missing)
+                    + " matches no tool that runs in this process; the tools are " + new TreeSet<>(tools));
+        }
+    }
+
+    /** {@return the names of the tools that have a guard} */
+    public Set<String> guardedTools() {
+        return settings.guards().keySet();
+    }
+
+    /**
+     * For bindings: starts a request. If the session's last turn is unfinished and began with the same user message, its
+     * recorded responses and results are reused.
+     *
+     * @param sessionId the session
+     * @return the run
+     */
+    public Run run(String sessionId) {
+        return new Run(settings, journals.get(sessionId), false);
+    }
+
+    /**
+     * For bindings: starts a request that repeats an interrupted one, so that even a finished turn is reused.
+     *
+     * @param sessionId the session
+     * @return the run
+     */
+    public Run resume(String sessionId) {
+        return new Run(settings, journals.get(sessionId), true);
+    }
+
+    /**
+     * Stores the events that were buffered during an outage, and ends the calls that wait for another worker. The client stays open.
+     *
+     * @throws StatehouseException if they cannot be stored
+     */
+    @Override
+    public void close() {
+        journals.close();
+        journals.flush();
+    }
+
+    /** Collects the options of a {@link Recorder}. */
+    public static final class Builder {
+        private final StatehouseClient client;
+        private final String agent;
+        private final Map<String, Guard> guards = new HashMap<>();
+        private final Map<String, String> labels = new HashMap<>();
+        private @Nullable BigDecimal reserve;
+        private Prices prices = (model, usage) -> null;
+        private UnaryOperator<Json> mask = Secrets::mask;
+        private boolean isStrict;
+
+        private Builder(StatehouseClient client, String agent) {
+            if (agent.isEmpty()) {
+                throw new IllegalArgumentException("the agent's name is empty");
+            }
+            this.client = client;
+            this.agent = agent;
+        }
+
+        /**
+         * Guards a tool.
+         *
+         * @param tool the tool's name
+         * @param guard its rules
+         * @return this builder
+         */
+        public Builder guard(String tool, Guard guard) {
+            guards.put(tool, guard);
+            return this;
+        }
+
+        /**
+         * Applies budgets. A call whose cost is unknown is charged the whole reservation.
+         *
+         * @param usd the amount that each model call holds while it runs, such as {@code "0.05"}
+         * @return this builder
+         */
+        public Builder reserve(String usd) {
+            var amount = new BigDecimal(usd);
+            if (amount.signum() <= 0) {
+                throw new IllegalArgumentException("reserve is " + usd + "; it must be a positive amount of USD");
+            }
+            reserve = amount;
+            return this;
+        }
+
+        /**
+         * Labels new sessions, which also selects the budget {@code label:NAME=VALUE}.
+         *
+         * @param name the label's name
+         * @param value its value
+         * @return this builder
+         */
+        public Builder label(String name, String value) {
+            labels.put(name, value);
+            return this;
+        }
+
+        /**
+         * Records costs. Without prices, only tokens are recorded.
+         *
+         * @param function computes the cost of a call
+         * @return this builder
+         */
+        public Builder prices(Prices function) {
+            prices = function;
+            return this;
+        }
+
+        /**
+         * Replaces {@link Secrets#mask}.
+         *
+         * @param function removes secrets from a value; it must keep the value's shape and leave masked values unchanged
+         * @return this builder
+         */
+        public Builder mask(UnaryOperator<Json> function) {
+            mask = function;
+            return this;
+        }
+
+        /**
+         * Makes a run fail if its events cannot be stored, instead of buffering them and continuing.
+         *
+         * @return this builder
+         */
+        public Builder strict() {
+            isStrict = true;
+            return this;
+        }
+
+        /** {@return the recorder} */
+        public Recorder build() {
+            labels.put("agent", agent);
+            return new Recorder(new Settings(
+                    new AgentCalls(client),
+                    agent,
+                    Map.copyOf(guards),
+                    Map.copyOf(labels),
+                    reserve,
+                    prices,
+                    mask,
+                    isStrict));
+        }
+    }
+}

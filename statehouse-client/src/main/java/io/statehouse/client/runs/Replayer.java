@@ -1,0 +1,223 @@
+package io.statehouse.client.runs;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import io.statehouse.client.Json;
+import io.statehouse.client.Read;
+import io.statehouse.client.RunHooks;
+import io.statehouse.client.StatehouseClient;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The state of a rerun in progress: serves recorded responses and results, and keeps the first difference. */
+final class Replayer implements RunHooks.Scope {
+    private final Recording recording;
+    private final Set<String> liveTools;
+    private final boolean usesCurrentState;
+    private final RunLog log = new RunLog();
+    private final RunLog returned = new RunLog();
+    private final Map<String, Instant> times = new HashMap<>();
+    private final List<RunEvent> requests;
+    private final List<RunEvent> pending;
+    private final Set<String> enteredTools = new HashSet<>();
+    private final Forks forks = new Forks();
+    private @Nullable DivergedError difference;
+
+    Replayer(Recording recording, Set<String> liveTools, boolean usesCurrentState) {
+        this.recording = recording;
+        this.liveTools = liveTools;
+        this.usesCurrentState = usesCurrentState;
+        for (JsonObject stored : recording.events()) {
+            var event = RunEvent.stored(
+                    Trees.text(stored, "type"), stored.getAsJsonObject("payload"), Trees.number(stored, "sequence"));
+            log.add(event);
+            times.put(
+                    event.key(),
+                    OffsetDateTime.parse(Trees.text(stored, "time")).toInstant());
+        }
+        requests = log.ofType(RunEvent.REQUEST);
+        pending = new ArrayList<>(requests);
+        if (requests.isEmpty() || !log.ofType("gap").isEmpty()) {
+            throw new IllegalArgumentException("session " + recording.sessionId() + " cannot be rerun: "
+                    + (requests.isEmpty() ? "it has no recorded model call" : "some of its events were lost"));
+        }
+    }
+
+    /** Returns the text of each user message in a lane. */
+    static List<String> inputs(RunLog log, Lane lane) {
+        return log.ofType(RunEvent.USER_MESSAGE).stream()
+                .filter(event -> event.lane().equals(lane))
+                .map(event -> event.parts().stream()
+                        .filter(part -> Trees.text(part, "type").equals("text"))
+                        .map(part -> Trees.text(part, "content"))
+                        .collect(Collectors.joining()))
+                .toList();
+    }
+
+    synchronized List<String> inputs() {
+        return inputs(log, requests.get(0).lane());
+    }
+
+    /** Returns the native form of the recorded response to a request. */
+    synchronized Json respond(Lane lane, JsonObject request) {
+        requireNoDifference();
+        RunEvent expected = pending.stream()
+                .filter(one -> one.lane().equals(lane))
+                .findFirst()
+                .orElse(null);
+        if (expected == null) {
+            throw diverge(0, lane.agent() + " makes another model request", new JsonArray(), lastMessage(request));
+        }
+        JsonObject recorded = log.request(expected);
+        if (!Digests.canonical(recorded).equals(Digests.canonical(request))) {
+            throw diverge(expected.sequence, "the model request differs", recorded, request);
+        }
+        pending.remove(expected);
+        RunEvent response = log.get(expected.key() + "/response");
+        if (response == null) {
+            throw recordedError(expected.key());
+        }
+        returned.add(response);
+        return response.nativeForm();
+    }
+
+    /** Returns the key under which a tool call was recorded. */
+    synchronized String callKey(String digest, JsonObject call) {
+        requireNoDifference();
+        String key = returned.callKey(digest);
+        if (log.has(key + "/called")) {
+            return key;
+        }
+        for (RunEvent then : log.ofType(RunEvent.TOOL_CALLED)) {
+            if (then.text("call_id").equals(Trees.text(call, "call_id"))) {
+                JsonObject recorded = then.payload.deepCopy();
+                recorded.keySet().retainAll(call.keySet());
+                throw diverge(then.sequence, "the tool call differs", recorded, call);
+            }
+        }
+        throw diverge(0, "the tool call differs", JsonNull.INSTANCE, call);
+    }
+
+    /** Returns whether a call runs live. A tool that was guarded has side effects, even if today's agent has no guard. */
+    synchronized boolean enterLive(String key, String tool) {
+        RunEvent result = log.get(key + "/result");
+        if (!liveTools.contains(tool) || lastPause(key) != null || (result != null && result.payload.has("ledger"))) {
+            return false;
+        }
+        enteredTools.add(key);
+        return true;
+    }
+
+    /** Returns the recorded result of a call, or throws its recorded pause or error. */
+    synchronized ToolResult recordedOutcome(String key, String tool) {
+        RunEvent result = log.get(key + "/result");
+        if (result != null) {
+            return result.result();
+        }
+        RunEvent pause = lastPause(key);
+        if (pause == null) {
+            throw recordedError(key);
+        }
+        boolean isApproval = pause.type.equals(RunEvent.APPROVAL_REQUESTED);
+        var kind = isApproval ? RunPausedException.Kind.APPROVAL : RunPausedException.Kind.OUTCOME_UNKNOWN;
+        throw new RunPausedException(kind, pause.text("id"), recording.sessionId(), tool);
+    }
+
+    synchronized void compareResult(String key, String tool, JsonElement content) {
+        RunEvent event = log.get(key + "/result");
+        JsonElement recorded = Trees.of(
+                event == null ? recordedError(key).getMessage() : event.result().content());
+        if (event == null || !Digests.canonical(recorded).equals(Digests.canonical(content))) {
+            long sequence = Objects.requireNonNull(event == null ? log.get(key + "/called") : event).sequence;
+            throw diverge(sequence, "the result of " + tool + " differs", recorded, content);
+        }
+    }
+
+    /** Redirects reads outside tools to the state that the next model request had. */
+    @Override
+    public synchronized StatehouseClient redirect(StatehouseClient origin) {
+        RunEvent next = pending.stream()
+                .filter(one -> one.lane().parent() == null)
+                .findFirst()
+                .orElse(requests.get(requests.size() - 1));
+        return fork(origin, next.key(), next.key());
+    }
+
+    synchronized StatehouseClient forkOfTool(StatehouseClient origin, String key) {
+        return fork(origin, key + "/called", key + (log.has(key + "/result") ? "/result" : "/error/0"));
+    }
+
+    /** @param reader the key of the event that lists the step's reads */
+    private StatehouseClient fork(StatehouseClient origin, String start, String reader) {
+        Read now = Read.linearizable();
+        if (usesCurrentState) {
+            return forks.of(origin, reader, now, null);
+        }
+        RunEvent event = log.get(reader);
+        long asOf = event == null ? 0 : Trees.number(event.payload, "as_of");
+        Read then = asOf > 0 ? now.asOf(asOf) : now.asOf(Objects.requireNonNull(times.get(start)));
+        return forks.of(origin, reader, then, recording.seeds(reader));
+    }
+
+    synchronized void deleteForks() {
+        forks.deleteAll();
+    }
+
+    synchronized void requireNoDifference() {
+        if (difference != null) {
+            throw difference;
+        }
+    }
+
+    synchronized void requireComplete() {
+        requireNoDifference();
+        for (RunEvent request : pending) {
+            String parent = request.lane().parent();
+            if ((parent == null || enteredTools.contains(parent)) && log.has(request.key() + "/response")) {
+                throw diverge(
+                        request.sequence,
+                        "the run ended before this model request",
+                        lastMessage(log.request(request)),
+                        new JsonArray());
+            }
+        }
+    }
+
+    private @Nullable RunEvent lastPause(String key) {
+        return log.ofType(RunEvent.APPROVAL_REQUESTED, RunEvent.OUTCOME_UNKNOWN).stream()
+                .filter(event -> event.step().equals(key))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    private RecordedException recordedError(String step) {
+        RunEvent event = log.get(step + "/error/0");
+        return new RecordedException(
+                event == null
+                        ? "the recording ends during this call"
+                        : event.text("error").replaceFirst("^[^:]*: ", ""));
+    }
+
+    private static JsonElement lastMessage(JsonObject request) {
+        List<JsonElement> messages = request.getAsJsonArray("messages").asList();
+        return Trees.of(messages.subList(Math.max(messages.size() - 1, 0), messages.size()));
+    }
+
+    private DivergedError diverge(long sequence, String what, JsonElement recorded, JsonElement now) {
+        if (difference == null) {
+            difference = new DivergedError(sequence, what, recorded, now);
+        }
+        return difference;
+    }
+}

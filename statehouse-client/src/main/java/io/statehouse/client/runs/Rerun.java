@@ -1,0 +1,86 @@
+package io.statehouse.client.runs;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs today's agent against a recording. It calls no model, requests no approval and charges no budget. A rerun that reads
+ * no state needs no server.
+ */
+public final class Rerun {
+    private static final Map<String, Replayer> BY_SESSION = new ConcurrentHashMap<>();
+
+    /** Catches a body that uses another session ID, which would otherwise run with real side effects. */
+    private static final ThreadLocal<@Nullable Replayer> ON_THREAD = new ThreadLocal<>();
+
+    private final Recording recording;
+    private final Set<String> liveTools;
+    private final boolean usesCurrentState;
+
+    /**
+     * The conversation to repeat.
+     *
+     * @param sessionId a new ID to use as the conversation's, which identifies the rerun on any thread
+     * @param inputs the text of each user message to the outermost agent
+     */
+    public record Script(String sessionId, List<String> inputs) {}
+
+    Rerun(Recording recording, Set<String> liveTools, boolean usesCurrentState) {
+        this.recording = recording;
+        this.liveTools = liveTools;
+        this.usesCurrentState = usesCurrentState;
+    }
+
+    /**
+     * {@return a rerun in which some tools really run, and their results are compared} Guarded tools never run. On its
+     * thread, each live tool reads and writes a temporary timeline.
+     *
+     * @param tools the names of the tools
+     */
+    public Rerun live(String... tools) {
+        return new Rerun(recording, Set.copyOf(List.of(tools)), usesCurrentState);
+    }
+
+    /** {@return a rerun whose timelines start from today's state} */
+    public Rerun withCurrentState() {
+        return new Rerun(recording, liveTools, true);
+    }
+
+    /**
+     * Runs the agent.
+     *
+     * @param body sends the script's inputs to the agent
+     * @throws DivergedError at the first difference, or if the agent stops early
+     * @throws IllegalArgumentException if the recording has no model call or has lost events
+     */
+    public void run(Consumer<Script> body) {
+        var replayer = new Replayer(recording, liveTools, usesCurrentState);
+        String sessionId = "rerun-" + UUID.randomUUID();
+        Replayer outer = ON_THREAD.get();
+        BY_SESSION.put(sessionId, replayer);
+        ON_THREAD.set(replayer);
+        try {
+            body.accept(new Script(sessionId, replayer.inputs()));
+        } catch (RuntimeException failure) {
+            // A framework may have wrapped the difference.
+            replayer.requireNoDifference();
+            throw failure;
+        } finally {
+            ON_THREAD.set(outer);
+            BY_SESSION.remove(sessionId);
+            replayer.deleteForks();
+        }
+        replayer.requireComplete();
+    }
+
+    /** Returns the rerun that a call in a session belongs to, if any. */
+    static @Nullable Replayer active(String sessionId) {
+        Replayer named = BY_SESSION.get(sessionId);
+        return named == null ? ON_THREAD.get() : named;
+    }
+}

@@ -1,0 +1,46 @@
+package io.statehouse.client.runs;
+
+/** Ends a run that must wait for a person. Resume it once {@link Recorder#ready} lists its session. */
+public final class RunPausedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** What a run waits for. */
+    public enum Kind {
+        /** A decision on an approval. */
+        APPROVAL,
+        /** The outcome of a tool call. */
+        OUTCOME_UNKNOWN
+    }
+
+    /** What the run waits for. */
+    private final Kind kind;
+
+    /** The approval's ID or the tool call's key. */
+    private final String id;
+
+    /** The paused session. */
+    private final String sessionId;
+
+    RunPausedException(Kind kind, String id, String sessionId, String tool) {
+        super("session " + sessionId + " is paused: " + tool
+                + (kind == Kind.APPROVAL ? " needs the approval " : " has an unknown outcome; reconcile ") + id);
+        this.kind = kind;
+        this.id = id;
+        this.sessionId = sessionId;
+    }
+
+    /** {@return what the run waits for} */
+    public Kind kind() {
+        return kind;
+    }
+
+    /** {@return the ID of the approval, or the key to pass to {@link io.statehouse.client.Tools#reconcile}} */
+    public String id() {
+        return id;
+    }
+
+    /** {@return the paused session} */
+    public String sessionId() {
+        return sessionId;
+    }
+}
