@@ -1,0 +1,111 @@
+package io.statehouse.springai;
+
+import io.statehouse.client.Json;
+import io.statehouse.client.runs.GuardException;
+import io.statehouse.client.runs.RecordedException;
+import io.statehouse.client.runs.Recorder;
+import io.statehouse.client.runs.RunPausedException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.springframework.ai.chat.model.ToolContext;
+import org.springframework.ai.tool.ToolCallback;
+import org.springframework.ai.tool.definition.ToolDefinition;
+import org.springframework.ai.tool.execution.ToolExecutionException;
+import org.springframework.ai.tool.metadata.ToolMetadata;
+import org.springframework.util.ReflectionUtils;
+
+/** Wraps a tool for one request, so that its calls are recorded and its guard applies. */
+final class RecordedTool implements ToolCallback {
+    private final Turn turn;
+    private final ToolCallback tool;
+
+    RecordedTool(Turn turn, ToolCallback tool) {
+        requireGuardable(turn.recorder, tool);
+        this.turn = turn;
+        this.tool = tool;
+        if (tool.getToolMetadata().returnDirect()) {
+            turn.run.returnsDirectly(name(tool));
+        }
+    }
+
+    static String name(ToolCallback tool) {
+        return tool.getToolDefinition().name();
+    }
+
+    /** Spring AI 2.1 runs a confirmed call outside the tool loop. The lookup is reflective because 2.0 lacks the method. */
+    static void requireGuardable(Recorder recorder, ToolCallback tool) {
+        var method = ReflectionUtils.findMethod(ToolMetadata.class, "requiresConfirmation");
+        if (recorder.guardedTools().contains(name(tool))
+                && method != null
+                && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(method, tool.getToolMetadata()))) {
+            throw new GuardException(
+                    name(tool)
+                            + " requires Spring AI's confirmation, which runs it without its guard; use Guard.approval instead");
+        }
+    }
+
+    @Override
+    public ToolDefinition getToolDefinition() {
+        return tool.getToolDefinition();
+    }
+
+    @Override
+    public ToolMetadata getToolMetadata() {
+        return tool.getToolMetadata();
+    }
+
+    @Override
+    public String call(String input) {
+        return call(input, null);
+    }
+
+    @Override
+    public String call(String input, @Nullable ToolContext context) {
+        Json arguments = RunMessages.arguments(input);
+        var thrown = new AtomicReference<@Nullable ToolExecutionException>();
+        try {
+            Json content = turn.run
+                    .callTool(
+                            turn.takeCallId(name(tool), arguments),
+                            name(tool),
+                            arguments,
+                            this::validate,
+                            () -> execute(input, context, thrown))
+                    .content();
+            return content.toJava() instanceof String text ? text : content.text();
+        } catch (RunPausedException | GuardException stop) {
+            // As a ToolExecutionException, these would become a message to the model.
+            throw stop;
+        } catch (RecordedException recorded) {
+            throw new ToolExecutionException(getToolDefinition(), recorded);
+        } catch (Exception failure) {
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            ToolExecutionException original = thrown.get();
+            if (original != null && failure.equals(original.getCause())) {
+                throw original;
+            }
+            throw failure instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new ToolExecutionException(getToolDefinition(), failure);
+        }
+    }
+
+    private void validate(Json arguments) {
+        SchemaCheck.require(Json.parse(getToolDefinition().inputSchema()), arguments);
+    }
+
+    /** Throws the tool's own exception instead of Spring AI's wrapper, because guards classify it by type. */
+    private Json execute(
+            String input, @Nullable ToolContext context, AtomicReference<@Nullable ToolExecutionException> thrown)
+            throws Exception {
+        try {
+            return Json.of(Objects.toString(tool.call(input, context), ""));
+        } catch (ToolExecutionException wrapper) {
+            thrown.set(wrapper);
+            throw wrapper.getCause() instanceof Exception cause ? cause : wrapper;
+        }
+    }
+}
