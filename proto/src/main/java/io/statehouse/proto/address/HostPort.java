@@ -8,23 +8,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A host and a port: the one place where the two are taken apart and put together.
+ * A host and port. All parsing and formatting of addresses goes through this record.
  *
- * @param host a name, an IPv4 address, or an IPv6 address without brackets and with its scope id, if it has one
- * @param port 0 to 65535; 0 = any free one, where a server listens
+ * @param host a name, an IPv4 address, or an IPv6 address without brackets and with its scope id, if any
+ * @param port 0 to 65535; for a listening server, 0 means any free port
  */
 public record HostPort(String host, int port) {
     private static final int PORT_MAX = 65_535;
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
-    /** What ends the host in a text, or would end it in a URL. */
+    /** Matches text with a character that delimits the host in an address list or a URL. */
     private static final Pattern NO_HOST = Pattern.compile(".*[\\s/?#@,=*\\[\\]\\\\].*");
 
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
 
     /**
-     * Takes an IPv6 address with or without its brackets. A name is kept in small letters and without the dot of the root: so it is
-     * the same name however it is written, and the one that certificates have.
+     * Accepts an IPv6 address with or without brackets. Converts a name to lower case and drops its trailing dot, so
+     * that all spellings are equal and match the name in certificates.
      */
     public HostPort {
         boolean isBracketed = host.length() > 1 && host.startsWith("[") && host.endsWith("]");
@@ -44,7 +44,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** Reads {@code name:port}, {@code 10.0.0.1:port}, {@code [::1]:port} and {@code ::1:port}. */
+    /** Parses {@code name:port}, {@code 10.0.0.1:port}, {@code [::1]:port} or {@code ::1:port}. */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
         String port = text.substring(colon + 1).strip();
@@ -54,7 +54,7 @@ public record HostPort(String host, int port) {
         return new HostPort(text.substring(0, colon).strip(), Integer.parseInt(port));
     }
 
-    /** The same where the port may be left out. */
+    /** Parses an address whose port is optional. */
     public static HostPort parse(String text, int portWhenAbsent) {
         boolean isHost = text.startsWith("[") ? text.endsWith("]") : isIpv6Address(text) || !text.contains(":");
         if (!isHost) {
@@ -72,7 +72,7 @@ public record HostPort(String host, int port) {
         return new HostPort(text, portWhenAbsent);
     }
 
-    /** What stands before the port in a text such as {@code /10.0.0.1:50051}, as it stands there; all of it where there is no port. */
+    /** Removes the port, if any, from text such as {@code /10.0.0.1:50051}, and leaves the rest unchanged. */
     public static String withoutPort(String text) {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon >= 0
@@ -81,29 +81,29 @@ public record HostPort(String host, int port) {
         return hasPort ? text.substring(0, colon) : text;
     }
 
-    /** Whether the host is this machine, whatever a resolver says. */
+    /** Returns whether the host is {@code localhost} or a loopback address, without a DNS lookup. */
     public boolean isLoopback() {
         return host.equals("localhost") || isAddress(InetAddress::isLoopbackAddress);
     }
 
-    /** Whether it stands for all addresses of a machine, on which a server listens and at which nobody is called. */
+    /** Returns whether the host is the wildcard address, which a server can bind but a client cannot connect to. */
     public boolean isWildcard() {
         return isAddress(InetAddress::isAnyLocalAddress);
     }
 
-    /** Whether other machines cannot connect to it, whatever the network. */
+    /** Returns whether the address is unusable from other machines on any network. */
     public boolean isOfOwnMachine() {
         return isLoopback() || isWildcard();
     }
 
-    /** The address as sockets take it; a host name is resolved now. */
+    /** Returns the socket address, resolving the host name if necessary. */
     public InetSocketAddress resolve() {
         return new InetSocketAddress(host, port);
     }
 
     private boolean isAddress(Predicate<InetAddress> kind) {
         try {
-            // An address is not looked up.
+            // An IP literal causes no DNS lookup.
             return (isIpv6(host) || IPV4.matcher(host).matches())
                     && kind.test(InetAddress.getByName(withoutScope(host)));
         } catch (UnknownHostException e) {
@@ -120,8 +120,7 @@ public record HostPort(String host, int port) {
             return false;
         }
         try {
-            // In brackets it is an address or an error, and never a name to look up. A scope need not exist on this
-            // machine.
+            // Brackets force parsing as a literal, with no DNS lookup. The scope need not exist on this machine.
             InetAddress.getByName("[" + withoutScope(host) + "]");
             return true;
         } catch (UnknownHostException e) {
@@ -134,7 +133,7 @@ public record HostPort(String host, int port) {
         return percent < 0 ? host : host.substring(0, percent);
     }
 
-    /** As it is written everywhere, and as gRPC takes it: an IPv6 address in brackets. */
+    /** Returns {@code host:port} with an IPv6 address in brackets, the form that gRPC accepts. */
     @Override
     public String toString() {
         return (isIpv6(host) ? "[" + host + "]" : host) + ":" + port;

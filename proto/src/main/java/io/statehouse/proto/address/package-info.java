@@ -1,2 +1,2 @@
-/** Addresses of nodes, as members, clients and their configurations write them. */
+/** Node addresses, as used by members, clients and their configurations. */
 package io.statehouse.proto.address;

@@ -1,14 +1,14 @@
 package io.statehouse.proto.file;
 
-/** How a backup and the files in it are named, by all who write one and by the node that restores it. */
+/** The file names of a backup, shared by everything that writes or restores one. */
 public final class BackupNames {
-    /** Follows the name of the directory until the backup in it is complete. */
+    /** The suffix of a backup directory's name until the backup is complete. */
     public static final String PARTIAL = ".partial";
 
-    /** The file that says what the backup is. */
+    /** The backup's metadata file. */
     public static final String ABOUT = "BACKUP";
 
-    /** The file that names all others with their checksums, in the form of {@code sha256sum}; written last. */
+    /** The list of all other files and their checksums, in the format of {@code sha256sum}. It is written last. */
     public static final String SUMS = "SHA256SUMS";
 
     private BackupNames() {}

@@ -3,11 +3,11 @@ package io.statehouse.proto.file;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The hash by which backups, snapshots, exports and parts of values are checked. */
+/** The hash function that verifies backups, snapshots, exports and parts of values. */
 public final class Checksums {
     private Checksums() {}
 
-    /** A new digest, for one thread. */
+    /** Returns a new SHA-256 digest, which is not thread-safe. */
     public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");

@@ -8,9 +8,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** Says in words what is wrong with a file. The exceptions of Java say it by their class, and their message is the file alone. */
+/**
+ * Describes a file error in words. Java's file exceptions convey the cause only by their class, and their message is
+ * just the path.
+ */
 public final class FileProblem {
-    /** What Java calls a user without a name. */
+    /** The value of {@code user.name} for a user without a name. */
     private static final String NO_NAME = "?";
 
     private FileProblem() {}
@@ -33,7 +36,7 @@ public final class FileProblem {
         return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
     }
 
-    /** Who runs this process, by number where the user has no name: in a container whose /etc/passwd lacks the user id. */
+    /** Returns the name of the process's user, or the numeric id in a container whose /etc/passwd lacks the user. */
     public static String user() {
         String name = String.valueOf(System.getProperty("user.name"));
         if (!name.equals(NO_NAME)) {

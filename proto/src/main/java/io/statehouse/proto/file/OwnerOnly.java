@@ -7,8 +7,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * With what files and directories are made that nobody but their owner may read, whatever the umask; nothing where the file
- * system has no such permissions.
+ * Attributes that make new files and directories accessible only to their owner, regardless of the umask. They are
+ * empty on file systems without POSIX permissions.
  */
 public final class OwnerOnly {
     private static final String DIRECTORY_MODE = "rwx------";
@@ -18,24 +18,24 @@ public final class OwnerOnly {
 
     private OwnerOnly() {}
 
-    /** For a file that is about to be made. */
+    /** Returns the attributes for creating a file. */
     public static FileAttribute<?>[] file(Path file) {
         return hasPermissions(file) ? FILE.clone() : NONE;
     }
 
-    /** For a directory that is about to be made. */
+    /** Returns the attributes for creating a directory. */
     public static FileAttribute<?>[] directory(Path directory) {
         return hasPermissions(directory) ? DIRECTORY.clone() : NONE;
     }
 
-    /** Takes away what group and others may do in a directory that another program has made. */
+    /** Removes the group's and others' permissions from a directory that other code has created. */
     public static void close(Path directory) throws IOException {
         if (hasPermissions(directory)) {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(DIRECTORY_MODE));
         }
     }
 
-    /** Whether files have an owner, a group and others. */
+    /** Returns whether the path's file system supports POSIX permissions. */
     public static boolean hasPermissions(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }

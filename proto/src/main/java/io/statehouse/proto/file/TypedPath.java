@@ -4,21 +4,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A path as a person names it. Shells replace {@code ~} only where a word begins: neither in {@code --data-dir=~/data} nor in
- * {@code @~/plan.json}, and in files and variables nobody does.
+ * Expands a leading {@code ~/} in a user-supplied path. Shells expand it only at the start of a word, so not in {@code
+ * --data-dir=~/data} or {@code @~/plan.json}, and nothing expands it in files or variables.
  */
 public final class TypedPath {
     private static final String HOME = "~/";
 
-    /** What Java answers where the user has no home directory: in a container whose /etc/passwd lacks the user id. */
+    /** The value of {@code user.home} if there is none, as in a container whose /etc/passwd lacks the user. */
     private static final String NO_HOME = "?";
 
     private TypedPath() {}
 
     /**
-     * The path; one that exists as it is written stays as it is.
+     * Returns the expanded path. A path that exists as written is not expanded.
      *
-     * @throws IllegalArgumentException if it begins with the home directory of a user who has none
+     * @throws IllegalArgumentException if the path refers to the home directory and the user has none
      */
     public static Path of(String text) {
         Path path = Path.of(text);

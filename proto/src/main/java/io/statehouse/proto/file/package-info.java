@@ -1,2 +1,2 @@
-/** How files that hold data or secrets are made and named. */
+/** Helpers for creating and naming files that hold data or secrets. */
 package io.statehouse.proto.file;

@@ -13,10 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a node lets the clients in its own JVM call with no transport between them: calls with one request and one answer, whose
- * handlers wait for nothing on the thread of their caller.
+ * The services that a node offers directly, without a transport, to clients in the same JVM. Only unary calls with
+ * non-blocking handlers are offered.
  *
- * <p>The registry is static because a client knows a node by its address alone.
+ * <p>The registry is static because a client knows only a node's address.
  */
 public final class LocalServices implements AutoCloseable {
     private static final Map<String, LocalServices> OFFERED = new ConcurrentHashMap<>();
@@ -24,8 +24,9 @@ public final class LocalServices implements AutoCloseable {
     private final String address;
     private final List<ServerServiceDefinition> services;
     /**
-     * The contexts of the calls under way, which are cancelled when the node closes. Guarded by this, as all below. They have no common
-     * parent for that: a context of gRPC keeps what its children listen to it for until it ends itself, so it would keep every call.
+     * The contexts of in-flight calls, which are canceled when the node closes. This field and those below are guarded
+     * by this. The contexts have no common cancelable parent, because a gRPC context retains its children's listeners
+     * until it ends, and so would leak every call.
      */
     private final Set<Context.CancellableContext> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -36,20 +37,20 @@ public final class LocalServices implements AutoCloseable {
         this.services = services;
     }
 
-    /** Offers services under the name that the address of a node is. */
+    /** Registers services under a node's address. */
     public static LocalServices offer(String address, List<ServerServiceDefinition> services) {
         LocalServices offered = new LocalServices(address, List.copyOf(services));
         OFFERED.put(address, offered);
         return offered;
     }
 
-    /** What the node of that address offers; null = nothing. */
+    /** Returns the services of the node at an address, or null if there are none. */
     public static LocalServices at(String address) {
         return OFFERED.get(address);
     }
 
-    /** How a method is answered; null = it is to be called through a transport. */
-    @SuppressWarnings("unchecked") // a full name is that of one method, with one type of request and one of answer
+    /** Returns the handler of a method, or null if the method must be called through a transport. */
+    @SuppressWarnings("unchecked") // the full name determines the request and response types
     public <Q, R> ServerMethodDefinition<Q, R> find(MethodDescriptor<Q, R> method) {
         if (method.getType() == MethodDescriptor.MethodType.UNARY) {
             for (ServerServiceDefinition service : services) {
@@ -62,18 +63,18 @@ public final class LocalServices implements AutoCloseable {
         return null;
     }
 
-    /** A call begins, whose context is cancelled when the node closes; false = it comes too late and must not be made. */
+    /** Registers a call, to be canceled when the node closes. Returns false if the call must not start. */
     public synchronized boolean began(Context.CancellableContext call) {
         return !isWithdrawn && inFlight.add(call);
     }
 
-    /** A call that had begun has ended. */
+    /** Unregisters a finished call. */
     public synchronized void ended(Context.CancellableContext call) {
         inFlight.remove(call);
         notifyAll();
     }
 
-    /** Lets no other call begin. */
+    /** Unregisters the services, so that no new call can start. */
     public void withdraw() {
         OFFERED.remove(address, this);
         synchronized (this) {
@@ -81,7 +82,7 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
-    /** Waits until no call is under way; false when the time is over before. */
+    /** Waits until no call is in flight. Returns false on timeout. */
     public synchronized boolean awaitEnd(long nanosMax) throws InterruptedException {
         long end = System.nanoTime() + nanosMax;
         for (long left = nanosMax; !inFlight.isEmpty(); left = end - System.nanoTime()) {
@@ -93,7 +94,7 @@ public final class LocalServices implements AutoCloseable {
         return true;
     }
 
-    /** Withdraws it, and ends the calls that are still under way. */
+    /** Withdraws the services and cancels the calls in flight. */
     @Override
     public void close() {
         withdraw();

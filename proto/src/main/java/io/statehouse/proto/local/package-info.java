@@ -1,2 +1,2 @@
-/** Where a node and the clients in its own JVM meet. */
+/** Direct calls between a node and the clients in the same JVM. */
 package io.statehouse.proto.local;

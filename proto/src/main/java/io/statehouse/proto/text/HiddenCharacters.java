@@ -4,9 +4,9 @@ import java.lang.Character.UnicodeScript;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Decides which characters cannot be seen where they stand, or do something to what is around them. */
+/** Decides which characters are invisible in their context or affect the surrounding text. */
 final class HiddenCharacters {
-    /** More marks on one letter than any language has run into the lines around it. */
+    /** More combining marks on one letter than any language uses would overflow into adjacent lines. */
     private static final int MARKS_MAX = 6;
 
     private static final int ZWNJ = 0x200c;
@@ -16,7 +16,7 @@ final class HiddenCharacters {
     private static final int GRAPHEME_JOINER = 0x34f;
     private static final int BLACK_FLAG = 0x1f3f4;
 
-    /** In them, whether two letters are joined is part of how a word is written. */
+    /** Scripts in which zero-width joiners and non-joiners are part of normal spelling. */
     private static final Set<UnicodeScript> JOINING = EnumSet.of(
             UnicodeScript.ARABIC,
             UnicodeScript.SYRIAC,
@@ -38,7 +38,7 @@ final class HiddenCharacters {
 
     private HiddenCharacters() {}
 
-    /** Whether the character at an index is to be shown by its number. */
+    /** Returns whether the character at an index should be shown as an escape. */
     static boolean isHidden(String text, int at) {
         int c = text.codePointAt(at);
         int before = at == 0 ? -1 : text.codePointBefore(at);
@@ -57,7 +57,7 @@ final class HiddenCharacters {
         };
     }
 
-    /** Whether it is no letter of its own in the picture: an accent, or a vowel or end of a Korean syllable. */
+    /** Returns whether the character combines with the preceding letter: a mark, or a Hangul vowel or final. */
     static boolean isDrawnIntoLetter(int c) {
         return isMark(c) || (c >= 0x1160 && c <= 0x11ff);
     }
@@ -69,7 +69,7 @@ final class HiddenCharacters {
                 || type == Character.COMBINING_SPACING_MARK;
     }
 
-    /** Signs of numbers and verses that are format characters and are drawn. */
+    /** Returns whether this is a visible format character, such as an Arabic number or verse sign. */
     private static boolean isSeenFormat(int c) {
         return (c >= 0x600 && c <= 0x605)
                 || c == 0x6dd
@@ -92,7 +92,7 @@ final class HiddenCharacters {
         return (Character.isLetter(c) || isMark(c)) && JOINING.contains(UnicodeScript.of(c));
     }
 
-    /** Emoji, what colors them and what makes a character one. */
+    /** Returns whether this can be part of an emoji: a symbol, skin tone modifier, presentation selector or tag. */
     private static boolean isPicture(int c) {
         return isSymbol(c) || isSkin(c) || c == 0xfe0f || isTag(c);
     }
@@ -110,7 +110,7 @@ final class HiddenCharacters {
         return c >= 0xe0020 && c <= 0xe007f;
     }
 
-    /** The flags of Scotland and its like are a black flag and the letters of a region that nobody sees. */
+    /** Returns whether this tag belongs to a regional flag such as Scotland's: a black flag plus invisible tags. */
     private static boolean isTagOfFlag(String text, int at) {
         int i = at;
         while (i > 0 && isTag(text.codePointAt(i))) {
@@ -138,7 +138,7 @@ final class HiddenCharacters {
         return (c >= 0xfe00 && c <= 0xfe0f) || (c >= 0xe0100 && c <= 0xe01ef) || (c >= 0x180b && c <= 0x180f);
     }
 
-    /** A form of an emoji, of a Chinese character or of a Mongolian letter. */
+    /** Returns whether a variation selector follows an emoji, an ideograph or a Mongolian letter, as it should. */
     private static boolean isVariantInPlace(int c, int before) {
         boolean isOfEmoji = c >= 0xfe0e && c <= 0xfe0f;
         return isOfEmoji
@@ -159,12 +159,12 @@ final class HiddenCharacters {
         return marks;
     }
 
-    /** Letters and symbols that are drawn as nothing. */
+    /** Returns whether this is a letter or symbol that renders as blank. */
     private static boolean isBlankLetter(int c) {
         return c == 0x115f || c == 0x1160 || c == 0x3164 || c == 0xffa0 || c == 0x2800;
     }
 
-    /** Beside them, a space of their width is what people type. */
+    /** Returns whether this is a full-width character, next to which an ideographic space is normal. */
     private static boolean isWide(int c) {
         return c >= 0
                 && (Character.isIdeographic(c)

@@ -4,16 +4,16 @@ import java.text.Normalizer;
 import java.util.HexFormat;
 
 /**
- * Text as a terminal or a line of a log may show it: what steers a terminal, breaks a line, reorders what is read or cannot be
- * seen is written as the escape that JSON has for it.
+ * Escapes text for a terminal or a log line. Characters that control a terminal, break a line, reorder text or are
+ * invisible are written as JSON escapes.
  *
- * <p>So {@code plan} with a zero-width space behind it is {@code plan\u005cu200b}, which JSON, Java, Python and the quotes
- * {@code $'...'} of bash read back.
+ * <p>For example, {@code plan} followed by a zero-width space becomes {@code plan\u005cu200b}, which JSON, Java, Python
+ * and bash's {@code $'...'} quoting all read back.
  */
 public final class Printable {
     private Printable() {}
 
-    /** The same text with what is not to be shown as it is as escapes; in a JSON text that changes no value. */
+    /** Returns the text with unsafe characters escaped. Applied to JSON text, it changes no value. */
     public static String of(String text) {
         int first = 0;
         while (first < text.length() && isPlain(text.charAt(first))) {
@@ -22,7 +22,7 @@ public final class Printable {
         return first == text.length() ? text : escaped(text);
     }
 
-    /** A name among other text; in the quotes of JSON where one could take it for another name. */
+    /** Formats a name for use in other text, as a JSON string if it could be mistaken for another name. */
     public static String name(String text) {
         boolean isClear = !text.startsWith(" ")
                 && !text.endsWith(" ")
@@ -61,7 +61,7 @@ public final class Printable {
         return isEscaped ? shown.toString() : text;
     }
 
-    /** Behind the letter that starts here and all that is drawn into it: accents, and the vowels and ends of a Korean syllable. */
+    /** Returns the index after the letter at {@code from} and its combining marks or Hangul vowels and finals. */
     private static int endOfLetter(String text, int from) {
         int end = from + Character.charCount(text.codePointAt(from));
         while (end < text.length() && HiddenCharacters.isDrawnIntoLetter(text.codePointAt(end))) {
@@ -70,7 +70,7 @@ public final class Printable {
         return end;
     }
 
-    /** Whether it looks like another text that has one character for a letter and its accent. */
+    /** Returns whether the letter has a shorter precomposed form that looks identical. */
     private static boolean isDecomposed(String letter) {
         return Normalizer.normalize(letter, Normalizer.Form.NFC).length() < letter.length();
     }

@@ -1,17 +1,20 @@
 package io.statehouse.proto.text;
 
-/** Quotes that a shell takes away, and that files and variables of containers keep. */
+/** Removes the quotes that a shell would remove but that files and container variables keep. */
 public final class Quotes {
     private static final String PLAIN = "\"'";
 
-    /** What word processors and chats make of the plain ones; which one ends a text depends on the language. */
+    /** Typographic quotes from word processors and chat tools. The closing quote depends on the language. */
     private static final String OPENING = "\u201c\u2018\u201e\u201a\u201d\u2019";
 
     private static final String CLOSING = "\u201d\u2019\u201c\u2018";
 
     private Quotes() {}
 
-    /** The text without blanks and one pair of quotes around it; blanks of web pages and marks that nobody sees are blanks too. */
+    /**
+     * Strips one pair of enclosing quotes and surrounding whitespace, including no-break spaces and invisible format
+     * characters.
+     */
     public static String without(String text) {
         String value = stripped(text);
         int last = value.length() - 1;

@@ -3,14 +3,14 @@ package io.statehouse.proto.text;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Finds the name that a mistyped one probably stands for. */
+/** Suggests the intended name for a mistyped one. */
 public final class Spelling {
-    /** Longer than any known name. Each character is compared with all of them, and a request may have millions. */
+    /** Longer than any known name. Bounds the cost of comparing, since a request may have millions of characters. */
     private static final int CHARS_COMPARED_MAX = 100;
 
     private Spelling() {}
 
-    /** The known name that takes the fewest changes; of a long name only the beginning is compared. */
+    /** Returns the known name with the smallest edit distance. Compares only a prefix of a long name. */
     public static String nearest(String name, Stream<String> known) {
         String compared = name.substring(0, Math.min(name.length(), CHARS_COMPARED_MAX));
         return known.min(Comparator.comparingInt((String candidate) -> distance(compared, candidate))
@@ -18,7 +18,7 @@ public final class Spelling {
                 .orElseThrow();
     }
 
-    /** Insertions, deletions and replacements that turn one text into the other. */
+    /** Returns the Levenshtein distance between two strings. */
     public static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {

@@ -4,19 +4,19 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The encodings that text marks itself: by a byte-order mark, or by the zero bytes around its first ASCII character.
+ * A text encoding, detected from a byte-order mark or from the zero bytes around the first ASCII character.
  *
- * @param unitBytes the size of the smallest part of the text: a line end is one
+ * @param unitBytes the size of a code unit; a line terminator character is one unit
  * @param markBytes the length of the byte-order mark
  */
 record TextEncoding(Charset charset, int unitBytes, boolean isBigEndian, int markBytes) {
-    /** What {@link #of} has to see. */
+    /** The number of leading bytes that {@link #of} needs. */
     static final int HEAD_BYTES = 4;
 
     private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
     private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
 
-    /** Tells the encoding by the first bytes. Code pages mark nothing, so they are taken for UTF-8 and refused later. */
+    /** Detects the encoding from the first bytes. A legacy code page is treated as UTF-8 and rejected later. */
     static TextEncoding of(byte[] head) {
         if (startsWith(head, 0xEF, 0xBB, 0xBF)) {
             return new TextEncoding(StandardCharsets.UTF_8, 1, true, 3);

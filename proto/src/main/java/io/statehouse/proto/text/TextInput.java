@@ -15,10 +15,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Reads text as editors, Windows and other programs save it: UTF-8, or UTF-16 and UTF-32 that mark themselves, with or
- * without a byte-order mark, and with any line ends. What is invisible at the end of a line (blanks, NUL padding) is left out.
+ * Reads text in the forms that editors, Windows and other programs produce: UTF-8 or UTF-16 with or without a
+ * byte-order mark, or UTF-32 with one, and with any line endings. Trailing blanks and NUL padding are removed from each
+ * line.
  *
- * <p>Text in a code page is refused: nothing in it says which one.
+ * <p>Text in a legacy code page is rejected, because the code page cannot be determined.
  */
 public final class TextInput {
     private static final int END = -1;
@@ -40,9 +41,9 @@ public final class TextInput {
     }
 
     /**
-     * Begins to read.
+     * Opens a stream and detects its encoding.
      *
-     * @param name what messages call the input, such as the file
+     * @param name the name of the input in error messages, such as the file name
      */
     public static TextInput of(InputStream from, String name) throws IOException {
         var in = new BufferedInputStream(from);
@@ -57,7 +58,7 @@ public final class TextInput {
         return new TextInput(in, name, encoding);
     }
 
-    /** The same text as UTF-8 without a byte-order mark; text that is in none of the forms that are read stays as it is. */
+    /** Converts text to UTF-8 without a byte-order mark. Text in an unsupported encoding is returned unchanged. */
     public static byte[] utf8(byte[] text) {
         TextEncoding encoding = TextEncoding.of(text);
         if (encoding.charset().equals(StandardCharsets.UTF_8)) {
@@ -75,14 +76,14 @@ public final class TextInput {
         }
     }
 
-    /** All text of a file, its lines separated by a line feed. */
+    /** Reads a whole file, with its lines separated by line feeds. */
     public static String read(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, file.toString(), bytesMax);
         }
     }
 
-    /** All text of a stream, its lines separated by a line feed. */
+    /** Reads a whole stream, with its lines separated by line feeds. */
     public static String read(InputStream in, String name, int bytesMax) throws IOException {
         byte[] bytes = in.readNBytes(bytesMax);
         if (bytes.length == bytesMax && in.read() != END) {
@@ -101,7 +102,7 @@ public final class TextInput {
         return text.toString();
     }
 
-    /** The next line that is not blank; null when there is none. */
+    /** Returns the next non-blank line, or null at the end of the input. */
     public String nextLine(int bytesMax) throws IOException {
         String line = anyLine(bytesMax);
         while (line != null && line.isBlank()) {
@@ -110,7 +111,7 @@ public final class TextInput {
         return line;
     }
 
-    /** The number of the last line in the input, counted from 1. */
+    /** Returns the 1-based number of the last line read. */
     public long lineNumber() {
         return number;
     }
@@ -137,7 +138,7 @@ public final class TextInput {
         return withoutInvisibleEnd(decoded(line.toByteArray()));
     }
 
-    /** The next unit of the text as a number; its bytes are in {@code unit}. */
+    /** Reads the next code unit and returns its value. Its bytes are left in {@code unit}. */
     private int take() throws IOException {
         if (unit.length == 1) {
             int octet = in.read();

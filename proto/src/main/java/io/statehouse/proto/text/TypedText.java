@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The arguments and variables of this process as the UTF-8 that they were typed in.
+ * Recovers this process's arguments and environment variables as UTF-8.
  *
- * <p>Java decodes them by the locale. Without one (cron, systemd, many containers) it replaces every letter beyond ASCII,
- * and no flag changes that. Linux keeps the bytes, and other systems have no such locales.
+ * <p>Java decodes them according to the locale. Without one (cron, systemd, many containers) it replaces every
+ * non-ASCII character, and no flag changes that. Linux exposes the original bytes, and other systems have no such
+ * locales.
  */
 public final class TypedText {
     private static final Path PROCESS = Path.of("/proc/self");
@@ -23,7 +24,7 @@ public final class TypedText {
     private TypedText() {}
 
     /**
-     * The arguments of the main class.
+     * Returns the arguments of the main class, decoded as UTF-8.
      *
      * @throws IllegalArgumentException if one of them is not UTF-8
      */
@@ -47,9 +48,9 @@ public final class TypedText {
     }
 
     /**
-     * The environment; only variables that start with {@code STATEHOUSE_} must be UTF-8.
+     * Returns the environment, with the variables that start with {@code STATEHOUSE_} decoded as UTF-8.
      *
-     * @throws IllegalArgumentException if one of them is not
+     * @throws IllegalArgumentException if one of those is not UTF-8
      */
     public static Map<String, String> environment(Map<String, String> decoded) {
         return environment(PROCESS.resolve("environ"), decoded);
@@ -77,7 +78,7 @@ public final class TypedText {
         return texts;
     }
 
-    /** Where the bytes are not kept, a replaced letter is all there is to see. */
+    /** Rejects text with a replacement character, the only sign of damage when the original bytes are unavailable. */
     private static String intact(String text, String what) {
         if (text.indexOf('\uFFFD') >= 0) {
             throw refused(what);
@@ -104,10 +105,10 @@ public final class TypedText {
         return new IllegalArgumentException(what + " is not UTF-8 text; use a terminal or editor that writes UTF-8");
     }
 
-    /** The parts of a file that each end with NUL; none where there is no such file. */
+    /** Returns the NUL-terminated parts of a file, or an empty list if it cannot be read. */
     private static List<byte[]> parts(Path file) {
         try {
-            // Of a character for each byte.
+            // ISO 8859-1 maps each byte to one character.
             String[] parts = Files.readString(file, StandardCharsets.ISO_8859_1).split("\0", -1);
             return Arrays.stream(parts)
                     .limit(parts.length - 1)

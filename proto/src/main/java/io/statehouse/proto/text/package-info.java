@@ -1,2 +1,2 @@
-/** How both programs read text: files and standard input, arguments, variables, and the words for true and false. */
+/** Text handling shared by the node and the CLI: files, standard input, arguments, variables and booleans. */
 package io.statehouse.proto.text;

@@ -40,24 +40,24 @@ public final class Pem {
     /**
      * A certificate chain with its private key.
      *
-     * @param chain the certificate, then those that lead from it to the authority
-     * @param key the certificate's key
+     * @param chain the certificate, followed by its issuers
+     * @param key the certificate's private key
      */
     public record Identity(List<X509Certificate> chain, PrivateKey key) {
         public Identity {
             chain = List.copyOf(chain);
         }
 
-        /** As {@link #text} of the chain, and the key in the same form. */
+        /** Returns the key as PKCS #8 PEM, in the same format as {@link #text}. */
         public String keyText() {
             return block("PRIVATE KEY", key.getEncoded());
         }
     }
 
     /**
-     * The certificates of a file, in its order.
+     * Returns the certificates in a file, in order.
      *
-     * @throws PemException when it holds none or cannot be read
+     * @throws PemException if the file contains none or cannot be read
      */
     public static List<X509Certificate> certificates(Path file) throws PemException {
         byte[] bytes = read(file);
@@ -69,7 +69,7 @@ public final class Pem {
                 found.add(certificate(blocks.group().getBytes(StandardCharsets.US_ASCII)));
             }
             if (found.isEmpty() && !text.contains("-----BEGIN")) {
-                // Not PEM: the same in binary.
+                // Not PEM, so try DER.
                 found.add(certificate(bytes));
             }
         } catch (CertificateException e) {
@@ -92,9 +92,9 @@ public final class Pem {
     }
 
     /**
-     * A certificate with its key; which of the file's certificates that is, the key says.
+     * Loads a key and the certificate that matches it, wherever that is in the file.
      *
-     * @throws PemException when one of the files holds something else, or the key is of no certificate there
+     * @throws PemException if a file has the wrong contents, or the key matches no certificate
      */
     public static Identity identity(Path certificate, Path key) throws PemException {
         List<X509Certificate> certificates = certificates(certificate);
@@ -108,7 +108,7 @@ public final class Pem {
         throw new PemException(key + " is not the key of the certificate " + certificate + "; use a matching pair");
     }
 
-    /** From a certificate to the one that vouches for it, and so on. */
+    /** Builds a chain by following the issuers from a certificate. */
     private static List<X509Certificate> chain(X509Certificate first, List<X509Certificate> all) {
         List<X509Certificate> chain = new ArrayList<>(List.of(first));
         for (X509Certificate last = first; last != null; ) {
@@ -152,7 +152,7 @@ public final class Pem {
         }
     }
 
-    /** Null when it is not the key of the public one. */
+    /** Decodes a private key. Returns null if it does not match the public key. */
     private static PrivateKey keyOf(PublicKey of, byte[] encoded) {
         try {
             PrivateKey key =
@@ -178,7 +178,7 @@ public final class Pem {
         return signature.verify(signed);
     }
 
-    /** What a file holds; of PEM the ASCII alone, which leaves out what editors add: marks, UTF-16's zeros, blanks at line ends. */
+    /** Reads a file. For PEM, strips what editors add: byte-order marks, UTF-16 zero bytes and trailing blanks. */
     private static byte[] read(Path file) throws PemException {
         byte[] bytes;
         try {
@@ -198,7 +198,7 @@ public final class Pem {
         return text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.US_ASCII) : bytes;
     }
 
-    /** Certificates as a file holds them that every program reads. */
+    /** Encodes certificates as standard PEM. */
     public static String text(List<X509Certificate> certificates) {
         var text = new StringBuilder();
         for (X509Certificate each : certificates) {

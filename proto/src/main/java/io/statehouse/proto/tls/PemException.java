@@ -2,7 +2,7 @@ package io.statehouse.proto.tls;
 
 import java.io.IOException;
 
-/** A file does not hold the certificate or key that it should; the message says what is wrong and what to do. */
+/** Thrown when a file lacks the expected certificate or key. The message states the problem and the remedy. */
 public final class PemException extends IOException {
     private static final long serialVersionUID = 1L;
 

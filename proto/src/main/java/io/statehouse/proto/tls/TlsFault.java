@@ -12,49 +12,49 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Why a TLS connection did not come about, read from what Java's own TLS, Netty and OpenSSL throw: their words name neither the
- * file nor the setting that is to be changed.
+ * The cause of a failed TLS handshake, derived from JDK, Netty and OpenSSL exceptions, whose messages name neither the
+ * file nor the setting to change.
  *
- * @param detail a date or the names of a certificate, where they matter; empty otherwise
+ * @param detail a certificate's date or names, if relevant; otherwise empty
  */
 public record TlsFault(Kind kind, String detail) {
     private static final int CAUSES_MAX = 16;
     private static final Pattern NAMES = Pattern.compile("subjectAlternativeNames=\\[([^\\]]*)]");
 
-    /** What two sides did not agree about. */
+    /** The kind of handshake failure. */
     public enum Kind {
-        /** The other side does not speak TLS. */
+        /** The peer does not use TLS. */
         NO_TLS,
-        /** Its certificate is of an authority that is not trusted here. */
+        /** The peer's certificate is signed by an untrusted CA. */
         UNKNOWN_AUTHORITY,
-        /** Its certificate is for other hosts. */
+        /** The peer's certificate is for other hosts. */
         OTHER_HOST,
-        /** Its certificate has expired. */
+        /** The peer's certificate has expired. */
         EXPIRED,
-        /** Its certificate is not valid yet. */
+        /** The peer's certificate is not valid yet. */
         NOT_YET_VALID,
-        /** It asks for a certificate and was shown none. */
+        /** The peer requires a client certificate and received no usable one. */
         CERTIFICATE_WANTED,
-        /** It does not accept the certificate that it was shown. */
+        /** The peer rejected this side's certificate. */
         CERTIFICATE_REFUSED
     }
 
     /**
-     * How things are called on this side.
+     * The names to use in messages on this side.
      *
-     * @param other who is spoken to: "the node"
-     * @param authority the setting that names the authority that is trusted
-     * @param certificate the settings that name the own certificate and its key
+     * @param other the peer, such as "the node"
+     * @param authority the setting for the trusted CA
+     * @param certificate the settings for this side's certificate and key
      */
     public record Names(String other, String authority, String certificate) {}
 
-    /** Empty when the failure is of another kind. */
+    /** Classifies a failure. Returns empty if it is not a recognized TLS failure. */
     public static Optional<TlsFault> of(Throwable failure) {
         Optional<TlsFault> found = Optional.empty();
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
             Optional<TlsFault> fault = describe(cause);
-            // A cause further down says more: a certificate that has expired is one that cannot be validated.
+            // A deeper cause is more specific: for example, an expired certificate also fails validation.
             found = fault.isPresent() && !isSame(found, fault) ? fault : found;
             cause = cause.getCause();
         }
@@ -77,14 +77,14 @@ public record TlsFault(Kind kind, String detail) {
             Matcher names = NAMES.matcher(message);
             return fault(Kind.OTHER_HOST, names.find() ? hosts(names.group(1)) : message);
         }
-        // A signature fails where two authorities have one name.
+        // The signature check fails when two CAs have the same name.
         boolean isUnknown = cause instanceof CertPathBuilderException
                 || (cause instanceof CertPathValidatorException
                         && (message.contains("trust anchor") || message.contains("signature check failed")));
         if (isUnknown) {
             return fault(Kind.UNKNOWN_AUTHORITY, "");
         }
-        // Netty stands in the jars under three names.
+        // Match by simple name, because the jars contain Netty under three package names.
         if (cause.getClass().getSimpleName().equals("NotSslRecordException")
                 || message.startsWith("Unsupported or unrecognized SSL message")) {
             return fault(Kind.NO_TLS, "");
@@ -99,7 +99,7 @@ public record TlsFault(Kind kind, String detail) {
                 .collect(Collectors.joining(", "));
     }
 
-    /** What the other side said before it closed the connection: "Received fatal alert: bad_certificate", or OpenSSL's words. */
+    /** Classifies the peer's TLS alert, such as "Received fatal alert: bad_certificate" or OpenSSL's equivalent. */
     private static Optional<TlsFault> alert(String message) {
         if (!message.contains("ALERT")) {
             return Optional.empty();
@@ -118,7 +118,7 @@ public record TlsFault(Kind kind, String detail) {
         return Optional.of(new TlsFault(kind, detail));
     }
 
-    /** The cause and what to do, without the address, in one line. */
+    /** Returns one line with the cause and the remedy, without the address. */
     public String describe(Names names) {
         String certificate = "the certificate of " + names.other();
         return switch (kind) {

@@ -1,2 +1,2 @@
-/** How both programs read certificates and keys, and say why a TLS connection did not come about. */
+/** Certificate and key loading and TLS failure diagnosis, shared by the node and the CLI. */
 package io.statehouse.proto.tls;

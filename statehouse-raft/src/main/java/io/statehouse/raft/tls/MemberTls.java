@@ -15,12 +15,13 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How members reach each other on the Raft port: by TLS in which both sides show a certificate, or openly.
+ * The transport security of the Raft port: mutual TLS or plaintext.
  *
- * <p>Java's own TLS and not the native one that Ratis brings: only there certificates can change while a server runs.
+ * <p>Uses the JDK's TLS provider instead of Ratis's native one, because only the former can reload certificates while a
+ * server runs.
  */
 public final class MemberTls {
-    /** Without TLS: for members in a private network. */
+    /** Plaintext, for members that communicate over a network without TLS. */
     public static final MemberTls NONE = new MemberTls(null, false);
 
     /** Refuses every call: for the only member of a cluster, whose Raft port would otherwise bypass the API's tokens. */
@@ -37,21 +38,21 @@ public final class MemberTls {
     }
 
     /**
-     * With the certificates of these files; null = openly.
+     * Returns mutual TLS with the certificates in these files, or plaintext if {@code files} is null.
      *
-     * @throws io.statehouse.raft.StartRefusedException when they cannot be used
+     * @throws io.statehouse.raft.StartRefusedException if the files are unusable
      */
     public static MemberTls of(@Nullable TlsFiles files) {
         return files == null ? NONE : new MemberTls(LiveCertificates.of(files), false);
     }
 
     /**
-     * A connection to another member, which resolves the host name whenever it connects.
+     * Returns a builder for a channel to another member, which resolves the host name on every connect.
      *
      * @param address host:port
      */
     public NettyChannelBuilder channel(String address) {
-        // An HTTP proxy that the environment names is not for members, as it is not for Ratis's own connections.
+        // Ignore any HTTP proxy set in the environment, as Ratis's own connections do.
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address).proxyDetector(target -> null);
         LiveCertificates shown = certificates;
         return shown == null
@@ -61,7 +62,7 @@ public final class MemberTls {
                         .trustManager(shown.trustManager())));
     }
 
-    /** A server for other members that is not Ratis's. */
+    /** Returns a builder for a peer-facing server outside Ratis. */
     public NettyServerBuilder server(InetSocketAddress address) {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         LiveCertificates shown = certificates;
@@ -82,13 +83,13 @@ public final class MemberTls {
         }
     }
 
-    /** Has a server ask every caller which node it is; to be called last, since what is added last is asked first. */
+    /** Adds the check of the caller's node certificate. Call it last, because the last interceptor runs first. */
     public NettyServerBuilder guard(NettyServerBuilder builder) {
         // Without TLS no caller has a certificate, so the check refuses all of them.
         return certificates == null && !isClosed ? builder : builder.intercept(new NodeCheck());
     }
 
-    /** Has Ratis do the same. */
+    /** Applies this TLS configuration to Ratis's parameters. */
     public void report(Parameters parameters) {
         LiveCertificates shown = certificates;
         if (shown != null) {

@@ -20,17 +20,17 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts a call only if the caller's certificate names a node, and keeps that name: a CA may sign certificates of API clients
- * too, which have no rights here.
+ * Accepts a call only if the caller's certificate names a node, and stores that name in the context. The same CA may
+ * also sign certificates for API clients, which must not have access here.
  */
 public final class NodeCheck implements ServerInterceptor {
-    /** What a certificate calls its node, as a URI among its alternative names; the node's id follows. */
+    /** The prefix of the URI subject alternative name that identifies a node. The node id follows it. */
     static final String NODE_URI = "urn:statehouse:node:";
 
     private static final Context.Key<Set<String>> NODES = Context.key("statehouse-nodes");
     private static final int KIND_URI = 6;
 
-    /** Which nodes the caller of this moment has proved to be; null = callers prove nothing here. */
+    /** Returns the node ids in the current caller's certificate, or null if callers are not authenticated. */
     public static @Nullable Set<String> nodes() {
         return NODES.get();
     }

@@ -9,7 +9,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Names a certificate together with its generation, so that a handshake never mixes an old certificate with a new key. */
+/**
+ * A key manager whose aliases include the generation, so that a handshake never mixes an old certificate with a new
+ * key.
+ */
 final class ShownCertificates extends X509ExtendedKeyManager {
     private static final char OF_ALIAS = ':';
 

@@ -14,17 +14,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the certificates of one side of a connection lie, all as PEM.
+ * The PEM files for one side of a TLS connection.
  *
- * @param certificate its own certificate, then those that lead to the authority
- * @param key the private key of the first certificate, unencrypted
- * @param authorities the certificates of those who may vouch for the other side; null = those that Java brings
+ * @param certificate this side's certificate, followed by any intermediates
+ * @param key the certificate's unencrypted private key
+ * @param authorities the CA certificates trusted for the other side, or null for the JDK's default trust store
  */
 public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
     /**
-     * When the first certificate of the chain, as it lies there now, ceases to be valid.
+     * Reads the files and returns the earliest expiry in the certificate chain.
      *
-     * @throws IOException when the files cannot be used together, so that a node goes on with an earlier certificate
+     * @throws IOException if the files are unusable together, in which case a node keeps its previous certificate
      */
     public Instant validUntil() throws IOException, GeneralSecurityException {
         if (authorities != null) {
@@ -36,7 +36,7 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
                 .orElseThrow(() -> new GeneralSecurityException(certificate + " contains no certificate"));
     }
 
-    /** What others will have against the certificate now; empty when it is in force. */
+    /** Returns a warning if the certificate has expired or is not valid yet. */
     Optional<String> complaint() throws IOException {
         X509Certificate own = Pem.identity(certificate, key).chain().get(0);
         try {

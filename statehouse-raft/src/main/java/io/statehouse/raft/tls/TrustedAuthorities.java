@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** A trust manager that uses the CA certificates as they are now. */
+/** A trust manager that delegates to the most recently loaded CA certificates. */
 final class TrustedAuthorities extends X509ExtendedTrustManager {
     private final LiveCertificates certificates;
 

@@ -1,4 +1,4 @@
-/** Certificates: read from files, read again when they change, and shown to and asked of other members on the Raft port. */
+/** Loads and reloads certificates, and authenticates members to each other on the Raft port. */
 @NullMarked
 package io.statehouse.raft.tls;
 

@@ -11,28 +11,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of this member to the others, as far as Ratis's own classes outside of this package may not reach them.
+ * Gives code outside this package access to Ratis's connections to other members.
  *
- * <p>gRPC waits longer and longer, up to minutes, before it tries a connection again that failed. Ratis cuts this wait short
- * for a leader's appends only. A follower therefore goes on to believe that a member is gone which has long come back, and
- * cannot ask it for its vote.
+ * <p>gRPC backs off for up to minutes before it retries a failed connection. Ratis resets this backoff only for a
+ * leader's appends. A follower would therefore treat a member as down long after it has returned, and could not request
+ * its vote.
  */
 public final class ServerConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnections.class);
 
     private ServerConnections() {}
 
-    /** Tries the connections that have failed once more, now, without waiting for what comes of it. */
+    /** Retries failed connections immediately, without waiting for the result. */
     public static void tryAgain(RaftServerRpc rpc, Collection<RaftPeerId> members) {
         tryAgain(of(rpc), members);
     }
 
-    /** Closes the connection to a member and makes another one when it is needed. */
+    /** Closes the connection to a member. The next call reconnects. */
     public static void renew(RaftServerRpc rpc, RaftPeerId member) {
         of(rpc).resetProxy(member);
     }
 
-    /** From now on the function says where a member is, whenever it is to be connected to. */
+    /** Sets the function that returns a member's current address whenever a connection is needed. */
     public static void locateBy(RaftServerRpc rpc, UnaryOperator<RaftPeer> function) {
         of(rpc).locateBy(function);
     }
