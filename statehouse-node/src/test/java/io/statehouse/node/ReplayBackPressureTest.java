@@ -35,9 +35,11 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader that pauses is slow for itself only. */
+@Tag("cluster")
 class ReplayBackPressureTest {
     private static final String ADA = "ada";
     private static final int EVENTS = 300;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts explain themselves and refuse what they do not know, and begin nothing then. */
 @Timeout(60)
+@Tag("cluster")
 class ScriptsTest {
     private static final Path SCRIPTS = ProjectRoot.find().resolve("scripts");
 

@@ -22,11 +22,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Members that are set up for different connections would wait for each other for ever; the log says why, in one line. */
+@Tag("cluster")
 class MemberTlsMistakesTest {
     private static final Logger LOGGER =
             (Logger) LoggerFactory.getLogger(DiskGuard.class.getPackageName() + ".IdentityLink");

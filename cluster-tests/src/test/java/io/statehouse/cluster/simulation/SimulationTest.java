@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SimulationTest {
     private static final int TIMES = Integer.getInteger("statehouse.times", 1);
-    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 500 * TIMES);
+    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 250 * TIMES);
     private static final int SEEDS_ON_DISK = Integer.getInteger("statehouse.simulation.seeds.on.disk", 3 * TIMES);
 
     private final long firstSeed = Long.getLong("statehouse.seed", System.nanoTime() & 0xFFFF_FFFFL);

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Members whose own addresses mean nothing where statehousectl runs, as those of containers do on their host. */
 @Timeout(60)
+@Tag("cluster")
 class MemberEndpointsTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 

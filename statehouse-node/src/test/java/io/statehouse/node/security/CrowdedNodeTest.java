@@ -41,10 +41,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Whatever limit one caller reaches, the others commit, admins revoke tokens and the node is healthy. */
+@Tag("cluster")
 class CrowdedNodeTest {
     private static final int CALLS_MAX = 40;
 

@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The memory that requests over HTTP take is charged to their callers, as it is over gRPC. */
+@Tag("cluster")
 class HttpBytesTest {
     private static final int LARGE = 1_000_000;
 

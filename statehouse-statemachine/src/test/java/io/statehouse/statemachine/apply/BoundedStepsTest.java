@@ -33,9 +33,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No log entry reads or writes without bound, whatever the sizes of the commits before it. */
+@Tag("cluster")
 class BoundedStepsTest {
     private static final Agent DOCS = new Agent("ns", "docs");
     private static final long MIB = 1 << 20;

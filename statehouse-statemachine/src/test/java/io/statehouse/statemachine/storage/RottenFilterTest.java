@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyHandle;
@@ -23,6 +24,7 @@ import org.rocksdb.TableProperties;
  * <p>A merge reads the rows, not the filter, and writes a new one. Until then a filter that cannot be read is as good as none:
  * every row is looked for in the file itself.
  */
+@Tag("cluster")
 class RottenFilterTest {
     private static final Table FILTERED = Table.LEDGER;
     private static final byte ROWS = 8;

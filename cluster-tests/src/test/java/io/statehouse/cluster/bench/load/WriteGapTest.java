@@ -6,8 +6,10 @@ import io.statehouse.cluster.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class WriteGapTest {
     /** Longer than traffic is watched afterwards. */
     private static final Duration OUTAGE = Duration.ofSeconds(3);
