@@ -268,7 +268,7 @@ class ErasureCommandsTest {
         assertThatThrownBy(() -> agents.execute("second-call", "approval.request", request))
                 .isInstanceOfSatisfying(
                         StatehouseException.Refused.class,
-                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.COMPACTED));
+                        refused -> assertThat(refused.code()).isEqualTo(RefusalCode.KEY_NOT_FOUND));
         assertThat(agents.execute("first-call", "events.record", recorded).text())
                 .doesNotContain(MARKER);
         assertThat(find(SECRET)).isEmpty();
