@@ -303,7 +303,7 @@ class NodeConfigTest {
         assertThat(listening(elsewhere, "127.0.0.1:50051"))
                 .singleElement()
                 .asString()
-                .contains("to call 10.0.0.1:50051");
+                .contains("to connect to 10.0.0.1:50051");
         assertThat(listening(MEMBERS, "localhost:50051")).isEmpty();
         assertThat(listening(elsewhere, "0.0.0.0:50051")).isEmpty();
     }
