@@ -3,13 +3,13 @@ package io.statehouse.statemachine;
 import java.util.List;
 
 /**
- * What is known of a token that callers show; the token itself is nowhere.
+ * The stored metadata of an access token. The secret itself is never stored.
  *
- * @param name who shows it, in logs too
- * @param secretSha256 of the token's secret, in hexadecimal digits
- * @param createdBy who made it
- * @param expiresMillis when it expires, milliseconds since 1970; 0 = it does not expire
- * @param createdMillis log time of its making, milliseconds since 1970; 0 = not made yet
+ * @param name identifies the caller that presents the token, also in logs
+ * @param secretSha256 hash of the token's secret, in hexadecimal
+ * @param createdBy the caller that created the token
+ * @param expiresMillis expiry time in epoch milliseconds; 0 = never
+ * @param createdMillis log time of creation in epoch milliseconds; 0 = not created yet
  */
 public record AccessToken(
         String name,

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Collects bytes in a buffer that its thread uses again, so that only the result is allocated.
+ * Collects bytes in a reusable thread-local buffer, so that only the result is allocated.
  *
- * <p>{@link #toBytes}, {@link #toText} and {@link #toSha256} end a writer: it must not be used afterwards.
+ * <p>{@link #toBytes}, {@link #toText} and {@link #toSha256} release the writer, which must not be used afterwards.
  */
 public final class ByteWriter {
     private static final int FIRST_BYTES = 256;
 
-    /** A larger buffer is not kept for the next use. */
+    /** The largest buffer that is kept for reuse. */
     private static final int KEPT_BYTES_MAX = 16 << 10;
 
     private static final int ARRAY_BYTES_MAX = Integer.MAX_VALUE - Long.BYTES;
@@ -25,7 +25,7 @@ public final class ByteWriter {
 
     private ByteWriter() {}
 
-    /** An empty writer; a new one while the last of this thread has not ended. */
+    /** Returns an empty writer. Reuses this thread's last writer unless that is still in use. */
     public static ByteWriter begin() {
         ByteWriter writer = LAST.get();
         if (writer.isInUse) {
@@ -36,7 +36,7 @@ public final class ByteWriter {
         return writer;
     }
 
-    /** Adds the lowest eight bits. */
+    /** Appends the lowest eight bits. */
     public ByteWriter put(int octet) {
         reserve(1);
         bytes[length++] = (byte) octet;
@@ -50,7 +50,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Big-endian. */
+    /** Appends an int in big-endian order. */
     public ByteWriter putInt(int number) {
         reserve(Integer.BYTES);
         for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
@@ -59,7 +59,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Big-endian. */
+    /** Appends a long in big-endian order. */
     public ByteWriter putLong(long number) {
         return putInt((int) (number >>> Integer.SIZE)).putInt((int) number);
     }
@@ -68,7 +68,7 @@ public final class ByteWriter {
         return putUtf8(text, 0, text.length());
     }
 
-    /** Half of a surrogate pair becomes a question mark, as in {@link String#getBytes}. */
+    /** Appends a substring as UTF-8. A lone surrogate becomes a question mark, as in {@link String#getBytes}. */
     public ByteWriter putUtf8(String text, int from, int to) {
         int bits = 0;
         for (int index = from; index < to; index++) {

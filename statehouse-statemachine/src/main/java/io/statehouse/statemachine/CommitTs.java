@@ -1,10 +1,10 @@
 package io.statehouse.statemachine;
 
 /**
- * The one number: position of a commit in the whole store, counted by one from 1; 0 is before the first commit.
+ * The store-wide sequence number of a commit. Commits are numbered from 1 without gaps; 0 precedes the first.
  *
- * <p>It is the reply's position, the read-your-writes token, the resume token of a watch, the coordinate of time travel and
- * the cursor of a replay.
+ * <p>It identifies the commit in a reply, and serves as the read-your-writes token, the resume token of a watch, the
+ * position of a historical read and the cursor of a replay.
  */
 public record CommitTs(long value) implements Comparable<CommitTs> {
     public static final CommitTs ZERO = new CommitTs(0);

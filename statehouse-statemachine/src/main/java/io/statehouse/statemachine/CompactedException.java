@@ -1,11 +1,13 @@
 package io.statehouse.statemachine;
 
-/** What was asked for lies below the floor of its namespace: retention has let it go. The reader's doing, not a failure. */
+/** Thrown when a read asks for history below the namespace's retention floor. A caller error, not a store failure. */
 public final class CompactedException extends RuntimeException {
     private final String namespace;
     private final CommitTs oldest;
 
-    /** @param oldest the oldest commit as of which the namespace can be read */
+    /**
+     * @param oldest the oldest commit at which the namespace can still be read
+     */
     public CompactedException(String namespace, CommitTs oldest) {
         super("namespace " + namespace + " retains history since commit " + oldest);
         this.namespace = namespace;

@@ -1,16 +1,17 @@
 package io.statehouse.statemachine;
 
 /**
- * What a log may hold, and a store that one member copies from another, counted up with each release that adds to them.
+ * Version numbers for the contents of the log and of stores that members copy from each other. Each release that
+ * extends either adds a level.
  *
- * <p>A member halts at what it does not know, so a cluster uses a level only when all its members know it. The level in force
- * is part of the replicated state, and never falls.
+ * <p>A member halts on data that it does not understand, so a cluster uses a level only when all members support it.
+ * The active level is part of the replicated state and never decreases.
  */
 public final class FeatureLevel {
-    /** What every release knows. */
+    /** The level that every release supports. */
     public static final int FIRST = 1;
 
-    /** Which token a revocation means. */
+    /** Revocations that identify the token by the hash of its secret. */
     public static final int NAMED_REVOCATIONS = 2;
 
     /** Tokens that expire. */
@@ -22,16 +23,16 @@ public final class FeatureLevel {
     /** Appends to lists, and edits of values. */
     public static final int EDITS = 3;
 
-    /** Stores whose versions leave their values to the journal; the log itself is the same. */
+    /** Version rows that point to their value in the journal. The log format is unchanged. */
     public static final int VALUES_ONCE = 4;
 
-    /** Transaction ids of clients whose clocks are wrong. */
+    /** Transaction ids from clients whose clocks are wrong. */
     public static final int IDS_OF_ANY_TIME = 5;
 
-    /** Transactions that stay aborted however long ago that was. */
+    /** Aborts that are remembered permanently. */
     public static final int ABORTED_FOR_GOOD = 5;
 
-    /** Log time that is set back. */
+    /** Resets that move log time backward. */
     public static final int LOG_TIME_RESETS = 5;
 
     /** Transaction ids that belong to a namespace. */
@@ -40,16 +41,16 @@ public final class FeatureLevel {
     /** Deletes by prefix. */
     public static final int PREFIX_DELETES = 7;
 
-    /** Puts that are skipped where there is a value. */
+    /** Put-if-absent operations. */
     public static final int PUTS_IF_ABSENT = 7;
 
-    /** Deadlines that are moved. */
+    /** Touch operations, which change the deadline of a key. */
     public static final int TOUCHES = 7;
 
     /** Values in parts. */
     public static final int LARGE_VALUES = 8;
 
-    /** Timelines beside main. */
+    /** Timelines other than main. */
     public static final int TIMELINES = 9;
 
     /** Steps of apply that are bounded by bytes as well as by count. */

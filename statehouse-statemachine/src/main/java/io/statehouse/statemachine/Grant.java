@@ -3,13 +3,13 @@ package io.statehouse.statemachine;
 /**
  * A role in a namespace.
  *
- * @param namespace {@link #EVERYWHERE} = in all of them
+ * @param namespace a namespace name, or {@link #EVERYWHERE} for all namespaces
  */
 public record Grant(Role role, String namespace) {
-    /** All namespaces, those that are made later included. */
+    /** Matches all namespaces, including those created later. */
     public static final String EVERYWHERE = "*";
 
-    /** Whether this is enough to do in a namespace what asks for a role. */
+    /** Returns whether this grant gives at least the requested role in a namespace. */
     public boolean covers(Role requested, String where) {
         return role.includes(requested) && (namespace.equals(EVERYWHERE) || namespace.equals(where));
     }

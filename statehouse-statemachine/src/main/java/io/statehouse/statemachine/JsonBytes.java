@@ -4,31 +4,33 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A JSON value as the UTF-8 text it was written with, kept and returned byte for byte; or what stands for a {@link LargeValue}. */
+/** A JSON value as its original UTF-8 text, preserved byte for byte, or a {@link LargeValue} reference. */
 public final class JsonBytes {
     private final byte[] stored;
 
-    /** Computed at the first request: fingerprint, commitment and digest all need it, and a value may be large. */
+    /** Computed lazily and cached: the fingerprint, commitment and digest all need it, and a value may be large. */
     private @Nullable Hash hash;
 
     private JsonBytes(byte[] stored) {
         this.stored = stored;
     }
 
-    /** Wraps text that is known to be one JSON value, or what {@link #stored} gave; the array is not copied and must not change. */
+    /**
+     * Wraps valid JSON text, or bytes returned by {@link #stored}. The array is not copied and must not be modified.
+     */
     public static JsonBytes ofTrusted(byte[] stored) {
         return new JsonBytes(stored);
     }
 
-    /** Stands for a value whose text is elsewhere. */
+    /** Wraps a reference to a value that is stored in parts. */
     public static JsonBytes of(LargeValue value) {
         return new JsonBytes(value.toBytes());
     }
 
     /**
-     * The text itself, not a copy. Do not change it.
+     * Returns the JSON text without copying it. The caller must not modify the array.
      *
-     * @throws ValueInPartsException when it is not here
+     * @throws ValueInPartsException if the value is stored in parts
      */
     public byte[] utf8() {
         if (isInParts()) {
@@ -37,17 +39,17 @@ public final class JsonBytes {
         return stored;
     }
 
-    /** What rows and log entries have of it. Do not change it. */
+    /** Returns the bytes that rows and log entries contain. The caller must not modify the array. */
     public byte[] stored() {
         return stored;
     }
 
-    /** Whether it is a {@link LargeValue}. */
+    /** Returns whether this is a {@link LargeValue} reference. */
     public boolean isInParts() {
         return stored.length > 0 && stored[0] == LargeValue.MARK;
     }
 
-    /** Where its text is; only of one that {@link #isInParts}. */
+    /** Returns the reference to the parts. Requires {@link #isInParts}. */
     public LargeValue parts() {
         if (!isInParts()) {
             throw new IllegalStateException("this is not a large value");
@@ -55,17 +57,17 @@ public final class JsonBytes {
         return LargeValue.ofBytes(stored);
     }
 
-    /** How many bytes the text has, wherever it is. */
+    /** Returns the size of the JSON text in bytes, whether inline or in parts. */
     public long size() {
         return isInParts() ? LargeValue.bytesOf(stored) : stored.length;
     }
 
-    /** What it costs to write a version with it, counted in bytes: each part has rows of its own. */
+    /** Returns the cost, in bytes, of writing a version with this value. Each part adds the cost of its own rows. */
     public long weight() {
         return isInParts() ? stored.length + LargeValue.WEIGHT_PER_PART * LargeValue.partsIn(stored) : stored.length;
     }
 
-    /** SHA-256 of what is stored. Do not change it. */
+    /** Returns the SHA-256 of the stored bytes. The caller must not modify the array. */
     public byte[] sha256() {
         Hash known = hash;
         if (known == null) {
@@ -75,7 +77,7 @@ public final class JsonBytes {
         return known.bytes;
     }
 
-    /** How many bytes are stored of it. */
+    /** Returns the number of stored bytes. For a value in parts, this is the size of the reference. */
     public int length() {
         return stored.length;
     }
@@ -95,7 +97,7 @@ public final class JsonBytes {
         return isInParts() ? "(" + size() + " bytes in parts)" : new String(stored, StandardCharsets.UTF_8);
     }
 
-    /** Final, so that a thread that sees the object sees the bytes. */
+    /** Holds the hash in a final field, so that it is safely published to other threads. */
     private static final class Hash {
         private final byte[] bytes;
 

@@ -5,8 +5,8 @@ import java.util.Comparator;
 /**
  * The name of one value of one agent.
  *
- * <p>The order is only there to be one: hash maps fall back on it when a caller chooses names that collide. Rows are ordered by
- * the bytes of their names.
+ * <p>Keys are comparable only so that hash maps stay fast when a caller chooses colliding names. Rows are ordered
+ * differently, by the bytes of their names.
  */
 public record Key(Agent agent, String name) implements Comparable<Key> {
     private static final Comparator<Key> ORDER = Comparator.comparing(Key::name)
@@ -15,7 +15,7 @@ public record Key(Agent agent, String name) implements Comparable<Key> {
             .thenComparing(key -> key.agent.timeline());
     private static final int SPREAD = 0x9E3779B9;
 
-    /** Spread, because names that count up, of agents that count up, would make the same sums. */
+    /** Mixes the bits, because a plain sum would collide for sequential key names of sequential agent ids. */
     @Override
     public int hashCode() {
         int hash = name.hashCode() * SPREAD;
@@ -29,7 +29,7 @@ public record Key(Agent agent, String name) implements Comparable<Key> {
         return ORDER.compare(this, other);
     }
 
-    /** Whether this key stands in the journal for one whose name was erased. Real names are never empty. */
+    /** Returns whether this key replaces, in the journal, one whose name was erased. Real names are never empty. */
     public boolean isPlaceholder() {
         return name.isEmpty();
     }

@@ -5,25 +5,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A value that is too large for a log entry: it is kept in parts, and this stands in its place.
+ * A reference to a value that is too large for a log entry and is stored in parts.
  *
- * <p>All parts but the last have {@link Limits#partBytes()} bytes. They were stored before the commit that refers to them, so the
- * log, the journal and the versions hold a few kilobytes of a value of any size.
+ * <p>All parts but the last have {@link Limits#partBytes()} bytes. They are stored before the commit that refers to
+ * them, so the log, the journal and the version rows hold only a few kilobytes for a value of any size.
  *
- * @param bytes of the JSON text
- * @param parts in their order; one content is one part, wherever it stands
+ * @param bytes the size of the JSON text
+ * @param parts the parts in order; equal contents have the same id, regardless of their position
  */
 public record LargeValue(long bytes, List<PartId> parts) {
-    /** No JSON text begins so. */
+    /** The first byte of a stored reference. No JSON text starts with it. */
     static final byte MARK = 1;
 
-    /** What comes before the parts where it is stored: the length is in it. */
+    /** The size of the header that precedes the part hashes: the mark and the value's length. */
     public static final int HEAD_BYTES = 1 + Long.BYTES;
 
-    /** What it costs to write a part or to look for it, in the bytes by which the work of a log entry is counted. */
+    /** The cost of writing or looking up one part, in bytes of a log entry's work budget. */
     static final long WEIGHT_PER_PART = 4 << 10;
 
-    /** How many parts are named by what is stored. */
+    /** Returns the number of parts in a stored reference. */
     static int partsIn(byte[] stored) {
         return (stored.length - HEAD_BYTES) / Sha256.BYTES;
     }
@@ -32,7 +32,7 @@ public record LargeValue(long bytes, List<PartId> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** How many parts a value of a size has. */
+    /** Returns the number of parts that a value of the given size needs. */
     public static long partsOf(long bytes, int partBytes) {
         return Math.ceilDiv(bytes, (long) partBytes);
     }
@@ -44,7 +44,7 @@ public record LargeValue(long bytes, List<PartId> parts) {
         return stored.array();
     }
 
-    /** Reads the length alone. */
+    /** Reads only the value's length from a stored reference. */
     static long bytesOf(byte[] stored) {
         return ByteBuffer.wrap(stored).getLong(1);
     }

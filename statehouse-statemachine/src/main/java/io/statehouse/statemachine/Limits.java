@@ -2,7 +2,7 @@ package io.statehouse.statemachine;
 
 import java.time.Duration;
 
-/** Every bound of the core in one place. The same on every replica, or they would decide differently. */
+/** All limits of the core. They must be equal on every replica, or the replicas would decide differently. */
 public record Limits(
         int idBytesMax,
         int keyBytesMax,
@@ -14,34 +14,40 @@ public record Limits(
         int readSetMax,
         int originBytesMax,
         Duration txnIdRetention) {
-    /** The longest time to live; the same everywhere, so that a deadline is always a number. */
+    /** The longest time to live. It is not configurable, so that a deadline can never overflow. */
     public static final Duration TTL_MAX = Duration.ofDays(36_500);
 
-    /** Whatever a policy says: what was the present less than this ago stays readable, for pages and watches under way. */
+    /**
+     * The minimum time that a superseded state stays readable under any policy, for paged reads and watches in
+     * progress.
+     */
     public static final Duration RETENTION_GRACE = Duration.ofSeconds(10);
 
-    /** How many namespaces may have a retention policy; all of them are looked at to see what is due. */
+    /** The most namespaces with a retention policy. Checking for due work scans all of them. */
     public static final int RETENTION_NAMESPACES_MAX = 1_000;
 
-    /** How many namespaces may have a quota; all of them are looked at to see what is to be counted. */
+    /** The most namespaces with a quota. Checking for uncounted usage scans all of them. */
     public static final int QUOTA_NAMESPACES_MAX = 1_000;
 
-    /** The name of the bound on parts that wait for their commits; who passes it may ask again when some are committed or let go. */
+    /**
+     * The name of the limit on uploaded, uncommitted parts. A refused caller may retry after some are committed or
+     * expire.
+     */
     public static final String UPLOADED_PARTS = "uploadedPartsMax";
 
-    /** How many timelines lie between one and main: a read may ask each of them. */
+    /** The maximum depth of a timeline below main. A read may have to query every ancestor. */
     public static final int TIMELINE_DEPTH_MAX = 8;
 
-    /** How many timelines a namespace has beside main. */
+    /** The most timelines in one namespace, excluding main. */
     public static final int NAMESPACE_TIMELINES_MAX = 1_000;
 
-    /** How many timelines a store has beside those that are main. */
+    /** The most timelines in a store, excluding main. */
     public static final int TIMELINES_MAX = 10_000;
 
-    /** The name of the bound that a quota puts on the bytes of a namespace. */
+    /** The name of the quota limit on the bytes of a namespace. */
     public static final String BYTES_QUOTA = "quotaBytes";
 
-    /** The name of the bound that a quota puts on the agents of a namespace. */
+    /** The name of the quota limit on the agents of a namespace. */
     public static final String AGENTS_QUOTA = "quotaAgents";
 
     /** The most targets of one erasure. */
@@ -66,42 +72,46 @@ public record Limits(
     public static final int GRANTS_MAX = 16;
 
     /**
-     * What the edits of one transaction may cost where they are applied, in bytes: for each edit those of the value before and
-     * after and of the argument, and for each step of a patch those of the value as it is by then.
+     * The work budget for the edits of one transaction, in bytes. Each edit costs the size of the old value, the new
+     * value and the argument. Each step of a patch also costs the size of the value at that step.
      */
     public static final long EDIT_WORK_BYTES_MAX = 32L << 20;
 
     /**
-     * The same for all transactions of one log entry together: a small edit of a large value makes a large value, and an entry is
-     * written in one piece. Only those who together edit megabytes in the same moment ever reach it.
+     * The work budget for the edits of all transactions in one log entry. A small edit of a large value produces a
+     * large value, and an entry is written as one unit. Only concurrent edits that total many megabytes reach this
+     * limit.
      */
     public static final long ENTRY_EDIT_WORK_BYTES_MAX = 64L << 20;
 
-    /** The name of that bound; whom it refuses may ask again as soon as there is another entry. */
+    /** The name of that limit. A refused caller may retry in the next log entry. */
     public static final String ENTRY_EDIT_WORK = "entryEditWorkBytesMax";
 
-    /** How many keys deletes by prefix may cost a transaction that a transaction may name one by one. */
+    /** The number of keys that a transaction may delete by prefix, as a multiple of its operation limit. */
     private static final int PREFIX_DELETES_PER_OPERATION = 10;
 
-    /** How many keys that hold nothing any more they may pass over for each that they may delete. */
+    /** The number of keys that a prefix delete may scan, including deleted ones, for each key that it may delete. */
     private static final int NAMES_PASSED_PER_DELETE = 10;
 
-    /** The most digits, before and after the point together, of a number that is added or added to: written out it is still a number. */
+    /**
+     * The most digits, integer and fraction together, in an operand of an add. Such a number still parses when it is
+     * written without an exponent.
+     */
     public static final int DECIMAL_DIGITS_MAX = 990;
 
     public static final Limits DEFAULT =
             new Limits(1 << 10, 1 << 10, 1 << 20, 200, 1_000, 4 << 20, 1_000, 1_000, 8 << 10, Duration.ofHours(24));
 
-    /** How many parts hold as much as the largest value that a log entry has itself. */
+    /** The ratio of the largest inline value to the size of a part. */
     private static final int PARTS_PER_VALUE = 4;
 
-    /** How much larger values and transactions may be whose values travel in parts. */
+    /** The factor by which the value and transaction size limits grow for values in parts. */
     private static final long TIMES_LARGER = 64;
 
-    /** How many of the largest transactions may have their parts here before they are committed. */
+    /** The number of maximum-size transactions whose parts may be uploaded but not yet committed. */
     private static final int TRANSACTIONS_AHEAD = 4;
 
-    /** How many times as many operations a merge may have: it is rare and cannot be split. */
+    /** The factor by which the operation limit grows for a merge, which is rare and cannot be split. */
     private static final int TIMES_MERGED = 10;
 
     /** How many times as many operations, conditions and reads a bulk commit may have. */
@@ -116,34 +126,37 @@ public record Limits(
     /** How many of the largest values a bulk commit may have; with its own parts they fit the upload room of a namespace. */
     private static final int BULK_LARGE_VALUES = 6;
 
-    /** How many bytes each part of a large value has but the last. */
+    /** Returns the size of each part of a large value, except the last. */
     public int partBytes() {
         return valueBytesMax / PARTS_PER_VALUE;
     }
 
-    /** The largest value in parts. */
+    /** Returns the maximum size of a value in parts. */
     public long largeValueBytesMax() {
         return TIMES_LARGER * valueBytesMax;
     }
 
-    /** The values in parts of one transaction together. */
+    /** Returns the maximum total size of the values in parts of one transaction. */
     public long largeTransactionBytesMax() {
         return TIMES_LARGER * transactionBytesMax;
     }
 
-    /** How many parts may wait for their commits; one namespace has as many as it leaves free at most. */
+    /**
+     * Returns the most parts that may be uploaded but uncommitted. One namespace may use at most as many as it leaves
+     * free.
+     */
     public int uploadedPartsMax() {
         return (int) (TRANSACTIONS_AHEAD * LargeValue.partsOf(largeTransactionBytesMax(), partBytes()));
     }
 
-    /** How many operations a merge of a timeline may have. */
+    /** Returns the most operations in a timeline merge. */
     public int mergeOperationsMax() {
         return TIMES_MERGED * transactionOperationsMax;
     }
 
     /**
-     * The bounds on a transaction that merges a timeline, or reverts an agent. A merge has one operation and one condition more,
-     * which note that.
+     * Returns the limits for a transaction that merges a timeline or reverts an agent. They allow one extra operation
+     * and one extra condition, which record the merge.
      */
     public Limits ofMerges() {
         return new Limits(
@@ -184,17 +197,17 @@ public record Limits(
         return BULK_LARGE_VALUES * largeValueBytesMax();
     }
 
-    /** How many keys the deletes by prefix of one transaction may delete together. */
+    /** Returns the most keys that one transaction may delete by prefix. */
     public int prefixDeletesMax() {
         return PREFIX_DELETES_PER_OPERATION * transactionOperationsMax;
     }
 
-    /** How many bytes the names of those keys may have, because the reply lists them. */
+    /** Returns the maximum total size of the names of those keys. It is limited because the reply lists them. */
     public int prefixDeleteBytesMax() {
         return transactionBytesMax / 2;
     }
 
-    /** How many keys, with and without a value, one delete by prefix may look at. */
+    /** Returns the most keys, live or deleted, that one prefix delete may scan. */
     public int prefixKeysMax() {
         return NAMES_PASSED_PER_DELETE * prefixDeletesMax();
     }

@@ -1,6 +1,6 @@
 package io.statehouse.statemachine;
 
-/** Where in the replicated log this store has come to; opaque here, and stored with every batch of rows. */
+/** A position in the replicated log. It is opaque to the core, which stores it with every batch of rows. */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
     /** Before the first entry. */
     public static final LogPosition NONE = new LogPosition(0, -1);

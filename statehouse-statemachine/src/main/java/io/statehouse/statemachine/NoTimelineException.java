@@ -1,6 +1,9 @@
 package io.statehouse.statemachine;
 
-/** What was asked for lies on a timeline that the namespace does not have, or not any more. The reader's doing, not a failure. */
+/**
+ * Thrown when a read refers to a timeline that the namespace never had or has deleted. A caller error, not a store
+ * failure.
+ */
 public final class NoTimelineException extends RuntimeException {
     public NoTimelineException(TimelineId timeline, String namespace) {
         super("namespace " + namespace + " has no timeline " + timeline.id());

@@ -2,16 +2,16 @@ package io.statehouse.statemachine;
 
 import java.util.HexFormat;
 
-/** Names a part of a large value by its content: the SHA-256 of it, in 64 hexadecimal digits. */
+/** The content address of a part of a large value: its SHA-256 as 64 hexadecimal digits. */
 public record PartId(String sha256) {
     private static final HexFormat HEX = HexFormat.of();
 
-    /** The name of a content. */
+    /** Returns the id of a part with this content. */
     public static PartId of(byte[] content) {
         return ofHash(Sha256.of(content));
     }
 
-    /** The name that a hash stands for. */
+    /** Returns the id for a raw SHA-256 hash. */
     public static PartId ofHash(byte[] hash) {
         if (hash.length != Sha256.BYTES) {
             throw new IllegalArgumentException("a SHA-256 has " + Sha256.BYTES + " bytes, not " + hash.length);

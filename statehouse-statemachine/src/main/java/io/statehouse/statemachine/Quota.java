@@ -1,11 +1,12 @@
 package io.statehouse.statemachine;
 
 /**
- * How much a namespace may take of what all share; 0 = there is no such bound.
+ * The limits on a namespace's use of shared resources. A limit of 0 means unlimited.
  *
- * @param bytesMax of the keys and values that it holds now; what its past takes is bounded by its retention
- * @param agentsMax agents that it lists
- * @param operationsPerSecondMax operations of its transactions but those that only delete; counted by each node for what is asked of it
+ * @param bytesMax the size of its current keys and values; retention limits the size of its history
+ * @param agentsMax the number of agents that it lists
+ * @param operationsPerSecondMax the rate of operations, excluding transactions that only delete; each node counts the
+ *     requests that it receives
  */
 public record Quota(long bytesMax, long agentsMax, long operationsPerSecondMax) {
     public static final Quota NONE = new Quota(0, 0, 0);

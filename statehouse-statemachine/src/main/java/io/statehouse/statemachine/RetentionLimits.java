@@ -1,17 +1,17 @@
 package io.statehouse.statemachine;
 
 /**
- * How much of its past a namespace keeps. Every rule lets go by itself; 0 = there is no such rule.
+ * The retention policy of a namespace. Each rule removes history independently; 0 disables a rule.
  *
- * @param maxAgeMillis the state as of every moment that is not longer ago than this stays readable
- * @param maxCommits the state as of so many of the namespace's last commits stays readable
- * @param keepVersions so many of a key's last versions stay
+ * @param maxAgeMillis the state at any time within this age stays readable
+ * @param maxCommits the state at each of this many latest commits of the namespace stays readable
+ * @param keepVersions this many latest versions of each key are kept
  */
 public record RetentionLimits(long maxAgeMillis, long maxCommits, long keepVersions) {
-    /** Everything stays. */
+    /** The policy that keeps all history. */
     public static final RetentionLimits NONE = new RetentionLimits(0, 0, 0);
 
-    /** Whether it depends on how many commits or versions there are, so that each commit has to be looked at. */
+    /** Returns whether the policy counts commits or versions, so that every commit must be inspected. */
     public boolean isCounting() {
         return maxCommits > 0 || keepVersions > 0;
     }

@@ -1,17 +1,17 @@
 package io.statehouse.statemachine;
 
-/** What a caller may do somewhere; each role may do what those before it may. */
+/** A level of access. Each role includes the permissions of the roles declared before it. */
 public enum Role {
-    /** Read state, history and what happens. */
+    /** May read state and history, and watch changes. */
     READER,
-    /** Change state. */
+    /** May change state. */
     WRITER,
-    /** Keep a store going: retention, proofs, backups, leadership. */
+    /** May operate the store: retention, verification, backups and leadership. */
     OPERATOR,
-    /** Say who may do what, and who belongs to the cluster. */
+    /** May manage access and cluster membership. */
     ADMIN;
 
-    /** Whether a caller with this role may do what asks for another one. */
+    /** Returns whether this role has all permissions of the requested one. */
     public boolean includes(Role requested) {
         return compareTo(requested) >= 0;
     }

@@ -3,11 +3,11 @@ package io.statehouse.statemachine;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The one hash of the core, over parts laid end to end. */
+/** Computes SHA-256, the core's only hash function, over concatenated byte arrays. */
 public final class Sha256 {
     public static final int BYTES = 32;
 
-    /** Used again for every hash: asking the provider each time costs more than hashing something short. */
+    /** Reused for every hash, because a provider lookup costs more than hashing a short input. */
     private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(Sha256::copy);
 
     private static final MessageDigest PROTOTYPE = prototype();
@@ -22,7 +22,7 @@ public final class Sha256 {
         return digest.digest();
     }
 
-    /** Of the first bytes of an array. */
+    /** Hashes the first {@code length} bytes of an array. */
     static byte[] ofFirst(int length, byte[] bytes) {
         MessageDigest digest = begin();
         digest.update(bytes, 0, length);
@@ -31,7 +31,7 @@ public final class Sha256 {
 
     private static MessageDigest begin() {
         MessageDigest digest = DIGEST.get();
-        // What an earlier call left that did not come to its end.
+        // Discard any input left by an earlier call that failed.
         digest.reset();
         return digest;
     }

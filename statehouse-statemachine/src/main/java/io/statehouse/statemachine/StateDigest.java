@@ -16,25 +16,25 @@ public record StateDigest(long high, long low) {
         return new StateDigest(buffer.getLong(), buffer.getLong());
     }
 
-    /** This digest with one more row, given in parts. */
+    /** Returns this digest with one row added. The row is the concatenation of the arrays. */
     public StateDigest plus(byte[]... row) {
         return plus(ofBytes(Sha256.of(row)));
     }
 
-    /** The digest of the rows of both. */
+    /** Returns the digest of the rows of both digests. */
     public StateDigest plus(StateDigest added) {
         long sum = low + added.low;
         long carry = Long.compareUnsigned(sum, low) < 0 ? 1 : 0;
         return new StateDigest(high + added.high + carry, sum);
     }
 
-    /** The digest of the rows without those of another. */
+    /** Returns this digest with the rows of another removed. */
     public StateDigest minus(StateDigest gone) {
         long borrow = Long.compareUnsigned(low, gone.low) < 0 ? 1 : 0;
         return new StateDigest(high - gone.high - borrow, low - gone.low);
     }
 
-    /** The 128 bits as hexadecimal digits. */
+    /** Returns the 128 bits in hexadecimal. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(toBytes());

@@ -1,6 +1,8 @@
 package io.statehouse.statemachine;
 
-/** This replica's disk or state cannot be trusted any more; the process must stop and the other replicas carry on. */
+/**
+ * Thrown when this replica's disk or state can no longer be trusted. The process must stop; other replicas continue.
+ */
 public final class StoreFailedException extends RuntimeException {
     public StoreFailedException(String message, Throwable cause) {
         super(message, cause);

@@ -1,6 +1,6 @@
 package io.statehouse.statemachine;
 
-/** The number of a timeline, one course of history; everything happens on {@link #MAIN} until it is forked. */
+/** The number of a timeline, which is a branch of history. Until a fork, all commits are on {@link #MAIN}. */
 public record TimelineId(int id) implements Comparable<TimelineId> {
     public static final TimelineId MAIN = new TimelineId(0);
 

@@ -1,24 +1,24 @@
 package io.statehouse.statemachine;
 
 /**
- * The caller's name for a transaction: its idempotency key. Opaque, compared by its characters.
+ * A caller-chosen transaction id, which is the idempotency key. It is opaque and compared as a string.
  *
- * @param owner the namespace within which the id is one; empty = the id is one within the whole store
+ * @param owner the namespace within which the id is unique; empty = unique within the whole store
  */
 public record TxnId(String value, String owner) {
     private static final String WHOLE_STORE = "";
 
-    /** An id that is one within the whole store. */
+    /** Creates a store-wide id, which has no owner. */
     public TxnId(String value) {
         this(value, WHOLE_STORE);
     }
 
-    /** The same characters within a namespace. */
+    /** Returns this id scoped to a namespace. */
     public TxnId ownedBy(String namespace) {
         return new TxnId(value, namespace);
     }
 
-    /** The same characters within the whole store. */
+    /** Returns this id without an owner. */
     public TxnId common() {
         return new TxnId(value);
     }

@@ -1,6 +1,8 @@
 package io.statehouse.statemachine;
 
-/** The text of a value was asked for that is kept in parts; a caller that can read it part by part asks for them. */
+/**
+ * Thrown when the text of a value in parts is requested whole. A caller that can stream should read the parts instead.
+ */
 public final class ValueInPartsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

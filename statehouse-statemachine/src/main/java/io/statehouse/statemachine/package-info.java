@@ -1,4 +1,4 @@
-/** The pure core: a logged command goes in, events and a reply come out, events alone change state. */
+/** The deterministic core, which turns a logged command into events and a reply. Every change to a key is an event. */
 @NullMarked
 package io.statehouse.statemachine;
 

@@ -76,20 +76,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One batch on its way into a unit: the numbers after each command, and the commands one after another. */
+/** Executes the commands of one log entry in order, writing to one unit and tracking the progress after each. */
 final class Execution {
-    /** Bounds the work beside a command; a backlog of deadlines is worked off over many. */
+    /** Limits the expiry work before each command. A backlog of deadlines is spread over many commands. */
     private static final int EXPIRED_PER_COMMAND_MAX = 64;
 
     private static final int EXPIRED_BY_TICK_MAX = 1_000;
 
-    /** Erased versions whose parts are released beside a commit, and in a tick. */
+    /** The most erased versions whose parts are released per commit and per tick. */
     private static final int RELEASED_PER_COMMIT_MAX = 1;
 
     private static final int RELEASED_BY_TICK_MAX = 8;
 
     private static final int TIMELINES_ENDED_BY_TICK_MAX = 64;
-    /** Log time that is ahead by no more is not set back: else a clock that is corrected during a reset would begin it anew. */
+    /**
+     * Log time is reset only if it is further ahead than this. Otherwise a clock correction during a reset would
+     * restart the reset.
+     */
     private static final long AHEAD_MAX_MILLIS = 10_000;
 
     private final RequestRules rules;
@@ -106,7 +109,7 @@ final class Execution {
     private Applied applied;
     private EntryBudget budget;
 
-    /** What the executing thread remembers from batch to batch. */
+    /** The state that the apply thread keeps in memory between batches. */
     record Memory(Limits limits, ReplyLedger ledger, KeyExpirations deadlines, PartUploads parts, HeadCache cache) {
         Memory(Limits limits, Store store) {
             this(
@@ -121,8 +124,8 @@ final class Execution {
     /**
      * Begins an entry.
      *
-     * @param rewrites what {@code unit} reads the store through
-     * @param commits is given each commit
+     * @param rewrites the layer through which {@code unit} reads the store
+     * @param commits receives each commit
      */
     Execution(
             Memory memory,
@@ -155,7 +158,7 @@ final class Execution {
         return replies;
     }
 
-    /** How far the store has come with what was executed here. */
+    /** Returns the store's progress, including the commands executed so far. */
     Applied applied() {
         return applied;
     }
@@ -184,7 +187,7 @@ final class Execution {
         };
     }
 
-    /** Keys whose deadline log time has passed lose their values before the command, in a commit of their own. */
+    /** Deletes the keys that have expired by log time, in a separate commit before the command. */
     private void expireDue(int rowsMax) {
         List<Key> due = deadlines.takeDue(applied, rowsMax, budget.expiry(), heads, unit);
         if (!due.isEmpty()) {
@@ -258,8 +261,8 @@ final class Execution {
     }
 
     /**
-     * The first commit marks the place behind which wall times are lower. It and those of the repetitions have the keys that would live
-     * too long by that.
+     * Resets log time and renews the deadlines that would now be too late. The first commit marks the point in the
+     * journal where wall times drop. It and the commits of repeated commands contain the renewed keys.
      */
     private Reply reset() {
         boolean isAhead = applied.logWallMillis() - stamp.proposedWallMillis() > AHEAD_MAX_MILLIS;
@@ -336,8 +339,8 @@ final class Execution {
             case SettingCommand setting -> set(setting);
         };
         if (isOfThisAttemptOnly(reply)) {
-            // Others in the entry left no room, or parts are to be sent: nothing that should be answered again to who
-            // asks again.
+            // The refusal is transient (a budget is exhausted or parts are missing), so a retry must not get it from
+            // the ledger.
             return reply;
         }
         if (command instanceof CommitTransaction commit) {
@@ -425,7 +428,7 @@ final class Execution {
         return passed == null ? decision : Decision.refused(passed);
     }
 
-    /** A commit that no caller asked for. */
+    /** Commits events that the state machine generated itself. */
     private void commit(TxnId id, List<KeyEvent> events, CommitPoint point) {
         commit(new CommittedTransaction(
                 point.commitTs(), point.wallMillis(), id, events, List.of(), CommitOrigin.NONE));

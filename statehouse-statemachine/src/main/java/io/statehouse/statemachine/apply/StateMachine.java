@@ -67,11 +67,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The front door of the core: executes logged batches in order and answers questions about the state they made.
+ * The entry point of the core: executes logged batches in order and serves reads of the resulting state.
  *
- * <p>One thread executes; any thread may read. A batch's rows are written as one unit, and only then is {@link #applied}
- * published: a reader that starts from the published commit sees all rows of it and asks for none beyond it. Every failure
- * that is not the caller's doing is a {@link StoreFailedException}, after which this object must not be used.
+ * <p>One thread executes; any thread may read. A batch's rows are written atomically before {@link #applied} is
+ * published, so a reader that starts from the published commit sees all of its rows and reads none beyond it. Every
+ * failure not caused by the caller is a {@link StoreFailedException}, after which this object must not be used.
  */
 public final class StateMachine implements AutoCloseable {
     private final Store store;
@@ -85,10 +85,10 @@ public final class StateMachine implements AutoCloseable {
     /** Held while an entry is written in several units, so that no copy or verification begins between them. */
     private final Object wholeEntry = new Object();
 
-    /** Written by the executing thread after the rows it speaks of. */
+    /** Published by the apply thread after it has written the corresponding rows. */
     private volatile Applied applied;
 
-    /** Set while a batch is underway; still set at the next one, it says that a batch came to no end. */
+    /** Set while a batch is being applied. If it is still set when the next batch starts, the earlier one failed. */
     private boolean isInProgress;
 
     private StateMachine(Store store, Limits limits, Applied applied) {
@@ -101,7 +101,7 @@ public final class StateMachine implements AutoCloseable {
         this.applied = applied;
     }
 
-    /** Opens the state that the store holds, or an empty one. The store is closed with this object, or when this fails. */
+    /** Opens the state in a store, which may be empty. The store is closed with this object, or if opening fails. */
     public static StateMachine open(Store store, Limits limits) {
         try {
             Backfill.run(store);
@@ -120,18 +120,20 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** How far this state has come: the log entry whose effects it holds, all of them and nothing later, with its numbers. */
+    /**
+     * Returns the last applied log position with its counters. The state includes that whole entry and nothing later.
+     */
     public Applied progress() {
         return applied;
     }
 
-    /** The log entry whose effects this state holds, all of them and nothing later. */
+    /** Returns the last applied log position. The state includes that whole entry and nothing later. */
     public LogPosition applied() {
         return applied.position();
     }
 
     /**
-     * Decides and applies a batch, all rows and the position at once, and returns one reply per command.
+     * Applies a batch, writes its rows and position atomically, and returns one reply per command.
      *
      * <p>A batch at or below {@link #applied()} changes nothing; its replies come from the ledger.
      */
@@ -139,7 +141,7 @@ public final class StateMachine implements AutoCloseable {
         return execute(position, batch, commit -> {});
     }
 
-    /** The same for a caller who is given each new commit, before readers can see it. */
+    /** Applies a batch and passes each new commit to {@code commits} before readers can see it. */
     public List<Reply> execute(LogPosition position, LoggedBatch batch, Consumer<CommittedTransaction> commits) {
         Applied before = applied;
         if (position.compareTo(before.position()) <= 0) {
@@ -176,7 +178,7 @@ public final class StateMachine implements AutoCloseable {
         return counted.lookups();
     }
 
-    /** Passes over a log entry that carries no commands; its position is stored as a batch's would be. */
+    /** Records the position of a log entry that carries no commands. */
     public void skip(LogPosition position) {
         Applied before = applied;
         if (position.compareTo(before.position()) <= 0) {
@@ -218,7 +220,7 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** What a command was answered when it was executed. */
+    /** Returns the original reply to a command that was already executed. */
     private Reply repeat(Command command, Applied now) {
         if (command instanceof BulkCommit) {
             // Its parts were freed when it was decided, so there is no fingerprint to compare.
@@ -236,13 +238,13 @@ public final class StateMachine implements AutoCloseable {
         return known == null ? memory.ledger().forgotten(now.logWallMillis()) : known;
     }
 
-    /** The present. */
+    /** Returns a view of the current state. */
     public StateView view() {
         CommitPoint point = applied.point();
         return new StateView(store, hidden, point.commitTs(), point::wallMillis);
     }
 
-    /** The state as of a commit that has happened; the caller has checked that it is not in the future. */
+    /** Returns a view of the state at a commit. The caller must check that the commit is not in the future. */
     public StateView viewAt(CommitTs at) {
         Applied now = applied;
         if (at.isAfter(now.commitTs())) {
@@ -251,7 +253,7 @@ public final class StateMachine implements AutoCloseable {
         return new StateView(store, hidden, at, () -> journal.wallMillis(at));
     }
 
-    /** The state as of the last commit at or before an instant, milliseconds since 1970. */
+    /** Returns a view of the state at the last commit at or before a time in epoch milliseconds. */
     public StateView viewAtWall(long wallMillis) {
         return viewAt(journal.latestAt(wallMillis));
     }
@@ -280,14 +282,14 @@ public final class StateMachine implements AutoCloseable {
         return ErasurePreview.of(scope, applied.commitTs(), store);
     }
 
-    /** Who wrote what, having read what. */
+    /** Returns the queries that link versions to the transactions that wrote and read them. */
     public Provenance provenance() {
         return provenance;
     }
 
     /**
-     * Begins to prove the journal from a commit on, the chain over it and the state derived from it, all as of now, while this
-     * object goes on.
+     * Starts verifying the journal from a commit onward, its hash chain and the derived state. The verification uses a
+     * snapshot, so batches can be applied meanwhile.
      */
     public Verification verify(CommitTs from) {
         synchronized (wholeEntry) {
@@ -295,7 +297,7 @@ public final class StateMachine implements AutoCloseable {
         }
     }
 
-    /** The reply kept under a transaction id; null when there is none. */
+    /** Returns the reply stored under a transaction id, or null if there is none. */
     public @Nullable Reply fate(TxnId txnId) {
         if (rules.firstBroken(txnId) != null) {
             return null;
@@ -304,45 +306,45 @@ public final class StateMachine implements AutoCloseable {
         return kept == null ? null : ReplyLedger.repeated(kept.reply());
     }
 
-    /** SHA-256 chain over all events so far. */
+    /** Returns the head of the SHA-256 chain over all events so far. */
     public byte[] chainHash() {
         return applied.chainHash().clone();
     }
 
-    /** Order-independent 128-bit hash of all version rows; equal on equal replicas at the same commit_ts. */
+    /** Returns the order-independent 128-bit hash of all version rows. Replicas agree on it at the same commit_ts. */
     public byte[] digest() {
         return applied.digest().toBytes();
     }
 
     /**
-     * When the next key is due to lose its value, or the next part that no commit refers to is let go, in milliseconds since 1970; {@link
-     * Long#MAX_VALUE} when nothing is due ever.
+     * Returns when the next key or uncommitted part expires, in epoch milliseconds, or {@link Long#MAX_VALUE} if
+     * nothing will expire.
      */
     public long nextDeadlineMillis() {
         return Math.min(KeyExpirations.next(store), memory.parts().nextMillis());
     }
 
-    /** A part of a large value; null when no version and no commit to come has it. */
+    /** Returns a part of a large value, or null if no version or pending upload holds it. */
     public byte @Nullable [] part(String namespace, PartId part) {
         return Parts.find(new PartCodec.Place(namespace, part), store);
     }
 
-    /** What the log may hold: see {@link FeatureLevel}. */
+    /** Returns the active {@link FeatureLevel}. */
     public int featureLevel() {
         return applied.featureLevel();
     }
 
-    /** How much of its past a namespace keeps, and since when a timeline of it can be read. */
+    /** Returns a namespace's retention policy and the oldest commit at which one of its timelines can be read. */
     public Retained retention(TimelineId timeline, String namespace) {
         return Floors.find(store, timeline, namespace).from(Floors.oldest(store, timeline, namespace));
     }
 
-    /** The timeline of a name; null when the namespace has none. Main is none of them. */
+    /** Returns the timeline with this name, or null if the namespace has none. Main is never returned. */
     public @Nullable LivingTimeline timeline(String namespace, String name) {
         return Timelines.find(store, namespace, name);
     }
 
-    /** A timeline that is not main; a {@link NoTimelineException} when the namespace does not have it. */
+    /** Returns a timeline other than main. Throws {@link NoTimelineException} if the namespace does not have it. */
     public LivingTimeline timeline(TimelineId timeline, String namespace) {
         LivingTimeline found = Timelines.find(store, timeline);
         if (found == null || !found.namespace().equals(namespace)) {
@@ -351,7 +353,7 @@ public final class StateMachine implements AutoCloseable {
         return found;
     }
 
-    /** All timelines beside main, in the order in which they were made. */
+    /** Returns all timelines except main, in creation order. */
     public List<LivingTimeline> timelines() {
         return Timelines.all(store);
     }
@@ -361,7 +363,7 @@ public final class StateMachine implements AutoCloseable {
         return Timelines.lastNumber(store);
     }
 
-    /** The timelines of a namespace beside main, by name. */
+    /** Returns a namespace's timelines except main, ordered by name. */
     public List<LivingTimeline> timelines(String namespace) {
         return Timelines.all(store, namespace);
     }
@@ -370,12 +372,15 @@ public final class StateMachine implements AutoCloseable {
         return Quotas.find(store, namespace);
     }
 
-    /** What every namespace takes that has or had a quota, by name; {@link Limits#QUOTA_NAMESPACES_MAX} at most. */
+    /**
+     * Returns the usage of each namespace that has or had a quota, by name. There are at most
+     * {@link Limits#QUOTA_NAMESPACES_MAX}.
+     */
     public SortedMap<String, Usage> usages() {
         return hasQuotas() ? Quotas.usages(store) : Collections.emptySortedMap();
     }
 
-    /** Whether some namespace has or had a quota; where none has, there is nothing to ask. */
+    /** Returns whether any namespace has or had a quota. If not, quota lookups can be skipped. */
     public boolean hasQuotas() {
         return applied.quotas() > 0;
     }
@@ -389,8 +394,8 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /**
-     * Whether retention has something to work off once log time is this, in milliseconds since 1970, a namespace with a quota is
-     * still to be counted, a timeline to be deleted, or an erasure to be continued.
+     * Returns whether background work is due at a log time in epoch milliseconds: retention, counting a namespace for
+     * its quota, deleting a timeline or continuing an erasure.
      */
     public boolean isRetentionDue(long wallMillis) {
         Applied now = applied;
@@ -404,17 +409,19 @@ public final class StateMachine implements AutoCloseable {
                 || TimelineChanges.isEndDue(store, logWallMillis);
     }
 
-    /** Log time as of the last entry applied, in milliseconds since 1970. */
+    /** Returns the log time of the last applied entry, in epoch milliseconds. */
     public long logWallMillis() {
         return applied.logWallMillis();
     }
 
-    /** Whether keys may live too long because log time was set back, until {@link ResetLogTime} is repeated. */
+    /**
+     * Returns whether a reset of log time left deadlines that are too late. Repeating {@link ResetLogTime} renews them.
+     */
     public boolean hasDeadlinesToRenew() {
         return RenewedDeadlines.isInProgress(store);
     }
 
-    /** Throws when the store failed in the background; writing finds out too, but only when there is something to write. */
+    /** Throws if the store has failed in the background. Writes detect this too, but an idle replica has none. */
     public void requireHealthy() {
         store.requireHealthy();
     }
@@ -423,20 +430,20 @@ public final class StateMachine implements AutoCloseable {
         return store.figures();
     }
 
-    /** Flushes everything applied so far and returns the position a crash can no longer take back. Blocks. */
+    /** Flushes everything applied so far and returns the position that will survive a crash. Blocks. */
     public LogPosition makeDurable() {
         LogPosition reached = applied.position();
         return store.flush() ? reached : LogPosition.NONE;
     }
 
-    /** Writes a consistent copy of the durable state into a directory that does not exist yet, by hard links where it can. */
+    /** Writes a consistent copy of the durable state to a new directory, using hard links where possible. */
     public void checkpoint(Path directory) {
         synchronized (wholeEntry) {
             store.checkpoint(directory);
         }
     }
 
-    /** Flushes and closes the store. Nothing may read meanwhile or afterwards. */
+    /** Flushes and closes the store. No reads are allowed during or after this call. */
     @Override
     public void close() {
         store.close();

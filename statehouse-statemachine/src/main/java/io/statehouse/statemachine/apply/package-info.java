@@ -1,4 +1,4 @@
-/** Applies log entries in order: command, decision, events, rows, reply. */
+/** Applies log entries in order, turning each command into a decision, events, rows and a reply. */
 @NullMarked
 package io.statehouse.statemachine.apply;
 

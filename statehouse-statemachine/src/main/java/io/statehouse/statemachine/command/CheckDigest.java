@@ -3,5 +3,5 @@ package io.statehouse.statemachine.command;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.StateDigest;
 
-/** The leader says what digest its rows had as of a commit; a replica whose rows had another must stop. Changes nothing. */
+/** Carries the leader's state digest at a commit. A replica whose digest differs must stop. Changes no state. */
 public record CheckDigest(CommitTs commitTs, StateDigest digest) implements SystemCommand {}

@@ -1,4 +1,4 @@
 package io.statehouse.statemachine.command;
 
-/** What a caller asks for under an id: done once, and answered the same when asked again. */
+/** A client request with a transaction id. It is applied once, and a retry gets the same reply. */
 public sealed interface ClientCommand extends Command permits CommitTransaction, ResolveTransaction, SettingCommand {}

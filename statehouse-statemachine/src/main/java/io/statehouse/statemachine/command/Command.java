@@ -3,22 +3,22 @@ package io.statehouse.statemachine.command;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.TxnId;
 
-/** What the log may ask of the replicated state. */
+/** A request to the replicated state machine, as carried by the log. */
 public sealed interface Command permits BulkCommit, ClientCommand, SystemCommand {
-    /** The caller's name for it; empty in a command that no caller asked for. */
+    /** Returns the caller's transaction id, which is empty for a system command. */
     TxnId txnId();
 
-    /** The {@link FeatureLevel} from which on the log may hold its contents. */
+    /** Returns the lowest {@link FeatureLevel} that allows the command's contents in the log. */
     default int featureLevel() {
         return FeatureLevel.FIRST;
     }
 
-    /** The {@link FeatureLevel} from which on the log may hold it, its id included. */
+    /** Returns the lowest {@link FeatureLevel} that allows the whole command, including its id, in the log. */
     default int neededLevel() {
         return Math.max(txnId().isCommon() ? FeatureLevel.FIRST : FeatureLevel.OWNED_IDS, featureLevel());
     }
 
-    /** How many bytes its contents take in a log entry, no less. */
+    /** Returns an upper bound on the size of the command's contents in a log entry. */
     default long bytes() {
         return 0;
     }

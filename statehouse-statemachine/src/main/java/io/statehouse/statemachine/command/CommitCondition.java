@@ -4,24 +4,24 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 
-/** What must hold at the moment of commit. */
+/** A precondition that must hold when the transaction commits. */
 public sealed interface CommitCondition {
-    /** What it is about; a whole agent is a key of it without a name. */
+    /** Returns the key to check. A condition on a whole agent returns a key with an empty name. */
     Key key();
 
-    /** The key's latest version, deletes counted; 0 = never written. */
+    /** Requires the key's latest version, counting deletes, to equal this one; 0 = never written. */
     record VersionEquals(Key key, long version) implements CommitCondition {}
 
-    /** The key holds a value. */
+    /** Requires the key to have a value. */
     record Exists(Key key) implements CommitCondition {}
 
-    /** The key holds no value. */
+    /** Requires the key to have no value. */
     record Absent(Key key) implements CommitCondition {}
 
-    /** No operation on the key after this commit. */
+    /** Requires that the key has not changed after this commit. */
     record UnchangedSince(Key key, CommitTs commitTs) implements CommitCondition {}
 
-    /** No operation on any key of the agent after this commit, keys that were not there then among them. */
+    /** Requires that no key of the agent has changed or been created after this commit. */
     record AgentUnchangedSince(Agent agent, CommitTs commitTs) implements CommitCondition {
         @Override
         public Key key() {

@@ -2,7 +2,7 @@ package io.statehouse.statemachine.command;
 
 import java.util.List;
 
-/** Who and what a transaction comes from; recorded with its event. Empty strings where unknown. */
+/** The actor, trace and labels of a transaction, recorded with its commit. Unknown fields are empty. */
 public record CommitOrigin(String actor, String traceId, List<Label> labels) {
     public static final CommitOrigin NONE = new CommitOrigin("", "", List.of());
 
@@ -10,6 +10,6 @@ public record CommitOrigin(String actor, String traceId, List<Label> labels) {
         labels = List.copyOf(labels);
     }
 
-    /** A name and a value to find events by. */
+    /** A name-value pair for finding events. */
     public record Label(String name, String value) {}
 }

@@ -9,9 +9,9 @@ import io.statehouse.statemachine.TxnId;
 import java.util.List;
 
 /**
- * Apply all operations as one commit if all conditions hold, else nothing.
+ * Applies all operations atomically as one commit if all conditions hold, and otherwise applies nothing.
  *
- * @param isMerge whether it merges a timeline, or reverts an agent, and may have as many operations as that takes
+ * @param isMerge whether it merges a timeline or reverts an agent, which raises the operation limit
  * @param isBulk whether it reaches the log as a {@link BulkCommit}, which has higher limits
  */
 public record CommitTransaction(
@@ -23,10 +23,10 @@ public record CommitTransaction(
         boolean isMerge,
         boolean isBulk)
         implements ClientCommand {
-    /** Owns the ids of transactions that name no key. */
+    /** The id owner for transactions that name no key. */
     public static final String NO_NAMESPACE = "\0";
 
-    /** Stands for all owners of ids of transactions that change nothing. */
+    /** A wildcard that matches the id owners of all read-only transactions. */
     public static final String LOOKING_ANYWHERE = lookingAt(Grant.EVERYWHERE);
 
     public CommitTransaction {
@@ -46,7 +46,7 @@ public record CommitTransaction(
         this(txnId, operations, conditions, readSet, origin, isMerge, false);
     }
 
-    /** Creates a transaction that fits a log entry and is no merge. */
+    /** Creates a transaction that fits a log entry and is not a merge. */
     public CommitTransaction(
             TxnId txnId,
             List<KeyOperation> operations,
@@ -78,12 +78,18 @@ public record CommitTransaction(
         return isBulk ? ordinary.bulkLargeBytesMax() : ordinary.largeTransactionBytesMax();
     }
 
-    /** Owns the ids of transactions that change nothing and look at a namespace first: who makes them may be a mere reader there. */
+    /**
+     * Returns the id owner for read-only transactions whose first key is in a namespace. It differs from the namespace
+     * itself because the caller may have only read access there.
+     */
     public static String lookingAt(String namespace) {
         return NO_NAMESPACE + namespace;
     }
 
-    /** What its id belongs to where ids have owners: the namespace of the first key that it changes, else of the first that it looks at. */
+    /**
+     * Returns the owner for this transaction's id when ids are scoped. It derives from the namespace of the first key
+     * written, or else of the first key checked or read.
+     */
     public String defaultOwner() {
         if (!operations.isEmpty()) {
             return operations.getFirst().key().agent().namespace();
@@ -96,7 +102,10 @@ public record CommitTransaction(
                 : lookingAt(readSet.getFirst().key().agent().namespace());
     }
 
-    /** What the journal says its id belongs to; releases without owners have none for what changes nothing. */
+    /**
+     * Returns the id owner to record in the journal. A read-only transaction with an unscoped id has none, as in
+     * releases without owners.
+     */
     public String owner() {
         if (!txnId.isCommon()) {
             return txnId.owner();
@@ -104,7 +113,7 @@ public record CommitTransaction(
         return operations.isEmpty() ? NO_NAMESPACE : defaultOwner();
     }
 
-    /** Whether its events tell which version each operation made. */
+    /** Returns whether the events alone determine the version that each operation created. */
     public boolean isDerivableFromEvents() {
         return operations.stream().allMatch(KeyOperation::isDerivableFromEvents);
     }
@@ -114,7 +123,7 @@ public record CommitTransaction(
         return operations.stream().mapToInt(KeyOperation::featureLevel).max().orElse(FeatureLevel.FIRST);
     }
 
-    /** A member of an earlier release takes a key of another timeline for one that cannot be. */
+    /** Also requires the timelines level for merges and keys outside main, which earlier releases treat as invalid. */
     @Override
     public int neededLevel() {
         boolean isOnMain = operations.stream().allMatch(operation -> isOnMain(operation.key()))

@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From now on the namespace has another timeline, with what its parent had as of a commit.
+ * Creates a timeline that starts with the state of its parent at a commit.
  *
- * @param ttlMillis how long it lives, from log time; 0 = until it is deleted
- * @param isWithoutEffects the agent layer grants no tool effect on it; those made from it are alike
+ * @param ttlMillis the time to live, counted from log time; 0 = until it is deleted
+ * @param isWithoutEffects whether the agent layer denies tool side effects on the timeline and its descendants
  */
 public record CreateTimeline(
         TxnId txnId,
@@ -28,9 +28,9 @@ public record CreateTimeline(
     public static final String MAIN = "main";
 
     /**
-     * Where a timeline begins.
+     * The point at which a timeline branches from its parent.
      *
-     * @param at the last commit of the parent that it has; null = the last one there is when this is applied
+     * @param at the last inherited commit; null = the latest commit when the command is applied
      */
     public record Fork(TimelineId parent, @Nullable CommitTs at) {}
 

@@ -7,7 +7,7 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TxnId;
 import java.util.regex.Pattern;
 
-/** A caller that shows the secret has the name and the grants of the token. Another token of the name must not exist. */
+/** Creates a token, whose name and grants apply to any caller that presents the secret. The name must be unused. */
 public record CreateToken(TxnId txnId, AccessToken token) implements SettingCommand {
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 

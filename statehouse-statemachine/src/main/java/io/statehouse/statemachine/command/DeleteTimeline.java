@@ -4,7 +4,7 @@ import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
 
-/** From now on the namespace does not have the timeline. Its values go later, a few at a time. */
+/** Deletes a timeline immediately. Its values are removed later, in small batches. */
 public record DeleteTimeline(TxnId txnId, String namespace, TimelineId timeline, CommitOrigin origin)
         implements SettingCommand {
     @Override

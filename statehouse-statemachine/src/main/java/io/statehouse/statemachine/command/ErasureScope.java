@@ -85,7 +85,7 @@ public final class ErasureScope {
                 .toList();
     }
 
-    /** States the rules that the scope must meet. */
+    /** Validates the scope against the rules. */
     public void check(FieldRules rules) {
         rules.id("namespace", namespace);
         rules.require(!targets.isEmpty(), "targets", "is empty");

@@ -3,7 +3,7 @@ package io.statehouse.statemachine.command;
 import io.statehouse.statemachine.Limits;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what a request demands of its fields, and keeps the reply to the first demand that does not hold. */
+/** Validates the fields of a request and records the refusal for the first rule that is violated. */
 public final class FieldRules {
     private final Limits limits;
     private @Nullable Reply broken;
@@ -16,37 +16,36 @@ public final class FieldRules {
         return limits;
     }
 
-    /** The reply to the first demand that does not hold; null while all do. */
+    /** Returns the refusal for the first violated rule, or null if there is none. */
     public @Nullable Reply broken() {
         return broken;
     }
 
-    /** A condition with the reason for a refusal, such as "is empty". */
+    /** Requires a condition to hold. The reason, such as "is empty", appears in the refusal. */
     public void require(boolean holds, String field, String reason) {
         if (broken == null && !holds) {
             broken = new Reply.Invalid(field, reason);
         }
     }
 
-    /** A bound with the name of its limit. */
+    /** Requires a number not to exceed the named limit. */
     public void atMost(String limit, long max, long actual) {
         if (broken == null && actual > max) {
             broken = new Reply.LimitExceeded(limit, max, actual);
         }
     }
 
-    /** A number that may be 0. */
     public void notNegative(String field, long number) {
         require(number >= 0, field, "is negative");
     }
 
-    /** A text that is not empty and not too long. */
+    /** Requires a string to be nonempty and at most {@code bytesMax} bytes long. */
     public void text(String field, String value, String limit, int bytesMax) {
         require(!value.isEmpty(), field, "is empty");
         atMost(limit, bytesMax, Sizes.of(value));
     }
 
-    /** A namespace or another id. */
+    /** Validates a namespace name or another id. */
     public void id(String field, String value) {
         text(field, value, "idBytesMax", limits.idBytesMax());
     }

@@ -7,41 +7,41 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.LargeValue;
 import org.jspecify.annotations.Nullable;
 
-/** One change of one key that a transaction asks for. */
+/** An operation on a key within a transaction. */
 public sealed interface KeyOperation {
     Key key();
 
-    /** The {@link FeatureLevel} from which on the log may hold it. */
+    /** Returns the lowest {@link FeatureLevel} that allows the operation in the log. */
     int featureLevel();
 
-    /** The value that it carries; null when there is none. */
+    /** Returns the operation's value, or null if it has none. */
     default @Nullable JsonBytes value() {
         return null;
     }
 
-    /** How many bytes of JSON it carries. */
+    /** Returns the size of the JSON that the operation carries inline. */
     default long valueBytes() {
         JsonBytes value = value();
         return value == null ? 0 : value.length();
     }
 
-    /** The value that it has in parts, and does not carry; null when there is none. */
+    /** Returns the reference to the value if it is stored in parts, or else null. */
     default @Nullable LargeValue largeValue() {
         JsonBytes value = value();
         return value != null && value.isInParts() ? value.parts() : null;
     }
 
-    /** How long the key holds what it gets. */
+    /** Returns the lifetime of the value that is written. */
     default Lifetime lifetime() {
         return new Lifetime.Unbounded();
     }
 
-    /** Whether it only takes values away: that is allowed where there is no room for more. */
+    /** Returns whether the operation only removes values, which is allowed even when there is no space for writes. */
     default boolean isDelete() {
         return false;
     }
 
-    /** Whether its events alone tell which version it made. */
+    /** Returns whether the events alone determine the version that the operation created. */
     default boolean isDerivableFromEvents() {
         return true;
     }
@@ -50,16 +50,16 @@ public sealed interface KeyOperation {
         return value.parts().parts().size() > 1 ? FeatureLevel.LARGE_VALUES : FeatureLevel.ANY_VALUE_IN_PARTS;
     }
 
-    /** One whose effect depends on what the store holds when it is applied: only the events say what it did. */
+    /** An operation whose effect depends on the state when it is applied. Only its events record the result. */
     sealed interface Computed extends KeyOperation {}
 
-    /** Gives the key a value. */
+    /** Sets the value of the key. */
     record Put(Key key, JsonBytes value, Lifetime lifetime) implements KeyOperation {
         public Put(Key key, JsonBytes value) {
             this(key, value, new Lifetime.Unbounded());
         }
 
-        /** With a time to live; 0 = until it is written again. */
+        /** Creates a put with a time to live; 0 = no expiry. */
         public Put(Key key, JsonBytes value, long ttlMillis) {
             this(key, value, ttlMillis == 0 ? new Lifetime.Unbounded() : new Lifetime.Lasting(ttlMillis));
         }
@@ -71,24 +71,24 @@ public sealed interface KeyOperation {
     }
 
     /**
-     * Gives the key's list its next item.
+     * Appends an item to the list at the key.
      *
-     * <p>The item becomes a key of its own, named after this key and the item's number, which apply counts from 1 without a
-     * gap. This key's version and value are the number of the last one, so an append costs the same however long the list is.
-     * A write to this key by other means takes a number away.
+     * <p>The item is stored under its own key, named after the list key and the item number. Apply assigns the numbers
+     * from 1 without gaps. The list key's version and value are the last item number, so an append takes constant time.
+     * Any other write to the list key consumes a number.
      */
     record Append(Key key, JsonBytes value, Lifetime lifetime) implements Computed {
-        /** As many as the largest number has, so that the order of names is that of numbers. */
+        /** The digits of the largest long. Numbers are padded to this width so that names sort numerically. */
         private static final int DIGITS = 19;
 
-        /** How many bytes longer an item's name is than its list's. */
+        /** The length of the suffix that an item's name adds to the list's name. */
         public static final int ITEM_NAME_BYTES = 1 + DIGITS;
 
         public Append(Key key, JsonBytes value) {
             this(key, value, new Lifetime.Unbounded());
         }
 
-        /** The key of an item of a list. */
+        /** Returns the key of a list item. */
         public static Key item(Key list, long number) {
             String digits = Long.toString(number);
             return list.agent().key(list.name() + "/" + "0".repeat(DIGITS - digits.length()) + digits);
@@ -100,7 +100,7 @@ public sealed interface KeyOperation {
         }
     }
 
-    /** Changes the value that the key holds, or an empty object where it holds none. Its deadline stays. */
+    /** Edits the key's current value, or an empty object if it has none. The deadline is unchanged. */
     record Edit(Key key, Change change, JsonBytes argument) implements Computed {
         @Override
         public int featureLevel() {
@@ -113,9 +113,11 @@ public sealed interface KeyOperation {
         }
     }
 
-    /** How an edit makes a new value of the old one. */
+    /** The kind of an edit. */
     enum Change {
-        /** The argument is a number, or an object of numbers at any depth: each is added, exactly, to what is at its place. */
+        /**
+         * The argument is a number or a nested object of numbers. Each is added exactly to the number at the same path.
+         */
         ADD,
         /** The argument is a JSON Merge Patch, RFC 7396. */
         MERGE_PATCH,
@@ -123,7 +125,7 @@ public sealed interface KeyOperation {
         JSON_PATCH
     }
 
-    /** Gives the key a value if it holds none; else it is skipped and makes no version. */
+    /** Sets the value if the key has none. Otherwise it is skipped and creates no version. */
     record PutIfAbsent(Key key, JsonBytes value, Lifetime lifetime) implements Computed {
         @Override
         public int featureLevel() {
@@ -136,7 +138,7 @@ public sealed interface KeyOperation {
         }
     }
 
-    /** Gives the value that the key holds another deadline, by a version with the same value; skipped where it holds none. */
+    /** Changes the key's deadline by creating a version with the same value. It is skipped if the key has no value. */
     record Touch(Key key, Lifetime lifetime) implements Computed {
         @Override
         public int featureLevel() {
@@ -150,12 +152,12 @@ public sealed interface KeyOperation {
     }
 
     /**
-     * Takes the values away that the agent's keys hold whose names begin so; with an empty prefix all of the agent's.
+     * Deletes the agent's keys whose names start with the prefix. An empty prefix matches all of its keys.
      *
-     * <p>Each becomes a delete of its key. A key that holds no value gets no version.
+     * <p>Each key with a value gets a delete event. Keys without a value get no new version.
      */
     record DeletePrefix(Agent agent, String prefix) implements Computed {
-        /** A key of the agent that is named like the prefix, and without a name when that is empty. */
+        /** Returns a key whose name is the prefix, which may be empty. */
         @Override
         public Key key() {
             return agent.key(prefix);
@@ -177,7 +179,7 @@ public sealed interface KeyOperation {
         }
     }
 
-    /** Takes the key's value away; a delete of a key without one makes a version too. */
+    /** Deletes the key's value. It creates a version even if the key has no value. */
     record Delete(Key key) implements KeyOperation {
         @Override
         public int featureLevel() {

@@ -1,13 +1,13 @@
 package io.statehouse.statemachine.command;
 
-/** How long a key holds a value that is put. */
+/** The expiry rule of a written value. */
 public sealed interface Lifetime {
-    /** Until it is written again. */
+    /** Never expires. */
     record Unbounded() implements Lifetime {}
 
-    /** For so long, in milliseconds counted from the commit's wall time. */
+    /** Expires this many milliseconds after the commit's wall time. */
     record Lasting(long millis) implements Lifetime {}
 
-    /** Until log time reaches this, in milliseconds since 1970; where it has already, the put takes the value away instead. */
+    /** Expires at this log time, in epoch milliseconds. If that time has passed, the put deletes the key instead. */
     record Until(long wallMillis) implements Lifetime {}
 }

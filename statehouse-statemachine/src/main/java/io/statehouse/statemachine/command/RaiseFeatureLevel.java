@@ -1,8 +1,8 @@
 package io.statehouse.statemachine.command;
 
 /**
- * From now on the log may hold every command of a {@link io.statehouse.statemachine.FeatureLevel}. A lower one than the present changes nothing. No caller
- * asks for it: the leader logs it when all members know the level.
+ * Raises the active {@link io.statehouse.statemachine.FeatureLevel}, which allows that level's commands in the log. A
+ * level below the current one is ignored. The leader logs this command itself when all members support the level.
  */
 public record RaiseFeatureLevel(int level) implements SystemCommand {
     @Override

@@ -2,5 +2,5 @@ package io.statehouse.statemachine.command;
 
 import io.statehouse.statemachine.Key;
 
-/** A key and the version of it that the caller had read when it decided; version 0 = the key had never been written. */
+/** A key and the version of it that the caller read before committing. Version 0 means that it was never written. */
 public record RecordedRead(Key key, long version) {}

@@ -5,14 +5,14 @@ import io.statehouse.statemachine.Key;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a command is answered: deterministic, the same on every replica and on every retry. A refusal is a reply. */
+/** The deterministic result of a command, equal on every replica and for every retry. Refusals are replies too. */
 public sealed interface Reply {
     /**
      * The transaction is committed.
      *
-     * @param versions the version each operation made, in the order of the operations; 0 = it made none of its own
-     * @param deleted what the deletes by prefix deleted
-     * @param isReplayed this id had been committed before, and this is the answer of then
+     * @param versions the version that each operation created, in operation order; 0 = the operation created none
+     * @param deleted the keys that prefix deletes removed
+     * @param isReplayed whether the id was already committed and this repeats the original reply
      */
     record Committed(
             CommitTs commitTs, long wallMillis, List<Long> versions, List<DeletedKey> deleted, boolean isReplayed)
@@ -22,12 +22,12 @@ public sealed interface Reply {
             deleted = List.copyOf(deleted);
         }
 
-        /** Of a transaction without deletes by prefix. */
+        /** Creates the reply to a transaction without prefix deletes. */
         public Committed(CommitTs commitTs, long wallMillis, List<Long> versions, boolean isReplayed) {
             this(commitTs, wallMillis, versions, List.of(), isReplayed);
         }
 
-        /** The same with some of what was deleted. */
+        /** Returns a copy that lists only the deleted keys that match the predicate. */
         public Committed showing(Predicate<DeletedKey> isShown) {
             return new Committed(
                     commitTs,
@@ -37,13 +37,13 @@ public sealed interface Reply {
                     isReplayed);
         }
 
-        /** The answer to a repetition. */
+        /** Returns this reply marked as replayed, for a retry. */
         public Committed again() {
             return new Committed(commitTs, wallMillis, versions, deleted, true);
         }
     }
 
-    /** A key that a delete by prefix deleted, and the version that this made. */
+    /** A key that a prefix delete removed, with the version of the deletion. */
     record DeletedKey(Key key, long version) {}
 
     /**
@@ -56,47 +56,53 @@ public sealed interface Reply {
     /** The id was aborted before it could commit; nothing was or will be applied under it. */
     record Aborted() implements Reply {}
 
-    /** What no caller asked for is done: a digest was compared and is the same here, or log time was moved on. */
+    /** A system command succeeded, such as a digest check or an advance of log time. */
     record Done() implements Reply {}
 
-    /** The namespace has the policy, or the quota. */
+    /** The namespace's retention policy or quota was set. */
     record RetentionSet() implements Reply {}
 
-    /** There is the token, or there is none any more. */
+    /** The token was created or revoked. */
     record TokensChanged() implements Reply {}
 
     /**
-     * A bound was passed; nothing was applied.
+     * A limit was exceeded; nothing was applied.
      *
-     * @param limit the name of a component of Limits
-     * @param namespace the one whose quota it is; empty = it is no quota, or an earlier release kept the reply
+     * @param limit the name of the limit, as in Limits
+     * @param namespace the namespace whose quota was exceeded; empty if the limit is not a quota or an earlier release
+     *     stored the reply
      */
     record LimitExceeded(String limit, long max, long actual, String namespace) implements Reply {
-        /** Of a bound that is no quota. */
+        /** Creates the reply for a limit that is not a quota. */
         public LimitExceeded(String limit, long max, long actual) {
             this(limit, max, actual, "");
         }
     }
 
-    /** The request breaks a rule that is no bound, such as an empty id; {@code field} names it. */
+    /**
+     * The request violates a rule other than a limit, such as by an empty id; {@code field} names the invalid field.
+     */
     record Invalid(String field, String reason) implements Reply {}
 
     /**
-     * An edit did not fit the value that it found, such as a failed test of a patch; nothing was applied.
+     * An edit cannot be applied to the current value, for example because a patch test failed; nothing was applied.
      *
      * @param operation position of the edit in the transaction
      */
     record NotApplicable(Key key, int operation, String reason) implements Reply {}
 
     /**
-     * The value of a key is in parts, and one of them is not here: it was never sent, or let go since. Nothing was applied and this is not
-     * kept under the id: a caller that sends the parts again may commit again.
+     * A part of the key's value is missing because it was never uploaded or has since been removed. Nothing was
+     * applied. The reply is not stored under the id, so the caller may upload the parts and retry.
      */
     record PartsMissing(Key key) implements Reply {}
 
-    /** The id had been used for other contents. */
+    /** The id was already used for a different request. */
     record IdReused() implements Reply {}
 
-    /** The id says it was made longer ago than ids are remembered, so a first use cannot be told from a repetition. */
+    /**
+     * The id's timestamp is older than the id retention period, so a first attempt cannot be distinguished from a
+     * retry.
+     */
     record IdExpired(long madeAtMillis, long oldestAcceptedMillis) implements Reply {}
 }

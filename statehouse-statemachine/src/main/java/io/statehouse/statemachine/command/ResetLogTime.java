@@ -3,8 +3,8 @@ package io.statehouse.statemachine.command;
 import io.statehouse.statemachine.FeatureLevel;
 
 /**
- * Sets log time back to the time of the entry that carries it, after clocks were ahead for long. Each one gives a bounded number of keys
- * their time to live anew, so it is repeated until none is left.
+ * Resets log time to the timestamp of this command's entry, after clocks were ahead for a long time. Each command
+ * renews the time to live of a bounded number of keys, so it is repeated until none remain.
  */
 public record ResetLogTime() implements SystemCommand {
     @Override

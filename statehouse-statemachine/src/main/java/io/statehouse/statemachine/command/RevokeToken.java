@@ -5,12 +5,12 @@ import io.statehouse.statemachine.TxnId;
 import java.util.regex.Pattern;
 
 /**
- * From now on the token of a name is worth nothing. One that does not exist is no error.
+ * Revokes the token with this name. It is not an error if none exists.
  *
- * @param secretSha256 which one: another token may have got the name meanwhile; empty = whichever has it
+ * @param secretSha256 identifies the token, because the name may have been reused; empty = any token with the name
  */
 public record RevokeToken(TxnId txnId, String name, String secretSha256) implements SettingCommand {
-    /** The token that a node's configuration gives. */
+    /** The name of the token that is defined in a node's configuration. */
     private static final String RESERVED_NAME = "bootstrap";
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.Quota;
 import io.statehouse.statemachine.TxnId;
 
-/** From now on the namespace may take so much. What it has beyond that it keeps. */
+/** Sets the quota of a namespace. Existing data above the quota is kept. */
 public record SetQuota(TxnId txnId, String namespace, Quota quota) implements SettingCommand {
     @Override
     public int featureLevel() {

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.TxnId;
 
-/** From now on a namespace keeps as much of its past as the policy says. What is gone does not come back. */
+/** Sets the retention policy of a namespace. History that was already removed is not restored. */
 public record SetRetention(TxnId txnId, String namespace, RetentionLimits policy) implements SettingCommand {
     @Override
     public void check(FieldRules rules) {

@@ -2,9 +2,9 @@ package io.statehouse.statemachine.command;
 
 import io.statehouse.statemachine.Key;
 
-/** How many bytes the parts of commands take. */
+/** Computes the sizes of command fields in bytes. */
 public final class Sizes {
-    /** No less than what an entry spends on tags and lengths around one part of a command. */
+    /** An upper bound on the tag and length overhead of one element of a command in a log entry. */
     public static final int PART = 64;
 
     private static final int ASCII_MAX = 0x7F;
@@ -12,20 +12,20 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /** A text as UTF-8. */
+    /** Returns the size of a string in UTF-8. */
     public static long of(String text) {
         long bytes = text.length();
         for (int index = 0; index < text.length(); index++) {
             char unit = text.charAt(index);
             if (unit > ASCII_MAX) {
-                // A pair of surrogates is two units and four bytes.
+                // A surrogate pair is two chars and four bytes.
                 bytes += unit > TWO_BYTES_MAX && !Character.isSurrogate(unit) ? 2 : 1;
             }
         }
         return bytes;
     }
 
-    /** Who and what a transaction comes from. */
+    /** Returns the total UTF-8 size of an origin's strings. */
     public static long of(CommitOrigin origin) {
         long bytes = of(origin.actor()) + of(origin.traceId());
         for (CommitOrigin.Label label : origin.labels()) {
@@ -34,7 +34,7 @@ public final class Sizes {
         return bytes;
     }
 
-    /** The same in a log entry, no less. */
+    /** Returns an upper bound on an origin's size in a log entry. */
     static long logged(CommitOrigin origin) {
         return of(origin) + (long) PART * origin.labels().size();
     }

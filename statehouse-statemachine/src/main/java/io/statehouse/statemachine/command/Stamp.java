@@ -1,9 +1,10 @@
 package io.statehouse.statemachine.command;
 
 /**
- * What the leader fixed before replication, so that apply needs neither clock nor chance.
+ * The time and randomness that the leader fixes before replication, so that apply is deterministic.
  *
- * @param proposedWallMillis the leader's clock, milliseconds since 1970; apply takes the larger of it and the last commit's
+ * @param proposedWallMillis the leader's clock in epoch milliseconds; apply uses the later of this and the current log
+ *     time
  * @param salt 16 random bytes that seed the salts of value commitments
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and read by one codec only

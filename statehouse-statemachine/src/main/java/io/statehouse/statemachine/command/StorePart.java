@@ -4,17 +4,17 @@ import io.statehouse.statemachine.FeatureLevel;
 import java.util.Arrays;
 
 /**
- * Keeps a part of a large value until a commit refers to it, or for a time: see {@link io.statehouse.statemachine.part.PartUploads}.
- * Only commits of the namespace can refer to it.
+ * Stores a part of a large value until a commit refers to it or it expires. Only commits in the same namespace can
+ * refer to it. See {@link io.statehouse.statemachine.part.PartUploads}.
  *
- * @param upload names what is sent together; empty = this part is sent alone
- * @param uploadParts how many parts that has: room is taken for all of them with the first
- * @param caller whose room that is; empty = the caller is not told from others
+ * @param upload names a group of parts that are sent together; empty = this part is sent alone
+ * @param uploadParts the number of parts in the upload; the first part reserves space for all of them
+ * @param caller the caller that is charged for the space; empty = callers are not distinguished
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by its content
 public record StorePart(String namespace, byte[] content, String upload, int uploadParts, String caller)
         implements SystemCommand {
-    /** One that is sent alone. */
+    /** Creates a part that is sent alone. */
     public StorePart(String namespace, byte[] content) {
         this(namespace, content, "", 0, "");
     }

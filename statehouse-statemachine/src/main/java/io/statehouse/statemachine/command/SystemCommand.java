@@ -2,10 +2,10 @@ package io.statehouse.statemachine.command;
 
 import io.statehouse.statemachine.TxnId;
 
-/** What is logged under no transaction id, mostly by a leader itself: repeating it does no harm. */
+/** A command without a transaction id, usually logged by the leader itself. It is safe to repeat. */
 public sealed interface SystemCommand extends Command
         permits CheckDigest, ExpireDue, RetainDue, RaiseFeatureLevel, RecordCleanup, ResetLogTime, StorePart {
-    /** Stands for no id. */
+    /** The placeholder id of all system commands. */
     TxnId NO_CALLER = new TxnId("");
 
     @Override

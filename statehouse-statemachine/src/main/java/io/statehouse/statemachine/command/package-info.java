@@ -1,4 +1,4 @@
-/** What a caller may ask, and exactly what the Raft log carries. */
+/** The commands that the Raft log carries, and their replies. */
 @NullMarked
 package io.statehouse.statemachine.command;
 

@@ -13,16 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a transaction into a decision. Reads the state, never writes it.
+ * Turns a transaction into a decision. It reads the state but never writes it.
  *
- * <p>The transaction's id is known to be new. All conditions are judged against the state before the transaction.
+ * <p>The transaction id must be new. All conditions are evaluated against the state before the transaction.
  */
 public final class Decider {
     private final RequestRules rules;
     private final Edits edits;
     private final Limits limits;
 
-    /** For the commands of one log entry: what its edits cost together is bounded. */
+    /** Creates a decider for one log entry, whose commands share a work budget for edits. */
     public Decider(Limits limits) {
         this.rules = new RequestRules(limits);
         this.edits = new Edits(limits);
@@ -51,7 +51,7 @@ public final class Decider {
         return null;
     }
 
-    /** What stands where a condition does not hold; null where it holds. */
+    /** Returns the version that violates a condition, or null if the condition holds. */
     private static KeyHeads.@Nullable Change inTheWay(CommitCondition condition, long wallMillis, KeyHeads heads) {
         return switch (condition) {
             case CommitCondition.VersionEquals wanted -> {
@@ -78,7 +78,7 @@ public final class Decider {
         return holds ? null : new KeyHeads.Change(key, head.version(), head.commitTs());
     }
 
-    /** What it comes to that keys have reached their deadline. */
+    /** Returns the delete events for keys that have expired. */
     public static List<KeyEvent> expire(List<Key> due, KeyHeads heads) {
         return due.stream()
                 .<KeyEvent>map(

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.KeyEvent;
 import java.util.List;
 
-/** What a command comes to: the facts it makes true and the answer to its caller. Without a commit there are no facts. */
+/** The outcome of a command: its events and its reply. There are no events unless it commits. */
 public record Decision(List<KeyEvent> events, Reply reply) {
     public Decision {
         events = List.copyOf(events);

@@ -14,7 +14,7 @@ import io.statehouse.statemachine.json.JsonWriter;
 import io.statehouse.statemachine.json.MergePatch;
 import org.jspecify.annotations.Nullable;
 
-/** Makes new values of old ones, within the bounds of the work for one transaction and for one log entry. */
+/** Applies edits to values, within the work budgets of a transaction and of a log entry. */
 final class Edits {
     /** Once deletes by prefix take this much of the heap, further ones wait for the next log entry. */
     private static final long ENTRY_DELETED_BYTES_MAX = 16L << 20;
@@ -25,7 +25,7 @@ final class Edits {
     private long deletedBytes;
     private long deletedBytesBefore;
 
-    /** The last one: a transaction often adds the same amounts to several sums. */
+    /** The last parsed argument, cached because a transaction often adds the same amounts to several keys. */
     private @Nullable Argument last;
 
     private record Argument(JsonBytes text, JsonNode tree) {}
@@ -34,13 +34,13 @@ final class Edits {
         this.limits = limits;
     }
 
-    /** The next transaction of the entry. */
+    /** Starts the next transaction of the entry. */
     void begin() {
         workBytes = 0;
         deletedBytesBefore = deletedBytes;
     }
 
-    /** A bound was passed. */
+    /** Thrown when a limit is exceeded. */
     static final class TooLargeException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -56,7 +56,7 @@ final class Edits {
         }
     }
 
-    /** What a value becomes by an edit; null = there is no value. */
+    /** Returns the edited value. {@code before} is null if the key has no value. */
     JsonBytes apply(KeyOperation.Edit edit, @Nullable JsonBytes before) throws JsonPatchException, TooLargeException {
         if (before != null && before.isInParts()) {
             throw new JsonPatchException(
@@ -80,12 +80,12 @@ final class Edits {
             throw new TooLargeException(
                     new Reply.LimitExceeded("valueBytesMax", limits.valueBytesMax(), after.length()));
         }
-        // A short patch can make a large value, and all that a log entry makes is in memory together.
+        // A short patch can produce a large value, and all results of a log entry are in memory at once.
         charge(after.length());
         return after;
     }
 
-    /** Counts work that something else than an edit takes. */
+    /** Charges work to both budgets before it is done. Operations other than edits use this too. */
     void charge(long bytes) throws TooLargeException {
         workBytes += bytes;
         if (workBytes > Limits.EDIT_WORK_BYTES_MAX) {
@@ -111,12 +111,15 @@ final class Edits {
         }
     }
 
-    /** How much work the entry has left. */
+    /** Returns the remaining work budget of the entry. */
     long entryRoom() {
         return Math.max(0, Limits.ENTRY_EDIT_WORK_BYTES_MAX - entryWorkBytes);
     }
 
-    /** Counts work that has been done, refused or not: else others in the entry could have it done again for nothing. */
+    /**
+     * Charges work that is already done, even if this refuses the transaction. Otherwise later transactions in the
+     * entry could repeat the work without limit.
+     */
     void spend(long bytes) throws TooLargeException {
         workBytes += bytes;
         entryWorkBytes += bytes;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the operations of a transaction whose conditions hold into events; each operation sees what those before it made. */
+/** Turns the operations of a transaction whose conditions hold into events. Each sees the effects of earlier ones. */
 final class EventBuilder {
     private static final long NO_VERSION = 0;
 
@@ -53,7 +53,7 @@ final class EventBuilder {
                 events, new Reply.Committed(point.commitTs(), point.wallMillis(), versions, deletes.deleted(), false));
     }
 
-    /** Returns the version that the operation made of its key; 0 = none. */
+    /** Applies an operation and returns the version that it created for its key; 0 = none. */
     private long apply(KeyOperation operation) throws JsonPatchException, Edits.TooLargeException {
         Key key = operation.key();
         long version = versionOf(key) + 1;
@@ -71,7 +71,7 @@ final class EventBuilder {
                 if (value == null) {
                     return NO_VERSION;
                 }
-                // The log has a few bytes of it, and the journal gets the value once more.
+                // A touch is only a few bytes in the log, but it writes the whole value to the journal again.
                 edits.charge(value.length());
                 make(put(key, version, value, touch.lifetime()));
             }
@@ -117,7 +117,7 @@ final class EventBuilder {
         return made == null ? heads.headOf(key).version() : made.version();
     }
 
-    /** What a key holds before the next operation. */
+    /** The value and deadline of a key before the next operation. */
     private record Holding(@Nullable JsonBytes value, long expiresMillis) {
         static final Holding NOTHING = new Holding(null, 0);
     }

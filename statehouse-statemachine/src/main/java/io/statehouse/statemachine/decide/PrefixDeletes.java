@@ -14,15 +14,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What the deletes by prefix of one transaction find and delete, within their bounds. */
+/** Finds and records the keys that one transaction deletes by prefix, and enforces the limits on them. */
 final class PrefixDeletes {
-    /** About what it costs to look at a key, in the bytes by which the work of a log entry is counted. */
+    /** The approximate cost of examining a key, in bytes of a log entry's work budget. */
     private static final int WORK_BYTES_PER_KEY = 256;
 
-    /** The same on a timeline, where it may have to be looked for on as many others as there are generations. */
+    /** The cost per key on a timeline, where a lookup may have to search every ancestor. */
     private static final int WORK_BYTES_PER_INHERITED_KEY = WORK_BYTES_PER_KEY * Limits.TIMELINE_DEPTH_MAX;
 
-    /** The same of an event that the transaction has made. */
+    /** The cost of examining an earlier event of the same transaction. */
     private static final int WORK_BYTES_PER_EVENT = 32;
 
     /** About what the event and the rows of a deleted key take in the heap until the entry is written. */
@@ -45,17 +45,17 @@ final class PrefixDeletes {
     }
 
     /**
-     * The keys that a delete is about, those without a value too: the stored ones in byte order, then those that the transaction
-     * has made.
+     * Returns the keys that match the prefix, possibly including some without a value: stored keys in byte order, then
+     * keys that the transaction has written.
      */
     Set<Key> keys(KeyOperation.DeletePrefix all, KeyHeads heads, List<KeyEvent> made) throws Edits.TooLargeException {
         if (heads.featureLevel() >= FeatureLevel.BOUNDED_STEPS) {
             work.requireRoomForDeletes();
         }
         int perKey = all.agent().timeline().equals(TimelineId.MAIN) ? WORK_BYTES_PER_KEY : WORK_BYTES_PER_INHERITED_KEY;
-        // What no transaction can pay for must not look like an entry without room: callers would try again.
+        // A scan too large for any transaction must not be reported as a full entry, or callers would retry.
         int max = (int) Math.min(limits.prefixKeysMax(), Limits.EDIT_WORK_BYTES_MAX / perKey - 1);
-        // No more is read than can be paid for; one more than there is room for passes the bound of the entry.
+        // Read only what the entry's budget allows, plus one key to detect that the budget is exceeded.
         int read = (int) Math.min(max, work.entryRoom() / perKey);
         KeyHeads.Found found = heads.keysOf(all.agent(), all.prefix(), read + 1);
         work.spend((long) perKey * found.probes() + (long) WORK_BYTES_PER_EVENT * made.size());

@@ -19,8 +19,8 @@ import io.statehouse.statemachine.state.KnownTimelines;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request must be like whatever the state is. Callers are told by the edge; this is the same judgement on every replica
- * for whatever came through.
+ * Validates requests against the rules that do not depend on stored values. The API layer reports violations to
+ * callers; every replica repeats the checks for whatever reaches the log.
  */
 public final class RequestRules {
     private final Limits limits;
@@ -29,28 +29,28 @@ public final class RequestRules {
         this.limits = limits;
     }
 
-    /** The first rule that an id breaks; null when it may be used. Nothing can be kept under one that may not. */
+    /** Returns the refusal for an invalid id, or null if it is valid. No reply can be stored under an invalid id. */
     public @Nullable Reply firstBroken(TxnId id) {
         FieldRules rules = new FieldRules(limits);
         rules.id("txn_id", id.value());
         return rules.broken();
     }
 
-    /** The first rule that a setting breaks; null when there is none. */
+    /** Returns the refusal for the first rule that a setting violates, or null if it is valid. */
     public @Nullable Reply firstBroken(SettingCommand setting) {
         FieldRules rules = new FieldRules(limits);
         setting.check(rules);
         return rules.broken();
     }
 
-    /** The first rule that a value in parts breaks, as far as it can be told without them; null when there is none. */
+    /** Validates a large value's reference without reading its parts. Returns the refusal, or null if it is valid. */
     public @Nullable Reply broken(LargeValue value) {
         FieldRules rules = new FieldRules(limits);
         check(value, rules);
         return rules.broken();
     }
 
-    /** The first rule that a transaction breaks; null when there is none. */
+    /** Returns the refusal for the first rule that a transaction violates, or null if it is valid. */
     public @Nullable Reply firstBroken(CommitTransaction commit, KnownTimelines timelines) {
         FieldRules rules = new FieldRules(limits);
         Limits most = commit.limits(limits);

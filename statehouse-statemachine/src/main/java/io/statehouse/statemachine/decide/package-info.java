@@ -1,4 +1,4 @@
-/** Command and state become a decision; nothing here can write. */
+/** Turns a command and the current state into a decision, without writing anything. */
 @NullMarked
 package io.statehouse.statemachine.decide;
 

@@ -8,9 +8,9 @@ import io.statehouse.statemachine.command.RecordedRead;
 import java.util.List;
 
 /**
- * The events of one commit with what is known of it. One row of the journal.
+ * The events and metadata of one commit, stored as one row of the journal.
  *
- * @param owner what its id belongs to where ids have owners; the same as {@link CommitTransaction#owner}
+ * @param owner the owner of the transaction id, as returned by {@link CommitTransaction#owner}
  */
 public record CommittedTransaction(
         CommitTs commitTs,
@@ -25,7 +25,7 @@ public record CommittedTransaction(
         readSet = List.copyOf(readSet);
     }
 
-    /** One whose first operation has made the first event. */
+    /** Creates a commit whose id is owned by the namespace of its first event. */
     public CommittedTransaction(
             CommitTs commitTs,
             long wallMillis,
@@ -36,7 +36,10 @@ public record CommittedTransaction(
         this(commitTs, wallMillis, txnId, events, readSet, origin, ownerOf(events));
     }
 
-    /** Whether an owner has its id. What changed nothing was logged without an owner before there were any, and is everybody's. */
+    /**
+     * Returns whether the transaction id belongs to an owner. Read-only commits from before ids had owners match every
+     * owner.
+     */
     public boolean isOwnedBy(String asking) {
         boolean isReadOnly = owner.startsWith(CommitTransaction.NO_NAMESPACE);
         return owner.equals(asking)
@@ -44,7 +47,7 @@ public record CommittedTransaction(
                 || (isReadOnly && asking.equals(CommitTransaction.LOOKING_ANYWHERE));
     }
 
-    /** The namespace of the first event. */
+    /** Returns the default id owner, which is the namespace of the first event. */
     public static String ownerOf(List<KeyEvent> events) {
         return events.isEmpty()
                 ? CommitTransaction.NO_NAMESPACE

@@ -3,17 +3,17 @@ package io.statehouse.statemachine.event;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 
-/** A fact about one key. The only thing that changes state. */
+/** A recorded change to one key. Keys change only through these events. */
 public sealed interface KeyEvent {
     Key key();
 
-    /** The key's version after this event. */
+    /** Returns the key's version after this event. */
     long version();
 
     /**
-     * The key got a value.
+     * The key was set to a value.
      *
-     * @param expiresMillis the wall time from which on it does not hold it any more; 0 = it does until it is written again
+     * @param expiresMillis the wall time at which the value expires; 0 = never
      */
     record EntryPut(Key key, long version, JsonBytes value, long expiresMillis) implements KeyEvent {
         public EntryPut(Key key, long version, JsonBytes value) {
@@ -42,9 +42,10 @@ public sealed interface KeyEvent {
     }
 
     /**
-     * A version that has no row: retention removed it, or its name was erased. Only read, never decided.
+     * A version that has no row, because retention removed it or its name was erased. It appears only when the journal
+     * is read; the decider never produces it.
      *
-     * @param wasPut it was a value; else the loss of one
+     * @param wasPut true if the version was a put, false if it was a delete
      */
     record EntryErased(Key key, long version, boolean wasPut) implements KeyEvent {}
 }

@@ -2,5 +2,5 @@ package io.statehouse.statemachine.event;
 
 import io.statehouse.statemachine.Key;
 
-/** Which version of which key a commit made. */
+/** A key version that a commit created. */
 public record MadeVersion(Key key, long version) {}

@@ -1,4 +1,4 @@
-/** Facts, the only thing that changes state. */
+/** The events that record changes to keys, and the commits that contain them. */
 @NullMarked
 package io.statehouse.statemachine.event;
 

@@ -36,7 +36,7 @@ public final class HashChain {
     }
 
     /**
-     * Returns what a commit adds to the running digest.
+     * Returns the amount that a commit adds to the running digest.
      *
      * @param rows the sum of its version rows
      */

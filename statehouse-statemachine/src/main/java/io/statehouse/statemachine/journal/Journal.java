@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The committed transactions in order, read by range, by agent, and from either end. */
+/** The ordered history of commits, readable by range or by agent, in either direction. */
 public final class Journal {
     private final Store store;
     private final Supplier<CommitTs> latest;
@@ -32,9 +32,9 @@ public final class Journal {
     }
 
     /**
-     * Puts a commit's journal rows into a unit and returns the chain's hash with it.
+     * Adds a commit's journal rows to a unit and returns the new chain hash.
      *
-     * @param hashes the chain's hash before the commit and the digest with it
+     * @param hashes the chain hash before the commit and the digest after it
      */
     public static byte[] append(CommittedTransaction commit, EventSeal seal, CommitHashes hashes, WriteUnit unit) {
         byte[] event = JournalCodec.encodeEvent(commit, seal);
@@ -53,11 +53,11 @@ public final class Journal {
     }
 
     /**
-     * Reads one page. Bounded work: looks at no more than {@code rowsMax} rows and returns about {@code bytesMax} bytes at
-     * most, whatever the query asks for.
+     * Reads one page. For any query, it scans at most {@code rowsMax} rows and returns at most about {@code bytesMax}
+     * bytes.
      *
-     * <p>A page that reaches below the floor of its namespace is none but a {@link
-     * io.statehouse.statemachine.CompactedException}. The whole journal has no floor: what retention has let go is said so.
+     * <p>Throws {@link io.statehouse.statemachine.CompactedException} if the page reaches below the retention floor of
+     * its namespace. A query of the whole journal has no floor; it reports removed versions as erased.
      */
     public JournalPage read(JournalQuery query, int rowsMax, long bytesMax) {
         if (rowsMax < 1) {
@@ -87,12 +87,12 @@ public final class Journal {
     }
 
     /**
-     * The commits that are listed in some range, without what they wrote.
+     * A summary of the commits in a range, without their events.
      *
-     * @param commits how many were counted
-     * @param first the oldest; zero = there is none
-     * @param counted the last one that was counted
-     * @param last the newest
+     * @param commits the number of commits counted
+     * @param first the oldest commit; zero if there is none
+     * @param counted the last commit counted
+     * @param last the newest commit
      */
     public record Listed(int commits, CommitTs first, CommitTs counted, CommitTs last) {
         static final Listed NONE = new Listed(0, CommitTs.ZERO, CommitTs.ZERO, CommitTs.ZERO);
@@ -102,7 +102,7 @@ public final class Journal {
         }
     }
 
-    /** Counts the commits of a range up to a bound, and finds the first and the last of all of them. */
+    /** Counts up to {@code countedMax} commits of a range, and finds the first and last commit of the whole range. */
     public Listed list(JournalQuery query, int countedMax) {
         Listed counted = count(query, countedMax);
         if (counted.commits() < countedMax) {
@@ -115,7 +115,7 @@ public final class Journal {
         }
     }
 
-    /** Counts the commits of a range up to a bound, and takes the last that was counted for the last of all. */
+    /** Counts up to {@code countedMax} commits of a range, and reports the last one counted as the newest. */
     public Listed count(JournalQuery query, int countedMax) {
         CommitTs to = endOf(query);
         if (query.from().isAfter(to)) {
@@ -159,14 +159,14 @@ public final class Journal {
         return new JournalPage(events, null);
     }
 
-    /** One commit; null before the first and beyond the last. */
+    /** Returns a commit, or null if {@code at} is zero or after the latest commit. */
     public @Nullable CommittedTransaction find(CommitTs at) {
         return at.equals(CommitTs.ZERO) || at.isAfter(latest.get())
                 ? null
                 : JournalCodec.read(at, store).withoutPlaceholders();
     }
 
-    /** Returns a commit that has happened, with its hashes and with the placeholders of erased names. */
+    /** Returns an existing commit with its hashes and with the placeholders of erased names. */
     public JournalRecord record(CommitTs at) {
         return JournalRecord.of(at, store);
     }
@@ -181,12 +181,12 @@ public final class Journal {
         return JournalCodec.decodeTxnId(JournalCodec.rowOf(at, store));
     }
 
-    /** Wall time of a commit; 0 before the first. */
+    /** Returns the wall time of a commit, or 0 for commit_ts 0. */
     public long wallMillis(CommitTs at) {
         return at.equals(CommitTs.ZERO) ? 0 : JournalCodec.decodeWallMillis(JournalCodec.rowOf(at, store));
     }
 
-    /** The last commit whose wall time is at or before an instant. */
+    /** Returns the last commit whose wall time is at or before the given time. */
     public CommitTs latestAt(long wallMillis) {
         CommitTs last = latest.get();
         for (CommitTs reset : LogTimeResets.all(store)) {
@@ -200,7 +200,7 @@ public final class Journal {
         return latestAt(wallMillis, CommitTs.ZERO, last);
     }
 
-    /** The same among some commits, of which the first is known to be early enough. */
+    /** Returns the last commit in a range that is at or before the given time. {@code from} must be early enough. */
     public CommitTs latestAt(long wallMillis, CommitTs from, CommitTs to) {
         return LogTimeResets.latestAt(wallMillis, from, to, store);
     }

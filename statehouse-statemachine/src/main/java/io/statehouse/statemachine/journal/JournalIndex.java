@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The rows by which a commit is found in the journal: by agent, by namespace, by transaction id, by what it had read, by parts of its values. */
+/** Indexes commits by agent, namespace, transaction id, read set and the parts of their values. */
 public final class JournalIndex {
     private static final byte[] EMPTY = new byte[0];
 
@@ -56,7 +56,7 @@ public final class JournalIndex {
         }
     }
 
-    /** Each once. */
+    /** Returns the distinct agents of the events. */
     private static Collection<Agent> agents(List<KeyEvent> events) {
         if (events.size() == 1) {
             return List.of(events.getFirst().key().agent());

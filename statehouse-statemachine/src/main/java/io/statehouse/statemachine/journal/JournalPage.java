@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some events of a query.
+ * One page of the results of a journal query.
  *
- * @param next the bound (from, or to when reversed) with which the query goes on; null when it is finished
+ * @param next the bound for the next page ({@code from}, or {@code to} in reverse); null on the last page
  */
 public record JournalPage(
         List<CommittedTransaction> events, @Nullable CommitTs next) {

@@ -8,21 +8,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commits to read, and from which end.
+ * The scope, range and direction of a journal read.
  *
  * @param from first commit_ts, inclusive
  * @param to last commit_ts, inclusive
  */
 public record JournalQuery(Scope scope, CommitTs from, CommitTs to, boolean isReverse) {
 
-    /** Whose events. An event is cut down to the operations in scope; one without any is left out. */
+    /** A filter on commits. Each commit is reduced to its events in scope, and is omitted if it has none. */
     public sealed interface Scope {
-        /** The part of a commit that is in scope; null when none is. */
+        /** Returns the part of a commit that is in scope, or null if there is none. */
         default @Nullable CommittedTransaction cut(CommittedTransaction commit) {
             return switch (this) {
                 case Whole whole -> whole.holds(commit) ? commit : cut(commit, Whole::isOnMain, Whole::isOnMain);
                 case OfNamespace scope -> cut(commit, scope::holds, scope::holds);
-                // What an agent read elsewhere in its namespace explains its own decision.
+                // Keep reads from the whole namespace, because they explain the agent's decision.
                 case OfAgent scope -> cut(commit, scope.agent()::equals, scope.namespace()::holds);
             };
         }
@@ -44,12 +44,12 @@ public record JournalQuery(Scope scope, CommitTs from, CommitTs to, boolean isRe
         }
 
         /**
-         * Every commit, empty ones included.
+         * All commits, including empty ones.
          *
-         * @param isOnMain without what was written on other timelines
+         * @param isOnMain whether to omit writes on other timelines
          */
         record Whole(boolean isOnMain) implements Scope {
-            /** All that was written. */
+            /** Creates the scope that includes all timelines. */
             public Whole() {
                 this(false);
             }
@@ -67,14 +67,14 @@ public record JournalQuery(Scope scope, CommitTs from, CommitTs to, boolean isRe
             }
         }
 
-        /** Read through the namespace's own index: costs what the namespace's history costs, not the store's. */
+        /** One namespace. It has its own index, so the cost depends on its history, not on the whole store's. */
         record OfNamespace(TimelineId timeline, String namespace) implements Scope {
             boolean holds(Agent agent) {
                 return agent.timeline().equals(timeline) && agent.namespace().equals(namespace);
             }
         }
 
-        /** Read through the agent's own index: costs what the agent's history costs, not the store's. */
+        /** One agent. It has its own index, so the cost depends on its history, not on the whole store's. */
         record OfAgent(Agent agent) implements Scope {
             OfNamespace namespace() {
                 return new OfNamespace(agent.timeline(), agent.namespace());

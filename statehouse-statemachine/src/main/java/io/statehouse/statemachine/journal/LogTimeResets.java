@@ -16,9 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The commits with which log time was set back. Between two of them wall times never fall along the journal.
+ * Finds the commits that reset log time. Between two resets, wall times in the journal never decrease.
  *
- * <p>They are found by their transaction ids. A client that uses such an id adds a place where wall times could fall and do not.
+ * <p>Resets are recognized by their transaction ids. A client that uses such an id only adds a harmless boundary at
+ * which wall times do not actually drop.
  */
 public final class LogTimeResets {
     private static final String ID_START = "log-time-reset-";
@@ -29,12 +30,12 @@ public final class LogTimeResets {
         return new TxnId(ID_START + at);
     }
 
-    /** Whether a commit counts as one that marks a reset. */
+    /** Returns whether a commit's id marks it as a reset. */
     public static boolean isReset(TxnId id, CommitTs at) {
         return id.value().startsWith(ID_START) && id.equals(idOf(at));
     }
 
-    /** The newest first. Clients may have used any number of ids that only begin so. */
+    /** Returns all resets, newest first. Skips client ids that merely share the prefix, of which there may be many. */
     static List<CommitTs> all(Rows rows) {
         List<CommitTs> resets = new ArrayList<>();
         KeyRange ids = KeyRange.ofPrefix(ID_START.getBytes(StandardCharsets.UTF_8));
@@ -50,14 +51,14 @@ public final class LogTimeResets {
         return resets;
     }
 
-    /** Commits from one, inclusive, to another, exclusive. */
+    /** A range of commits; {@code from} is inclusive and {@code to} is exclusive. */
     public record Span(CommitTs from, CommitTs to) {
         public boolean holds(CommitTs at) {
             return !from.isAfter(at) && to.isAfter(at);
         }
     }
 
-    /** The commits before a point whose wall times are later than its own: log time was set back since. */
+    /** Returns the commits that precede a point but have later wall times, because log time was reset in between. */
     public static List<Span> datedAfter(CommitPoint point, Rows rows) {
         List<Span> later = new ArrayList<>();
         List<CommitTs> starts = all(rows);
@@ -76,9 +77,10 @@ public final class LogTimeResets {
     }
 
     /**
-     * The last of some commits whose wall time is at or before an instant, by halving: wall times do not fall between two resets.
+     * Returns the last commit in a range whose wall time is at or before the given time. Uses binary search, because
+     * wall times do not decrease between two resets.
      *
-     * @param from known to be early enough, and not looked at
+     * @param from a commit known to be early enough; it is not read
      */
     static CommitTs latestAt(long wallMillis, CommitTs from, CommitTs to, Rows rows) {
         long low = from.value();
@@ -94,15 +96,15 @@ public final class LogTimeResets {
         return new CommitTs(low);
     }
 
-    /** When log time was set back last; 0 = never. */
+    /** Returns the wall time of the latest reset; 0 = never. */
     public static long latestMillis(Rows rows) {
         List<CommitTs> resets = all(rows);
         return resets.isEmpty() ? 0 : recorded(resets.getFirst(), rows);
     }
 
     /**
-     * The wall time of a commit, as far as it can be true: a commit of the time that log time was set back from counts as one of the
-     * moment when it was.
+     * Returns the wall time of a commit, corrected for resets. A time that is ahead of log time is capped at the times
+     * of the resets that followed the commit.
      */
     public static long wallMillis(CommitTs at, long logWallMillis, Rows rows) {
         long wallMillis = recorded(at, rows);

@@ -21,9 +21,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why the state is what it is: which transaction made a version, what that one had read, and who read later what it wrote.
+ * Answers provenance queries: which transaction wrote a version, what it had read, and which later ones read its
+ * writes.
  *
- * <p>It knows of reads what callers have said of them.
+ * <p>Reads are known only from the read sets that callers reported.
  */
 public final class Provenance {
     private final Store store;
@@ -38,14 +39,14 @@ public final class Provenance {
     }
 
     /**
-     * The commit made under an id, however long ago; null when there is none. An id that was used again after it was
-     * forgotten stands for its newest commit.
+     * Returns the commit with this id, however old, or null if there is none. If the id was reused after it expired
+     * from the ledger, returns the newest commit.
      */
     public @Nullable CommittedTransaction find(TxnId id) {
         return find(id, commit -> true);
     }
 
-    /** The newest commit under an id that is wanted: namespaces have ids of their own. */
+    /** Returns the newest commit with this id that matches the predicate. Different namespaces may use the same id. */
     public @Nullable CommittedTransaction find(TxnId id, Predicate<CommittedTransaction> isWanted) {
         CommitTs last = latest.get().commitTs();
         KeyRange range = KeyRange.ofPrefix(KeyCodec.ofTransactions(id)).startingAt(KeyCodec.ofTransaction(id, last));
@@ -60,17 +61,17 @@ public final class Provenance {
         }
     }
 
-    /** The commit that made a version of a key; null when there is no such version. */
+    /** Returns the commit that wrote a version of a key, or null if there is no such version. */
     public @Nullable CommittedTransaction findWriter(Key key, long version) {
         StoredEntry made = new StateView(store, latest.get()).findVersion(key, version);
         return made == null ? null : journal.find(made.commitTs());
     }
 
     /**
-     * What a transaction had read.
+     * Returns a page of the versions that a transaction read.
      *
-     * @param from position in its read set to begin at; 0 = the beginning
-     * @param bytesMax stop after the read with which the values pass this many bytes
+     * @param from the index in the read set to start at
+     * @param bytesMax the page ends after the read whose value takes the total above this size
      */
     public Reads reads(CommittedTransaction commit, int from, long bytesMax) {
         StateView present = new StateView(store, latest.get());
@@ -81,7 +82,7 @@ public final class Provenance {
             RecordedRead read = commit.readSet().get(next);
             boolean isErased = present.isErased(read.key(), read.version());
             StoredEntry found = isErased ? null : present.findVersion(read.key(), read.version());
-            // What was written later, it cannot have read, whatever it says.
+            // Ignore a reported read of a version that was written later, which is impossible.
             StoredEntry entry = found != null && commit.commitTs().isAfter(found.commitTs()) ? found : null;
             reads.add(new Read(read, entry, isErased));
             bytes += entry == null || entry.value() == null ? 0 : entry.value().length();
@@ -90,16 +91,16 @@ public final class Provenance {
     }
 
     /**
-     * Who read later what a transaction wrote, in the order of its events and then of the commits that read.
+     * Returns a page of the later commits that read a transaction's writes, ordered by event and then by commit.
      *
-     * @param from where to begin; {@link Position#START} or the page before's next
+     * @param from {@link Position#START}, or the previous page's {@code next}
      */
     public Readers readers(CommittedTransaction commit, Position from, int itemsMax) {
         List<Reader> readers = new ArrayList<>();
         Position next = from;
         while (next.event() < commit.events().size()) {
             KeyEvent event = commit.events().get(next.event());
-            // A transaction cannot have read what was written after it, whatever it says.
+            // Ignore readers that committed before the write, whatever their read sets claim.
             CommitTs after = next.after().isAfter(commit.commitTs()) ? next.after() : commit.commitTs();
             try (Cursor cursor = store.ascending(Table.READERS, readersOf(event, after))) {
                 while (cursor.advance()) {
@@ -124,31 +125,33 @@ public final class Provenance {
     }
 
     /**
-     * One thing a transaction had read.
+     * One entry of a transaction's read set, with the version that it refers to.
      *
-     * @param entry null = there was no such version when it committed, or it is erased
-     * @param isErased retention has let the version go
+     * @param entry null if the version did not exist at the commit or has been erased
+     * @param isErased whether retention has removed the version
      */
     public record Read(RecordedRead record, @Nullable StoredEntry entry, boolean isErased) {}
 
-    /** Some of what a transaction had read, and where to go on: the size of its read set at the end. */
+    /** A page of a read set. {@code next} is the index to resume at; on the last page it is the read set's size. */
     public record Reads(List<Read> reads, int next) {
         public Reads {
             reads = List.copyOf(reads);
         }
     }
 
-    /** A transaction that had read a version of a key. */
+    /** A transaction that read a version of a key. */
     public record Reader(CommitTs commitTs, TxnId txnId, Key key, long version) {}
 
-    /** Some of who read what a transaction wrote, and where to go on; null at the end. */
+    /** A page of the readers of a transaction's writes. {@code next} is null on the last page. */
     public record Readers(List<Reader> readers, @Nullable Position next) {
         public Readers {
             readers = List.copyOf(readers);
         }
     }
 
-    /** Among the readers of a transaction's writes: after a commit that read what an event wrote. */
+    /**
+     * A cursor over the readers of a transaction's writes: an event index and the last reader commit returned for it.
+     */
     public record Position(int event, CommitTs after) {
         public static final Position START = new Position(0, CommitTs.ZERO);
     }

@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the commits that a query is about, through all timelines that its own has keys of. */
+/** Iterates over the commits that match a query, across its timeline and that timeline's ancestors. */
 final class QueriedCommits implements AutoCloseable {
     private final Store store;
     private final CommitTs from;
     private final boolean isReverse;
-    /** Those that are still to be opened, in the order of the walk. */
+    /** The parts not yet opened, in iteration order. */
     private final Deque<Part> rest = new ArrayDeque<>();
 
     private @Nullable Part part;
     private @Nullable Cursor cursor;
 
     /**
-     * What one timeline has of a query; its commits do not overlap those of the others.
+     * The portion of a query on one timeline. The commits of different parts do not overlap.
      *
-     * @param listed what the rows begin with that list the commits
+     * @param listed the key prefix of the rows that list the commits
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(JournalQuery.Scope scope, Table table, byte[] listed, CommitTs to) {
@@ -38,7 +38,9 @@ final class QueriedCommits implements AutoCloseable {
         }
     }
 
-    /** @param to the last commit to be found, whatever the query says */
+    /**
+     * @param to the last commit to return; overrides the query's upper bound
+     */
     QueriedCommits(Store store, JournalQuery query, CommitTs to) {
         this.store = store;
         this.from = query.from();
@@ -74,7 +76,7 @@ final class QueriedCommits implements AutoCloseable {
         return Timelines.lineage(store, of.timeline(), of.namespace()).spans();
     }
 
-    /** Spans come with the newest first. */
+    /** Queues a part. Parts must be added newest first. */
     private void add(Part next) {
         if (from.isAfter(next.to())) {
             return;
@@ -99,19 +101,19 @@ final class QueriedCommits implements AutoCloseable {
         return true;
     }
 
-    /** The commit that the last {@link #advance} moved to. */
+    /** Returns the commit that the last {@link #advance} moved to. */
     CommitTs at() {
         return KeyCodec.commitTsOfListed(Objects.requireNonNull(cursor).key());
     }
 
-    /** Its row where the walk is along the journal itself; null where that must be asked. */
+    /** Returns the current journal row when scanning the journal itself, or null when scanning an index. */
     byte @Nullable [] row() {
         return scope() instanceof JournalQuery.Scope.Whole
                 ? Objects.requireNonNull(cursor).value()
                 : null;
     }
 
-    /** What the query is about there. */
+    /** Returns the query's scope on the current timeline. */
     JournalQuery.Scope scope() {
         return Objects.requireNonNull(part).scope();
     }

@@ -1,4 +1,4 @@
-/** The committed transactions in order, and how they are found and bound together. */
+/** The ordered history of commits, with its indexes and hash chain. */
 @NullMarked
 package io.statehouse.statemachine.journal;
 

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a repeated transaction from the journal, which has every commit for ever, when its reply is forgotten. */
+/** Answers a retry whose reply has expired from the ledger by using the journal, which keeps every commit. */
 public final class CommitRecall {
     private CommitRecall() {}
 
@@ -28,13 +28,13 @@ public final class CommitRecall {
         return reply(made, changes(made.events()));
     }
 
-    /** The first answer again; null when nothing was ever committed under the id. */
+    /** Returns the original reply, or null if nothing was ever committed under the id. */
     static @Nullable Reply recall(Command command, Rows rows) {
         CommittedTransaction made = find(command.txnId(), rows);
         return made == null ? null : recall(command, made);
     }
 
-    /** The newest commit under an id; under one with an owner, the newest of this owner. */
+    /** Returns the newest commit with this id. If the id has an owner, only that owner's commits count. */
     private static @Nullable CommittedTransaction find(TxnId id, Rows rows) {
         KeyRange commits = KeyRange.ofPrefix(KeyCodec.ofTransactions(id));
         try (Cursor cursor = rows.ascending(Table.TRANSACTIONS, commits)) {
@@ -48,7 +48,7 @@ public final class CommitRecall {
         return null;
     }
 
-    /** The fingerprint of the first request is forgotten, so only the keys tell another request under the same id. */
+    /** Rebuilds the reply. The original fingerprint has expired, so id reuse is detected only by comparing keys. */
     private static Reply recall(Command command, CommittedTransaction made) {
         List<KeyEvent> changes = command instanceof ResolveTransaction ? changes(made.events()) : null;
         if (command instanceof CommitTransaction commit) {
@@ -65,7 +65,7 @@ public final class CommitRecall {
                 true);
     }
 
-    /** The event of each operation, an append having a second one for its item; null when the events are of other operations. */
+    /** Returns the event of each operation, skipping the item event of an append; null if the events do not match. */
     private static @Nullable List<KeyEvent> changes(List<KeyOperation> operations, List<KeyEvent> events) {
         List<KeyEvent> changes = new ArrayList<>();
         int next = 0;
@@ -79,7 +79,10 @@ public final class CommitRecall {
         return next == events.size() ? changes : null;
     }
 
-    /** The same for a caller who does not say what the operations were: a put of the key that an append gives its item passes for one. */
+    /**
+     * Infers the event of each operation when the operations are unknown. A write followed by a put of the matching
+     * item key is taken for an append.
+     */
     private static List<KeyEvent> changes(List<KeyEvent> events) {
         List<KeyEvent> changes = new ArrayList<>();
         for (int index = 0; index < events.size(); index++) {

@@ -25,7 +25,9 @@ import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.state.Fingerprint;
 import java.util.Arrays;
 
-/** Makes the fingerprint of what a command asks for. Where it comes from does not count: a retry may carry another trace. */
+/**
+ * Computes the fingerprint of a request's contents. The origin is excluded, because a retry may carry another trace.
+ */
 public final class Fingerprints {
     private static final int BYTES = 16;
     private static final byte PUT = 1;
@@ -56,7 +58,10 @@ public final class Fingerprints {
 
     private Fingerprints() {}
 
-    /** Every part is ended or has a fixed length by its tag, so that no two requests lay out the same bytes. */
+    /**
+     * Returns a command's fingerprint. Each field is terminated or has a length fixed by its tag, so the encoding is
+     * unambiguous.
+     */
     public static Fingerprint of(ClientCommand command) {
         return switch (command) {
             case ResolveTransaction resolve -> Fingerprint.NO_REQUEST;
@@ -84,7 +89,7 @@ public final class Fingerprints {
                         .putLong(set.quota().agentsMax())
                         .putLong(set.quota().operationsPerSecondMax());
             case CreateToken create -> add(out, create.token());
-            // Which token has the name is what the node adds that logs it; a repetition may find another one, or none.
+            // Omit the secret's hash: the proposing node adds it, and a retry may find another token or none.
             case RevokeToken revoke -> KeyCodec.write(out.put(REVOKE_TOKEN), revoke.name());
             // Leaves out the targets: the ledger would otherwise confirm a guess of an erased name.
             case Erase erase ->

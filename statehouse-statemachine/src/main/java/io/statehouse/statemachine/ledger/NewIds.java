@@ -9,20 +9,20 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells most new transaction ids from those that have a reply, without asking the store.
+ * Recognizes most new transaction ids without a store lookup.
  *
- * <p>A UUID of version 7 begins with the time at which it was made, so a new one comes behind all that have a reply but those of
- * the last moments, and those are marked here. Of any other id nothing is said, and the store is asked.
+ * <p>A version 7 UUID starts with its creation time, so a new id sorts after all ids in the ledger except the most
+ * recent ones. Those are tracked in a bit set filter. Any other id needs a store lookup.
  *
- * <p>Belongs to the executing thread. Only saves time: an answer is the same with it and without it.
+ * <p>Confined to the apply thread. This is only an optimization and never changes a reply.
  */
 final class NewIds {
-    /** What UUIDs of version 7 begin with until the year 2527. */
+    /** The first digit of version 7 UUIDs until the year 2527. */
     private static final byte FIRST_DIGIT = '0';
 
     private static final int IDS_PER_GENERATION = 1 << 14;
 
-    /** So many that an id without a reply seldom has the mark of another. */
+    /** The number of filter bits, large enough to make false positives rare. */
     private static final int MARKS = 1 << 21;
 
     private static final int HASH_BITS = 21;
@@ -31,10 +31,10 @@ final class NewIds {
     private Generation young = new Generation();
     private Generation old = new Generation();
 
-    /** The last in order of those that have a reply and no mark; null when there is none. */
+    /** The greatest id that has a reply but is not in the filter; null if there is none. */
     private byte @Nullable [] lastUnmarked;
 
-    /** Ids with marks, and the last of them in order. */
+    /** A filter of ids, with the greatest id that it contains. */
     private static final class Generation {
         private final BitSet marks = new BitSet(MARKS);
         private int size;
@@ -47,13 +47,13 @@ final class NewIds {
         }
     }
 
-    /** Whether an id surely has no reply; false says nothing. */
+    /** Returns true if the id certainly has no reply. False means unknown. */
     boolean isNew(byte[] id) {
         int mark = mark(id);
         return isTimed(id) && isBehind(id, lastUnmarked) && !young.marks.get(mark) && !old.marks.get(mark);
     }
 
-    /** An id has a reply from now on. */
+    /** Records that an id has a reply. */
     void add(byte[] id) {
         if (!isTimed(id)) {
             return;

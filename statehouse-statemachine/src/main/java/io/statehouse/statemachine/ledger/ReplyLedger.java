@@ -27,30 +27,35 @@ import io.statehouse.statemachine.storage.WriteUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the reply to every transaction id, so that a repeated request is answered and not repeated.
+ * Stores the reply to each transaction id, so that a retry gets the same reply and is not applied again.
  *
- * <p>A reply is forgotten when log time has passed it by the retention, unless it is kept for good. That alone decides what an id is answered; when its row
- * is deleted does not. Deleting is bounded work beside each command: the two oldest commits and the two oldest other replies
- * are looked at.
+ * <p>A reply expires when it is older than the retention period in log time, unless it is permanent. Replies depend
+ * only on this rule, not on when the row is deleted. Deletion is bounded work after each command, which examines the
+ * two oldest commits and the two oldest other replies.
  */
 public final class ReplyLedger {
     private static final int SWEPT_PER_COMMAND = 2;
 
-    /** An id that tells a time so near to log time was just made. */
+    /** An id whose timestamp is within this distance of log time counts as just created. */
     private static final long JUST_MADE_MAX_MILLIS = 10_000;
 
     private final long retentionMillis;
     private final NewIds newIds;
 
-    /** Log time of the oldest reply not yet looked at, so that nothing is read before it is due. Derived, never stored. */
+    /** Log time of the oldest reply not yet swept, cached to avoid reads before it is due. Derived, never stored. */
     private long nextCommitDue = Long.MIN_VALUE;
 
     private long nextRefusalDue = Long.MIN_VALUE;
 
-    /** When log time was set back last: replies from before may be gone, though they are not too old. Derived, never stored. */
+    /**
+     * The time of the last log time reset. Earlier replies may be gone although they appear unexpired. Derived, never
+     * stored.
+     */
     private long resetMillis;
 
-    /** @param store what keeps the replies; only this object may add some from now on */
+    /**
+     * @param store holds the replies; from now on, only this object may add to them
+     */
     public ReplyLedger(Limits limits, Store store) {
         this.retentionMillis = limits.txnIdRetention().toMillis();
         this.newIds = new NewIds(store);
@@ -63,7 +68,7 @@ public final class ReplyLedger {
         nextRefusalDue = Long.MIN_VALUE;
     }
 
-    /** The answer to a request whose id has a history; null when the id is new. For the executing thread. */
+    /** Returns the reply to a request whose id was already used, or null if the id is new. Apply thread only. */
     public @Nullable Reply answer(Command command, Fingerprint requested, Applied now, Rows rows) {
         boolean isNew = newIds.isNew(KeyCodec.ofTxn(command.txnId().common()));
         KeptReply kept = isNew ? null : findFirst(command, now.logWallMillis(), rows);
@@ -78,13 +83,13 @@ public final class ReplyLedger {
 
     private @Nullable KeptReply findFirst(Command command, long logWallMillis, Rows rows) {
         if (command instanceof CommitTransaction commit && commit.txnId().isCommon()) {
-            // Its first try may have been sent while ids had owners.
+            // The first attempt may have been sent with a scoped id.
             KeptReply kept = find(commit.txnId(), logWallMillis, rows);
             return kept == null ? find(commit.txnId().ownedBy(commit.defaultOwner()), logWallMillis, rows) : kept;
         }
         KeptReply kept = fate(command.txnId(), logWallMillis, rows);
-        // What one namespace has aborted ends nothing in the others, so a caller that speaks for all can still abort it
-        // there.
+        // An abort in one namespace does not affect the others, so a caller that acts for all namespaces can still
+        // abort the id there.
         boolean isForSeveral = command.txnId().isCommon() || isForAllReadOnly(command.txnId());
         boolean isAbortedInOne = command instanceof ResolveTransaction
                 && isForSeveral
@@ -95,8 +100,8 @@ public final class ReplyLedger {
     }
 
     /**
-     * What an id stands for by now; null when it is for nothing. Of an id with an owner that may be a reply from before ids had owners; of one without,
-     * any owner's.
+     * Returns the unexpired reply for an id, or null if there is none. An id with an owner also matches a reply from
+     * before ids had owners. An id without an owner matches any owner's reply.
      */
     public @Nullable KeptReply fate(TxnId id, long logWallMillis, Rows rows) {
         KeptReply kept = find(id, logWallMillis, rows);
@@ -114,7 +119,7 @@ public final class ReplyLedger {
         return common == null || isOfAnother(id.owner(), common.reply(), rows) ? null : common;
     }
 
-    /** The reply kept under exactly this id and not forgotten by now; null when there is none. */
+    /** Returns the unexpired reply stored under exactly this id, or null if there is none. */
     private @Nullable KeptReply find(TxnId id, long logWallMillis, Rows rows) {
         byte[] row = rows.get(Table.LEDGER, KeyCodec.ofTxn(id));
         KeptReply kept = row == null ? null : LedgerCodec.decode(row);
@@ -125,7 +130,9 @@ public final class ReplyLedger {
         return id.owner().equals(CommitTransaction.LOOKING_ANYWHERE);
     }
 
-    /** Of transactions that change nothing: who reads all namespaces speaks for the owners of all of them. */
+    /**
+     * Finds the reply to a read-only transaction. A caller that may read all namespaces acts for all read-only owners.
+     */
     private @Nullable KeptReply findReadOnly(TxnId id, long logWallMillis, Rows rows) {
         if (isForAllReadOnly(id)) {
             return findOwned(KeyCodec.ofTxn(id.ownedBy(CommitTransaction.NO_NAMESPACE)), logWallMillis, rows);
@@ -136,9 +143,9 @@ public final class ReplyLedger {
     }
 
     /**
-     * What was committed counts most: who resolves an id must hear of it.
+     * Finds a reply among several owners. Prefers a commit, because a caller that resolves the id must learn of it.
      *
-     * @param owned what the rows of the owners begin with
+     * @param owned the key prefix of the owners' rows
      */
     private @Nullable KeptReply findOwned(byte[] owned, long logWallMillis, Rows rows) {
         KeptReply found = null;
@@ -161,13 +168,13 @@ public final class ReplyLedger {
         return reply instanceof Reply.Committed committed ? committed.again() : reply;
     }
 
-    /** Keeps a reply under a new id. */
+    /** Stores a reply under a new id. */
     public Forgetting keep(TxnId id, KeptReply kept, Forgetting forgetting, WriteUnit unit) {
         byte[] key = KeyCodec.ofTxn(id);
         unit.put(Table.LEDGER, key, LedgerCodec.encode(kept));
         newIds.add(KeyCodec.ofTxn(id.common()));
         if (kept.reply() instanceof Reply.Committed) {
-            // Its place in the order of forgetting is its place in the journal.
+            // Commits are swept in journal order, so they need no row in the refusal queue.
             return forgetting;
         }
         long number = forgetting.refusals() + 1;
@@ -176,9 +183,9 @@ public final class ReplyLedger {
     }
 
     /**
-     * Deletes a few rows that log time has passed.
+     * Deletes a few expired rows.
      *
-     * @param bytes bounds the journal rows that are read for the ids of their commits
+     * @param bytes limits the journal rows that are read to find the ids of commits
      */
     public Forgetting sweep(Forgetting before, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
         Forgetting forgetting = before;
@@ -200,7 +207,7 @@ public final class ReplyLedger {
             return forgetting;
         }
         nextCommitDue = Long.MIN_VALUE;
-        // Spent only now: whether a row that is not due gets read depends on what this replica remembers.
+        // Charge only here: whether a row that is not due gets read depends on this replica's cache.
         bytes.spend(row.length);
         TxnId id = JournalCodec.decodeOwnedTxnId(row);
         if (!deleteIfForgotten(KeyCodec.ofTxn(id.common()), logWallMillis, unit)) {
@@ -226,7 +233,7 @@ public final class ReplyLedger {
         return new Forgetting(forgetting.refusals(), number, forgetting.commitsSwept());
     }
 
-    /** An id that was forgotten may have been used again: then its row is young, and stays. */
+    /** Deletes an id's row if it has expired. An expired id may have been reused, in which case the newer row stays. */
     private boolean deleteIfForgotten(byte[] id, long logWallMillis, WriteUnit unit) {
         byte[] row = unit.get(Table.LEDGER, id);
         boolean isForgotten = row != null && isForgotten(LedgerCodec.decode(row), logWallMillis);
@@ -236,14 +243,14 @@ public final class ReplyLedger {
         return isForgotten;
     }
 
-    /** What can still be said of a request that was answered so long ago that the answer is gone. */
+    /** Returns the reply for a request whose original reply has expired. */
     public Reply forgotten(long logWallMillis) {
         return new Reply.IdExpired(0, logWallMillis - retentionMillis);
     }
 
     /**
-     * An id without a reply is new when it was just made. Any other may be that of a repetition that comes late, also one that is not
-     * old: the clock of its client may be ahead. Only the journal knows.
+     * Handles an id that has no reply in the ledger. An id that was just created is new. Any other may be a late retry,
+     * even if it does not look old, because the client's clock may be ahead. Only the journal can tell.
      */
     private @Nullable Reply replyToForgotten(Command command, Applied now, Rows rows) {
         long madeAt = TimedId.madeAtMillis(command.txnId());
@@ -274,7 +281,10 @@ public final class ReplyLedger {
         return keptWallMillis < logWallMillis - retentionMillis;
     }
 
-    /** A reply of a time from which log time was set back is passed over, and kept: others must not wait for that time. */
+    /**
+     * Returns whether the sweep can move past a reply. A reply dated in the future by a log time reset is skipped but
+     * kept, so that it does not block the sweep.
+     */
     private boolean isDue(long keptWallMillis, long logWallMillis) {
         return isForgotten(keptWallMillis, logWallMillis) || keptWallMillis > logWallMillis;
     }

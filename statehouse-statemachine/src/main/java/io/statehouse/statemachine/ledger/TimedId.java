@@ -3,14 +3,14 @@ package io.statehouse.statemachine.ledger;
 import io.statehouse.statemachine.TxnId;
 import java.util.HexFormat;
 
-/** Reads when an id was made, if it begins with a UUID of version 7; what follows it does not matter. */
+/** Extracts the creation time from an id that starts with a version 7 UUID. Any suffix is ignored. */
 final class TimedId {
     static final long UNKNOWN = Long.MIN_VALUE;
 
     /** Every x is a hexadecimal digit, v one of 8, 9, a and b. */
     private static final String SHAPE = "xxxxxxxx-xxxx-7xxx-vxxx-xxxxxxxxxxxx";
 
-    /** The time is in the digits before the second dash. */
+    /** The end of the timestamp, which is the digits before the second dash. */
     private static final int TIME_END = 13;
 
     private static final int BITS_PER_DIGIT = 4;

@@ -1,4 +1,4 @@
-/** The reply that each transaction id got, so that a repetition is answered and not applied again. */
+/** Stores the reply to each transaction id, so that a retry is answered without being applied again. */
 @NullMarked
 package io.statehouse.statemachine.ledger;
 
