@@ -33,13 +33,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that were sent for commits to come. They are kept until their commit is decided, and for a while of log time at most.
+ * Tracks parts that were uploaded for future commits. A part is kept until its commit is decided or it expires in log
+ * time.
  *
- * <p>For the executing thread. What it remembers is what the rows say, so that none is read to find what is due, or how many
- * there are.
+ * <p>Confined to the apply thread. The in-memory state mirrors the rows, so counting parts and finding expired ones
+ * needs no reads.
  */
 public final class PartUploads {
-    /** How long a part waits for its commit; longer than sending the largest transaction takes over a slow line. */
+    /** The time that a part waits for its commit; longer than uploading the largest transaction over a slow link. */
     public static final Duration KEPT = Duration.ofMinutes(15);
 
     private final Limits limits;
@@ -50,22 +51,26 @@ public final class PartUploads {
     private final Map<String, Integer> takenByCaller = new HashMap<>();
     private int taken;
 
-    /** What is sent together has room for all its parts from the first on; so none that has begun waits for another. */
+    /** Parts sent together. The first reserves capacity for all, so an upload in progress never waits for another. */
     private record Upload(String namespace, String id, int parts) {}
 
     /**
-     * An upload of which some parts wait.
+     * An upload with pending parts.
      *
-     * @param caller who sent the first of them, and is charged for all: the others may come by another connection
+     * @param caller the sender of the first part, who is charged for all because the rest may use another connection
      */
     private record Begun(String caller, int parts) {}
 
     private record Waiting(Upload upload, String caller, long untilMillis) {}
 
-    /** For other threads. */
+    /** Read by other threads. */
     private volatile long nextMillis = Long.MAX_VALUE;
 
-    /** @param store whose parts they are; only this object may add some from now on */
+    /**
+     * Loads the pending uploads.
+     *
+     * @param store the store that holds the parts; from now on only this object may add parts to it
+     */
     public PartUploads(Limits limits, Store store) {
         this.limits = limits;
         for (Row row : store.all(Table.READERS, PartCodec.allUploads())) {
@@ -74,15 +79,17 @@ public final class PartUploads {
         }
     }
 
-    /** When the next part is let go unless it is committed, in milliseconds since 1970; the end of time when none waits. */
+    /**
+     * Returns when the next uncommitted part expires, in epoch milliseconds; {@code Long.MAX_VALUE} if there is none.
+     */
     public long nextMillis() {
         return nextMillis;
     }
 
     /**
-     * Keeps a part from now on, anew if it is here already.
+     * Stores a part, or renews its expiry if it is already stored.
      *
-     * @param quotaBytes what the namespace may hold; 0 = there is no such bound
+     * @param quotaBytes the namespace's byte quota; 0 = none
      */
     public Reply store(StorePart part, long logWallMillis, long quotaBytes, WriteUnit unit) {
         Reply broken = firstBroken(part);
@@ -110,7 +117,7 @@ public final class PartUploads {
         return new Reply.Done();
     }
 
-    /** The bound that one more part of an upload passes; null when it has room. */
+    /** Returns the limit that one more part of the upload would exceed; null if it fits. */
     private @Nullable Reply firstPassed(Upload upload, String caller, long quotaBytes) {
         int more = Math.max(upload.parts(), partsOf(upload) + 1) - roomOf(upload);
         int inNamespace = takenInNamespace.getOrDefault(upload.namespace(), 0) + more;
@@ -170,7 +177,7 @@ public final class PartUploads {
         return rules.broken();
     }
 
-    /** The first key of a commit to come whose value lacks a part; null when all are here. */
+    /** Returns the first key of a proposed commit whose value has a missing part; null if all parts are present. */
     public @Nullable Key firstLacking(List<KeyEvent> events, Rows rows) {
         for (KeyEvent event : events) {
             for (Place place : Parts.of(event)) {
@@ -182,7 +189,7 @@ public final class PartUploads {
         return null;
     }
 
-    /** A commit has parts, and the uses of them are in the unit: they wait no more. */
+    /** Removes a commit's parts from the pending uploads. Their use rows must already be in the unit. */
     public void committed(List<KeyEvent> events, WriteUnit unit) {
         for (KeyEvent event : events) {
             for (Place place : Parts.of(event)) {
@@ -238,7 +245,9 @@ public final class PartUploads {
         release(over, unit);
     }
 
-    /** Lets go of what has waited too long; also of what was sent while log time was far ahead, which was set back since. */
+    /**
+     * Releases expired parts, and parts that were uploaded while log time was far ahead and has since been set back.
+     */
     public void expire(long logWallMillis, WriteUnit unit) {
         List<Place> over = new ArrayList<>();
         byTime.headMap(logWallMillis, true).values().forEach(over::addAll);

@@ -20,21 +20,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which versions have which parts. A part is there as long as a version has it, or it waits for one: {@link PartUploads}.
+ * Tracks which versions use which parts. A part is stored while a version uses it or it is pending in {@link
+ * PartUploads}.
  *
- * <p>The rows of uses follow from the journal, like all of {@link io.statehouse.statemachine.journal.JournalIndex}.
+ * <p>The use rows are derived from the journal, like those of {@link io.statehouse.statemachine.journal.JournalIndex}.
  */
 public final class Parts {
     private static final byte[] EMPTY = new byte[0];
 
     private Parts() {}
 
-    /** The content of a part; null when it is not here. */
+    /** Returns the content of a part; null if it is not stored. */
     public static byte @Nullable [] find(Place place, Rows rows) {
         return rows.get(Table.READERS, place.ofContent());
     }
 
-    /** Puts the uses of all parts that the versions of a commit have. */
+    /** Writes a use row for each part of each version in a commit. */
     public static void use(CommittedTransaction commit, WriteUnit unit) {
         for (KeyEvent event : commit.events()) {
             for (Place place : of(event)) {
@@ -47,7 +48,7 @@ public final class Parts {
         return KeyCodec.ofVersion(KeyCodec.ofKey(event.key()), commit.commitTs(), event.version());
     }
 
-    /** The parts of the value that a key got; mostly none. */
+    /** Returns the parts of the value that an event wrote; usually there are none. */
     static Set<Place> of(KeyEvent event) {
         return event instanceof KeyEvent.EntryPut put ? of(put.key().agent().namespace(), put.value()) : Set.of();
     }
@@ -67,7 +68,7 @@ public final class Parts {
         return rows.first(Table.READERS, place.uses()) != null;
     }
 
-    /** A version is gone. Its parts stay for a while: a caller that has just read it fetches them one by one. */
+    /** Schedules the release of a removed version's parts. The delay lets a reader finish fetching them one by one. */
     public static void release(byte[] version, JsonBytes value, long logWallMillis, WriteUnit unit) {
         if (value.isInParts()) {
             byte[] row = PartCodec.ofReleased(logWallMillis + PartUploads.KEPT.toMillis(), version);
@@ -96,12 +97,12 @@ public final class Parts {
         return shared;
     }
 
-    /** Whether parts of versions that are gone are to be let go. */
+    /** Returns whether the parts of a removed version are due to be deleted. */
     public static boolean isReleaseDue(Rows rows, long logWallMillis) {
         return nextReleased(rows, logWallMillis) != null;
     }
 
-    /** One that waits for a time which is too far away was released before log time was set back. */
+    /** Returns the next due release. One that is too far in the future predates a log time reset and is also due. */
     private static @Nullable Row nextReleased(Rows rows, long logWallMillis) {
         Row first = rows.first(Table.READERS, PartCodec.allReleased());
         return first == null || PartCodec.untilOfReleased(first.key()) <= logWallMillis
@@ -109,7 +110,7 @@ public final class Parts {
                 : rows.first(Table.READERS, PartCodec.releasedAfter(logWallMillis + PartUploads.KEPT.toMillis()));
     }
 
-    /** Lets go of the parts of a few versions that are gone, but for those that others have. */
+    /** Deletes the parts of a bounded number of removed versions, except parts that are still in use. */
     public static void dropReleased(long logWallMillis, int versionsMax, Allowance parts, WriteUnit unit) {
         for (int versions = 0; versions < versionsMax && parts.hasRoom(); versions++) {
             Row next = nextReleased(unit, logWallMillis);
@@ -125,21 +126,21 @@ public final class Parts {
         }
     }
 
-    /** Puts the uses of a version that is gone: its parts are not yet. */
+    /** Writes the use rows of a removed version whose parts have not been deleted yet. */
     public static void useReleased(Row released, WriteUnit unit) {
         byte[] version = PartCodec.versionOfReleased(released.key());
         of(PartCodec.namespaceOf(version), JsonBytes.ofTrusted(released.value()))
                 .forEach(place -> unit.put(Table.READERS, place.ofUse(version), EMPTY));
     }
 
-    /** The versions of a commit were taken back, and the rows that said what they use. */
+    /** Deletes the unused parts of a rolled-back commit. Its versions and use rows must already be deleted. */
     public static void takeBack(CommittedTransaction commit, WriteUnit unit) {
         Set<Place> places = new LinkedHashSet<>();
         commit.events().forEach(event -> places.addAll(of(event)));
         dropUnused(places, unit);
     }
 
-    /** All are looked for before one is deleted: a unit sorts its rows anew for each look after a change. */
+    /** Finds all unused parts before deleting any, because a unit re-sorts its rows on each seek after a write. */
     static void dropUnused(Collection<Place> places, WriteUnit unit) {
         List<Place> unused = places.stream()
                 .filter(place -> unit.get(Table.READERS, place.ofUpload()) == null && !isUsed(place, unit))

@@ -1,4 +1,6 @@
-/** The parts in which large values are kept: sent ahead of their commits, and let go with the last version that has them. */
+/**
+ * The parts of large values, which are uploaded before their commit and deleted with the last version that uses them.
+ */
 @NullMarked
 package io.statehouse.statemachine.part;
 

@@ -21,7 +21,7 @@ public final class DeferredDeletions {
     private static final long IN_UNIT_BYTES_MAX = 8L << 20;
     private static final long ROWS_PER_KEY = 3;
 
-    /** What a row takes in a unit in addition to the names. */
+    /** The memory overhead of a row in a unit, excluding the names. */
     private static final long BYTES_PER_ROW = 200;
 
     private static final int KEYS_PER_UNIT = 1_000;
@@ -34,7 +34,7 @@ public final class DeferredDeletions {
     }
 
     /**
-     * Gives the deferred keys the rows that their heads call for, in small units.
+     * Updates the index rows of the deferred keys to match their heads, in small units.
      *
      * @param rows reads the store
      */

@@ -42,12 +42,12 @@ public final class KeyIndexer {
         }
     }
 
-    /** Puts the rows that the key's present head calls for. */
+    /** Writes the index rows for the key's current head. */
     public static void add(byte[] key, WriteUnit unit) {
         put(rowsOf(key, unit.get(Table.HEADS, key), unit), unit);
     }
 
-    /** Deletes the rows of the key's present head. Call it before that head is changed by other means than a commit. */
+    /** Deletes the index rows for the key's current head. Call it before changing that head other than by a commit. */
     public static void remove(byte[] key, WriteUnit unit) {
         delete(rowsOf(key, unit.get(Table.HEADS, key), unit), unit);
     }

@@ -26,14 +26,14 @@ public final class Projector {
 
     private Projector() {}
 
-    /** Puts the rows of a commit into a unit and returns the digest of the state with them, which does not depend on the home. */
+    /** Writes the rows of a commit to a unit and returns the new state digest, which is independent of {@code home}. */
     public static StateDigest project(CommittedTransaction commit, WriteUnit unit, StateDigest before, ValueHome home) {
         StateDigest digest = before;
         JournalValues journal = new JournalValues(commit, home);
         for (KeyEvent event : commit.events()) {
             byte[] key = KeyCodec.ofKey(event.key());
             int journalValue = journal.next(event);
-            // Of a version that retention has let go, only the name of its key is left.
+            // For a version that retention has removed, only the key name remains.
             if (!(event instanceof KeyEvent.EntryErased)) {
                 byte[] row = KeyCodec.ofVersion(key, commit.commitTs(), event.version());
                 unit.put(Table.VERSIONS, row, EntryCodec.encode(event, commit, journalValue));
@@ -49,20 +49,20 @@ public final class Projector {
         return digest;
     }
 
-    /** Returns what the row of one event adds to the digest. */
+    /** Returns the contribution of one event's row to the digest. */
     public static StateDigest digestOf(KeyEvent event, CommittedTransaction commit) {
         byte[] row = KeyCodec.ofVersion(KeyCodec.ofKey(event.key()), commit.commitTs(), event.version());
         return StateDigest.EMPTY.plus(row, EntryCodec.encodeHeader(event, commit), valueHash(event));
     }
 
-    /** The versions of a key that a timeline has inherited do not begin at 1 there: its names are those that were written on it. */
+    /** An inherited key does not start at version 1 on a timeline, so there a key is new if it is not listed yet. */
     private static boolean isNew(KeyEvent event, byte[] key, WriteUnit unit) {
         return event.key().agent().timeline().equals(TimelineId.MAIN)
                 ? event.version() == 1
                 : unit.get(Table.KEYS, key) == null;
     }
 
-    /** Puts the heads alone, for a store that has the versions and lacks them. */
+    /** Writes only the heads, for a store that has the version rows but no heads. */
     public static void projectHeads(CommittedTransaction commit, WriteUnit unit) {
         for (KeyEvent event : commit.events()) {
             if (!(event instanceof KeyEvent.EntryErased)) {

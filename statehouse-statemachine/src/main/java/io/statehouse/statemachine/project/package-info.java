@@ -1,4 +1,4 @@
-/** Events become rows; nothing here can decide. */
+/** Turns events into rows without making decisions. */
 @NullMarked
 package io.statehouse.statemachine.project;
 

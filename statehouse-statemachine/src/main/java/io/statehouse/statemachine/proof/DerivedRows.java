@@ -29,14 +29,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that commits must have left behind, made again and compared with those that are there. */
+/** Recomputes the rows that commits must have written and compares them with the stored rows. */
 final class DerivedRows {
     private static final int NAMES_REMEMBERED_MAX = 1 << 14;
 
     private final Rows rows;
     private final Predicate<Key> isLosingName;
 
-    /** Names that were found listed since their first commit; that does not change. */
+    /** Cache of the names already verified as listed since their first commit, which never changes. */
     private final Set<ByteBuffer> listed = new HashSet<>();
 
     DerivedRows(Rows rows) {
@@ -44,7 +44,7 @@ final class DerivedRows {
         this.isLosingName = new Erasures(rows).losingNames();
     }
 
-    /** Makes the rows of a commit again and compares them. */
+    /** Recomputes the rows of a commit and compares them with the stored rows. */
     Findings compare(JournalRecord record) {
         CommittedTransaction commit = record.commit();
         Comparison comparison = new Comparison();
@@ -58,7 +58,7 @@ final class DerivedRows {
         return new Findings(wrong == null ? firstWronglyErased(commit) : wrong, digest);
     }
 
-    /** What is marked as erased must be gone, and a floor must have passed it. */
+    /** Checks that each version marked as erased has no row and is below the retention floor. */
     private @Nullable String firstWronglyErased(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {
             if (event instanceof KeyEvent.EntryErased erased && !erased.key().isPlaceholder()) {
@@ -69,7 +69,7 @@ final class DerivedRows {
                 }
                 CommitTs floor =
                         Floors.find(rows, agent.timeline(), agent.namespace()).floor();
-                // A timeline that was deleted keeps nothing.
+                // A deleted timeline retains no history.
                 boolean isThere = Timelines.isThere(rows, agent.timeline(), agent.namespace());
                 if (isThere && !floor.isAfter(commit.commitTs())) {
                     return "a version is erased although the namespace retains history since commit " + floor;
@@ -80,14 +80,14 @@ final class DerivedRows {
     }
 
     /**
-     * What came of a comparison.
+     * The result of a comparison.
      *
-     * @param wrong what is wrong with the rows; null when nothing is
-     * @param digest the sum of the version rows that the commit calls for
+     * @param wrong a description of the mismatch; null if there is none
+     * @param digest the sum of the commit's expected version rows
      */
     record Findings(@Nullable String wrong, StateDigest digest) {}
 
-    /** The projector writes the names of agents and namespaces only where there are none, so they are looked at apart. */
+    /** Checks agent and namespace rows separately, because the projector writes them only when they are missing. */
     private @Nullable String firstWrongName(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {
             Agent agent = event.key().agent();
@@ -104,7 +104,9 @@ final class DerivedRows {
         return null;
     }
 
-    /** On a timeline, the version does not tell whether a key is new, so the projector does not write its row again. */
+    /**
+     * Checks a timeline's key row separately: the projector writes it only when it is missing, whatever the version.
+     */
     private boolean isListedOnTimeline(Key key, CommitTs at) {
         if (key.isPlaceholder() || isLosingName.test(key)) {
             return true;
@@ -136,7 +138,7 @@ final class DerivedRows {
         return isKnown;
     }
 
-    /** A head follows its key: it may name a later version than this one, and then it is looked at where that was made. */
+    /** A head may point to a later version of its key. It is then verified with the commit that wrote that version. */
     private boolean isLaterVersion(byte[] key, byte @Nullable [] found, byte[] made) {
         if (found == null) {
             return false;

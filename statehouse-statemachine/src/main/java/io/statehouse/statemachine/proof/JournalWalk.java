@@ -15,9 +15,9 @@ import io.statehouse.statemachine.storage.Table;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Goes along the journal and proves each commit: its place, its hash in the chain, its values and the rows made of it. */
+/** Scans the journal and verifies each commit's position, chain hash, values and derived rows. */
 final class JournalWalk {
-    /** A step may keep others waiting until it is over, so a few large commits are enough for one. */
+    /** A step may block other work, so it is limited to a few large commits. */
     private static final int BYTES_PER_STEP = 2 << 20;
 
     private final Rows rows;
@@ -29,7 +29,11 @@ final class JournalWalk {
     private long wallMillis;
     private StateDigest digest = StateDigest.EMPTY;
 
-    /** @param from the first commit to prove; what lies before it is believed */
+    /**
+     * Creates a scan of the journal.
+     *
+     * @param from the commit before the first one to verify; it and all earlier commits are trusted
+     */
     JournalWalk(Rows rows, Applied target, CommitTs from) {
         this.rows = rows;
         this.target = target;
@@ -39,7 +43,7 @@ final class JournalWalk {
         this.chain = new byte[Sha256.BYTES];
     }
 
-    /** Stands on the commit before the first one. */
+    /** Loads the chain hash, wall time and digest of the commit before the first one to verify. */
     @Nullable
     Mismatch begin() {
         if (reached.isAfter(target.commitTs())) {
@@ -59,7 +63,7 @@ final class JournalWalk {
         return null;
     }
 
-    /** Proves the next commits, until they have so many operations together; null when nothing is wrong with them. */
+    /** Verifies the next commits, up to about {@code operationsMax} operations; returns null if they are intact. */
     @Nullable
     Mismatch step(int operationsMax) {
         KeyRange range = KeyRange.between(KeyCodec.ofNumber(reached.value() + 1), null);
@@ -107,7 +111,7 @@ final class JournalWalk {
         DerivedRows.Findings findings = derived.compare(record);
         StateDigest expected = digest.plus(HashChain.increment(findings.digest(), record.nonce()));
         digest = record.digest();
-        // The rows of what is erased cannot be made again, so the digest with them is believed.
+        // The rows of erased versions cannot be recomputed, so the stored digest of such a commit is trusted.
         if (findings.wrong() == null && !record.hasErased() && !record.isRewritten() && !expected.equals(digest)) {
             return "the rows of this commit do not match its stored digest";
         }
@@ -146,12 +150,12 @@ final class JournalWalk {
         return reached.equals(target.commitTs());
     }
 
-    /** The last commit proven. */
+    /** Returns the last verified commit. */
     CommitTs reached() {
         return reached;
     }
 
-    /** The chain's hash with that commit. */
+    /** Returns the chain hash as of the last verified commit. */
     byte[] chain() {
         return chain.clone();
     }

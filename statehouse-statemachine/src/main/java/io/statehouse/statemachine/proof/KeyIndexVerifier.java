@@ -14,17 +14,17 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies that the key index has the rows that the heads call for, and no others. */
+/** Verifies that the key index has exactly the rows implied by the heads. */
 final class KeyIndexVerifier {
     private final Rows rows;
     private final CommitTs target;
 
-    /** What is left to read of the heads, and then of the index; null = nothing. */
+    /** The unread ranges of the heads and then of the index; null = finished. */
     private @Nullable KeyRange heads = KeyRange.all();
 
     private @Nullable KeyRange index = KeyIndexCodec.all();
 
-    /** Rows that the heads call for, less those counted in the index. */
+    /** The number of index rows implied by the heads, minus those counted in the index. */
     private long uncounted;
 
     KeyIndexVerifier(Rows rows, CommitTs target) {

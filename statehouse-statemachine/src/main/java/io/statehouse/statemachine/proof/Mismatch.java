@@ -2,5 +2,5 @@ package io.statehouse.statemachine.proof;
 
 import io.statehouse.statemachine.CommitTs;
 
-/** Something that does not agree, and the commit it was found at. */
+/** An inconsistency and the commit at which it was found. */
 record Mismatch(CommitTs at, String reason) {}

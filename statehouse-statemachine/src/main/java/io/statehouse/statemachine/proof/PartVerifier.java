@@ -10,9 +10,9 @@ import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import org.jspecify.annotations.Nullable;
 
-/** Proves that every part that a version has is here and is what its hash says; each is read once, however many have it. */
+/** Verifies that every part in use exists and matches its hash. A shared part is read only once. */
 final class PartVerifier {
-    /** A step may keep others waiting until it is over. */
+    /** Bounds a step, which may block other work. */
     private static final int BYTES_PER_STEP = 2 << 20;
 
     private final Rows rows;
@@ -27,7 +27,7 @@ final class PartVerifier {
         return isFinished;
     }
 
-    /** Looks at the next parts; null when nothing is wrong with them. */
+    /** Verifies the next parts; returns null if they are intact. */
     @Nullable
     Mismatch step(int partsMax) {
         try (Cursor cursor = rows.ascending(Table.READERS, rest)) {

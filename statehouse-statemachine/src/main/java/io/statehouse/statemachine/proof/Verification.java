@@ -7,13 +7,13 @@ import io.statehouse.statemachine.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proof that a store holds what its journal says: every event against the hash chain, every value against its commitment,
- * every row against the event it was made of, all rows, with what retention has let go of, against the digest that apply
- * kept, every part of a large value against its hash, and the key index against the heads.
+ * Verifies a store against its journal. It checks every event against the hash chain, every value against its
+ * commitment, every row against its event, the sum of all rows (including those that retention removed) against the
+ * stored digest, every part of a large value against its hash, and the key index against the heads.
  *
- * <p>It looks at one moment of the store while that goes on, page by page and with memory for one page. For one thread at a
- * time. It must be closed. The store may be closed between two pages, never during one; after that it throws an
- * {@link IllegalStateException}.
+ * <p>It reads a snapshot while writes continue, and holds one page in memory at a time. It is not thread-safe and must
+ * be closed. The store may be closed between pages but never during one; later calls then throw an {@link
+ * IllegalStateException}.
  */
 public final class Verification implements AutoCloseable {
     private final Snapshot rows;
@@ -36,19 +36,19 @@ public final class Verification implements AutoCloseable {
     }
 
     /**
-     * Takes its place before the first commit to prove.
+     * Starts a verification.
      *
-     * @param from the first commit to prove; 0 and 1 = all of them
+     * @param from the first commit to verify; 0 or 1 = all commits
      */
     public static Verification begin(Snapshot rows, CommitTs from) {
         return new Verification(rows, new CommitTs(Math.max(0, from.value() - 1)));
     }
 
     /**
-     * Looks at the next rows, or at the next file that they lie in.
+     * Verifies the next page of rows or the next data file.
      *
-     * @param rowsMax after how many operations or versions it pauses: a commit is not left in the middle
-     * @return how far it has come; with the verdict in the last one, after which there is nothing to ask
+     * @param rowsMax the number of operations or versions after which to pause; a commit is never split
+     * @return the progress; the last result carries the verdict, after which this method must not be called
      */
     public Progress next(int rowsMax) {
         if (rowsMax < 1) {
@@ -89,7 +89,9 @@ public final class Verification implements AutoCloseable {
         return isSearching ? found() : compare();
     }
 
-    /** All commits are as they must be, so when the sum is not, some row has no event: it is worth a second round to name it. */
+    /**
+     * All commits are intact here, so a digest mismatch means that a row has no event. A second pass finds that row.
+     */
     private @Nullable Mismatch compare() {
         if (!count.digest().plus(target.trimming().trimmed()).equals(target.digest())) {
             isSearching = true;
@@ -112,21 +114,21 @@ public final class Verification implements AutoCloseable {
     }
 
     /**
-     * How far a verification has come.
+     * The progress of a verification.
      *
-     * @param verified the last commit found right
-     * @param target the last commit of the moment it looks at
+     * @param verified the last commit found intact
+     * @param target the last commit of the snapshot
      */
     public record Progress(
             CommitTs verified, CommitTs target, @Nullable Verdict verdict) {}
 
     /**
-     * What a verification came to.
+     * The result of a verification.
      *
-     * @param firstBad the first commit that does not agree; null when all do
-     * @param reason what does not agree
-     * @param chainHash of the last commit found right
-     * @param digest as apply kept it
+     * @param firstBad the first inconsistent commit; null if there is none
+     * @param reason a description of the inconsistency
+     * @param chainHash the chain hash of the last commit found intact
+     * @param digest the stored digest
      * @param rewritten how many of the verified commits an erasure has rewritten
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared; the two hashes are never modified

@@ -17,7 +17,7 @@ import io.statehouse.statemachine.storage.Table;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Goes along all version rows and adds them up; asked to, it also looks for the first that no event accounts for. */
+/** Sums all version rows into a digest and optionally finds the earliest row that has no matching event. */
 public final class VersionCount {
     private final Rows rows;
     private final boolean isSearching;
@@ -26,7 +26,11 @@ public final class VersionCount {
     private @Nullable CommitTs firstUnaccounted;
     private boolean isFinished;
 
-    /** @param isSearching whether it looks for a row that no event accounts for */
+    /**
+     * Creates a scan of the version rows.
+     *
+     * @param isSearching whether to search for a row that has no matching event
+     */
     public VersionCount(Rows rows, boolean isSearching) {
         this.rows = rows;
         this.isSearching = isSearching;
@@ -54,7 +58,7 @@ public final class VersionCount {
         }
     }
 
-    /** A row that is no version adds nothing; the sum tells that it is there. */
+    /** An unreadable row adds nothing; the digest comparison exposes it. */
     private StateDigest add(Row row) {
         try {
             return EntryCodec.add(digest, row, rows).digest();
@@ -95,7 +99,7 @@ public final class VersionCount {
         return digest;
     }
 
-    /** The commit of the first row that no event accounts for; null when every row has its event. */
+    /** Returns the commit of the earliest row without a matching event; null if there is none. */
     @Nullable
     CommitTs firstUnaccounted() {
         return firstUnaccounted;

@@ -10,18 +10,15 @@ import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import java.util.Arrays;
 
-/**
- * Rows as they are when every version has its value itself: so those are compared that were written at different feature
- * levels.
- */
+/** Normalizes rows by inlining their values, so that rows written at different feature levels can be compared. */
 public final class WholeRows {
     private WholeRows() {}
 
     /**
-     * What a row says in that form.
+     * Returns the normalized value of a row.
      *
-     * @param rows the store of the row
-     * @throws io.statehouse.statemachine.StoreFailedException when it cannot be read, or names a value that is not there
+     * @param rows the store that holds the row
+     * @throws io.statehouse.statemachine.StoreFailedException if the row is unreadable or refers to a missing value
      */
     public static byte[] valueOf(Table table, Row row, Rows rows) {
         return switch (table) {
@@ -45,8 +42,8 @@ public final class WholeRows {
     }
 
     /**
-     * A head names the same value as its version, in the bytes that are written for it: another byte than 1 says true, too. One that
-     * does not stays as it is, and is like no other.
+     * Normalizes a head only if it refers to the same value as its version and is canonically encoded (bytes other than
+     * 1 also decode as true). Any other head is returned unchanged, so it matches no expected row.
      */
     private static byte[] ofHead(Row row, Rows rows) {
         KeyHead head = HeadCodec.decode(row.value());

@@ -1,4 +1,4 @@
-/** Proves that a store holds what its journal says. */
+/** Verifies a store against its journal. */
 @NullMarked
 package io.statehouse.statemachine.proof;
 

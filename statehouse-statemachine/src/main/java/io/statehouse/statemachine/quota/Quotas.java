@@ -35,33 +35,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps count of what namespaces with a quota take, and finds what would pass it.
+ * Tracks the usage of namespaces that have a quota and detects commits that would exceed it.
  *
- * <p>A namespace that gets its first quota is counted a bounded way at a time, in the order of its keys, and bound once it is
- * counted, after those before it by name; what is written meanwhile before the place that the count has reached is in the numbers, and what is written behind it
- * will be. Namespaces without a quota cost nothing.
+ * <p>When a namespace gets its first quota, its keys are counted in key order in bounded steps, and the quota is
+ * enforced once the count is complete. Namespaces are counted in name order. During the count, writes to keys that are
+ * already counted update the totals; the count picks up writes to later keys. Namespaces without a quota incur no cost.
  */
 public final class Quotas {
-    /** In {@link Table#META}, which releases of before there were quotas read one row of. */
+    /** The row prefix in {@link Table#META}. Releases that predate quotas read only one row of that table. */
     private static final byte[] PREFIX = "quota ".getBytes(StandardCharsets.UTF_8);
 
     private static final int KEYS_BY_TICK_MAX = 1_000;
 
-    /** What counting a key costs in addition to its value. */
+    /** The cost of counting a key, in addition to its value. */
     private static final long BYTES_PER_KEY = 1 << 10;
 
-    /** Of a larger value only the list of its parts is read. */
+    /** For a larger value, only the list of its parts is read. */
     private static final long VALUE_READ_BYTES_MAX = 1 << 20;
 
     private Quotas() {}
 
-    /** What a namespace may take and takes. */
+    /** Returns the quota and usage of a namespace. */
     public static Usage find(Rows rows, String namespace) {
         byte[] row = rows.get(Table.META, rowOf(TimelineId.MAIN, namespace));
         return row == null ? Usage.unbounded() : QuotaCodec.decode(row);
     }
 
-    /** What every namespace takes that has or had a quota, by name. */
+    /** Returns the usage of every namespace that has or had a quota, by name. */
     public static SortedMap<String, Usage> usages(Rows rows) {
         byte[] main = KeyCodec.concat(PREFIX, KeyCodec.ofTimeline(TimelineId.MAIN));
         SortedMap<String, Usage> usages = new TreeMap<>();
@@ -72,8 +72,8 @@ public final class Quotas {
     }
 
     /**
-     * Puts a quota in force unless that would make too many; returns how many namespaces have or had one. It bounds each timeline
-     * of the namespace by itself, also those that were made before: they are counted first, as main is.
+     * Sets a quota unless too many namespaces would have one, and returns the number that have or had one. The quota
+     * applies to each timeline of the namespace separately. Existing timelines are counted first, like main.
      */
     public static long set(SetQuota set, long namespaces, WriteUnit unit) {
         boolean isNew = unit.get(Table.META, rowOf(TimelineId.MAIN, set.namespace())) == null;
@@ -94,7 +94,7 @@ public final class Quotas {
         unit.put(Table.META, at, QuotaCodec.encode(usage));
     }
 
-    /** What is written on a timeline is bounded like its parent, and counted by itself from nothing on. */
+    /** Gives a new timeline its parent's quota, with its own usage starting at zero. */
     public static void fork(TimelineId parent, TimelineId made, String namespace, WriteUnit unit) {
         byte[] row = unit.get(Table.META, rowOf(parent, namespace));
         if (row != null) {
@@ -128,7 +128,7 @@ public final class Quotas {
         }
     }
 
-    /** The first quota that a commit of these events would pass; null when it passes none. */
+    /** Returns the first quota that committing these events would exceed; null if there is none. */
     public static @Nullable Reply firstPassed(List<KeyEvent> events, Rows rows) {
         for (Map.Entry<Space, Change> one : changes(events, rows).entrySet()) {
             Usage usage = one.getValue().before;
@@ -136,7 +136,7 @@ public final class Quotas {
             String namespace = one.getKey().namespace;
             long bytes = usage.bytes() + one.getValue().bytes;
             long agents = usage.agents() + one.getValue().agents;
-            // What is beyond already may shrink, and be deleted from.
+            // A namespace that is already over its quota may still shrink.
             if (isPassed(usage, quota.bytesMax(), usage.bytes(), bytes)) {
                 return new Reply.LimitExceeded(Limits.BYTES_QUOTA, quota.bytesMax(), bytes, namespace);
             }
@@ -151,7 +151,7 @@ public final class Quotas {
         return usage.isCounted() && max > 0 && after > max && after > before;
     }
 
-    /** Follows a commit whose rows are not in the unit yet. */
+    /** Updates usage for a commit whose rows are not in the unit yet. */
     public static void follow(List<KeyEvent> events, WriteUnit unit) {
         changes(events, unit)
                 .forEach((space, change) -> unit.put(
@@ -166,7 +166,7 @@ public final class Quotas {
         }
     }
 
-    /** What a commit adds to a namespace. */
+    /** A commit's change to the usage of a namespace. */
     private static final class Change {
         private final Usage before;
         private long bytes;
@@ -177,7 +177,7 @@ public final class Quotas {
         }
     }
 
-    /** Of the namespaces that have a quota, in the order in which the commit names them. */
+    /** Returns the changes for namespaces that have a quota, in order of first appearance in the commit. */
     private static Map<Space, Change> changes(List<KeyEvent> events, Rows rows) {
         Map<Space, Change> changes = new LinkedHashMap<>();
         Map<Space, Boolean> isBounded = new HashMap<>();
@@ -241,7 +241,7 @@ public final class Quotas {
         return EntryCodec.decodeValueBytes(new Row(place, version));
     }
 
-    /** Counts some more of the namespaces that are not counted: one after the other, and no more keys than its bound in all. */
+    /** Continues counting the unfinished namespaces one after another, up to a total number of keys per tick. */
     public static void tick(Allowance bytes, WriteUnit unit) {
         int left = KEYS_BY_TICK_MAX;
         for (Row row : all(unit)) {
@@ -249,7 +249,7 @@ public final class Quotas {
             if (!usage.isCounted() && left > 0 && bytes.hasRoom()) {
                 byte[] namespace = Arrays.copyOfRange(row.key(), PREFIX.length, row.key().length);
                 Counted counted = countOn(namespace, usage, left, bytes, unit);
-                // Finding that there is nothing takes time, too.
+                // An empty scan also has a cost.
                 left -= Math.max(1, counted.keys);
                 unit.put(Table.META, row.key(), QuotaCodec.encode(counted.usage));
             }
@@ -278,13 +278,13 @@ public final class Quotas {
         return new Counted(usage.countedTo(last, read < keysMax && bytes.hasRoom()), read);
     }
 
-    /** Whether some namespace is still to be counted. */
+    /** Returns whether the count of any namespace is unfinished. */
     public static boolean isDue(Rows rows) {
         return all(rows).stream()
                 .anyMatch(row -> !QuotaCodec.decode(row.value()).isCounted());
     }
 
-    /** Has all namespaces counted anew, when rows were taken away behind the count. */
+    /** Restarts the count of all namespaces. Call it after removing rows without updating usage. */
     public static void forget(Rows rows, WriteUnit unit) {
         for (Row row : all(rows)) {
             Usage recounted = Usage.uncounted(QuotaCodec.decode(row.value()).quota());

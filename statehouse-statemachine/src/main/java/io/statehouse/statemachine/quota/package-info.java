@@ -1,4 +1,4 @@
-/** What each namespace uses, and the limit it may have. */
+/** Namespace quotas and usage accounting. */
 @NullMarked
 package io.statehouse.statemachine.quota;
 

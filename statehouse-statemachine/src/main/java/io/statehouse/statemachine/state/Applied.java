@@ -7,15 +7,15 @@ import io.statehouse.statemachine.Sha256;
 import io.statehouse.statemachine.StateDigest;
 
 /**
- * How far a store has come, written with every unit of rows.
+ * A store's apply progress, written with every unit of rows.
  *
  * @param point the last commit
  * @param logWallMillis log time: the largest proposed wall time so far
- * @param hashes over all events, and over all version rows ever written
- * @param forgetting how far the ledger has been swept
- * @param trimming what retention has let go
- * @param featureLevel what the log may hold
- * @param quotas how many namespaces have or had a quota
+ * @param hashes the hash chain over all events and the digest over all version rows ever written
+ * @param forgetting the progress of the ledger sweep
+ * @param trimming the totals of what retention has removed
+ * @param featureLevel determines which commands the log may contain
+ * @param quotas the number of namespaces that have or had a quota
  */
 public record Applied(
         LogPosition position,
@@ -26,7 +26,7 @@ public record Applied(
         Trimming trimming,
         int featureLevel,
         long quotas) {
-    /** An empty store. */
+    /** The state of an empty store. */
     public static final Applied NOTHING = new Applied(
             LogPosition.NONE,
             new CommitPoint(CommitTs.ZERO, 0),
@@ -58,12 +58,12 @@ public record Applied(
         return new Applied(later, point, logWallMillis, hashes, forgetting, trimming, featureLevel, quotas);
     }
 
-    /** The only way in which log time falls: an operator had it set back. */
+    /** Sets log time. This is the only way to move it backward, as an operator's reset does. */
     public Applied withLogTimeReset(long logTimeMillis) {
         return new Applied(position, point, logTimeMillis, hashes, forgetting, trimming, featureLevel, quotas);
     }
 
-    /** Log time does not fall, whatever a new leader's clock says. */
+    /** Advances log time. It never decreases, even if a new leader's clock is behind. */
     public Applied withLogTime(long proposedWallMillis) {
         return withLogTimeReset(Math.max(logWallMillis, proposedWallMillis));
     }
@@ -73,7 +73,7 @@ public record Applied(
         return new Applied(position, next, logWallMillis, now, forgetting, trimming, featureLevel, quotas);
     }
 
-    /** An earlier commit as the last one: log time too is what it was then. The place in the log stays. */
+    /** Makes an earlier commit the last one and resets log time to that commit's. The log position is unchanged. */
     public Applied takenBackTo(CommitPoint earlier, byte[] chainHash, StateDigest digest) {
         return committed(earlier, chainHash, digest).withLogTimeReset(earlier.wallMillis());
     }
@@ -91,7 +91,7 @@ public record Applied(
         return with(new Trimming(trimming.namespaces(), trimming.trimmed().plus(difference)));
     }
 
-    /** What the log may hold from now on; it never falls. */
+    /** Raises the feature level; it never decreases. */
     public Applied withFeatureLevel(int level) {
         int higher = Math.max(featureLevel, level);
         return new Applied(position, point, logWallMillis, hashes, forgetting, trimming, higher, quotas);
@@ -102,21 +102,21 @@ public record Applied(
     }
 
     /**
-     * How far the ledger has been swept.
+     * The progress of the sweep that removes old replies from the ledger.
      *
-     * @param refusals how many replies that are no commits have been kept
-     * @param refusalsSwept how many of them have been looked at to be forgotten
-     * @param commitsSwept the last commit whose reply has been looked at to be forgotten
+     * @param refusals the number of non-commit replies stored so far
+     * @param refusalsSwept the number of those that the sweep has processed
+     * @param commitsSwept the last commit whose reply the sweep has processed
      */
     public record Forgetting(long refusals, long refusalsSwept, CommitTs commitsSwept) {
         public static final Forgetting NOTHING = new Forgetting(0, 0, CommitTs.ZERO);
     }
 
     /**
-     * What retention has let go.
+     * The totals of what retention has removed.
      *
-     * @param namespaces how many namespaces have or had a policy
-     * @param trimmed the digest minus the sum of the version rows that exist
+     * @param namespaces the number of namespaces that have or had a policy
+     * @param trimmed the digest minus the sum of the existing version rows
      */
     public record Trimming(long namespaces, StateDigest trimmed) {
         public static final Trimming NOTHING = new Trimming(0, StateDigest.EMPTY);

@@ -23,7 +23,7 @@ public record ErasureReceipt(long number, Request request, Tally tally, List<Anc
     }
 
     /**
-     * Who requested the erasure, when and why.
+     * The requester, time and reason of an erasure.
      *
      * @param id the transaction id of the request; with the time, it identifies the erasure across restores
      */

@@ -2,9 +2,9 @@ package io.statehouse.statemachine.state;
 
 import java.util.Arrays;
 
-/** Short hash of what was asked under a transaction id, by which a repetition is told from another request. */
+/** A short hash of a request, used to distinguish a retry from a different request with the same transaction id. */
 public final class Fingerprint {
-    /** An id that was aborted before anything was asked under it. */
+    /** The fingerprint of an id that was aborted before any request used it. */
     public static final Fingerprint NO_REQUEST = new Fingerprint(new byte[0]);
 
     private final byte[] bytes;

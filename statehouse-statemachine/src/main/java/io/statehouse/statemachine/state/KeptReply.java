@@ -3,10 +3,10 @@ package io.statehouse.statemachine.state;
 import io.statehouse.statemachine.command.Reply;
 
 /**
- * What the ledger keeps under a transaction id.
+ * The ledger's record for a transaction id.
  *
- * @param fingerprint of what was asked; of nothing when the id was aborted before anything was
- * @param keptWallMillis log time at which it was kept
- * @param isForGood whether it is never forgotten
+ * @param fingerprint the request's fingerprint; empty if the id was aborted before any request used it
+ * @param keptWallMillis the log time at which the reply was stored
+ * @param isForGood whether the reply is kept forever
  */
 public record KeptReply(Fingerprint fingerprint, long keptWallMillis, Reply reply, boolean isForGood) {}

@@ -4,15 +4,15 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.event.KeyEvent;
 
 /**
- * The newest version of a key without its value: all that a decision needs to know.
+ * The metadata of a key's newest version, without its value.
  *
- * @param expiresMillis the wall time from which on it holds no value; 0 = none
+ * @param expiresMillis the wall time at which the value expires; 0 = never
  */
 public record KeyHead(long version, CommitTs commitTs, boolean hasValue, long expiresMillis) {
-    /** A key that was never written. */
+    /** The head of a key that was never written. */
     public static final KeyHead NEVER = new KeyHead(0, CommitTs.ZERO, false);
 
-    /** What an event made the newest version of its key. */
+    /** Returns the head of the event's key after the event. */
     public static KeyHead of(KeyEvent event, CommitTs commitTs) {
         return switch (event) {
             case KeyEvent.EntryPut put -> new KeyHead(put.version(), commitTs, true, put.expiresMillis());
@@ -26,7 +26,9 @@ public record KeyHead(long version, CommitTs commitTs, boolean hasValue, long ex
         this(version, commitTs, hasValue, 0);
     }
 
-    /** Whether the key holds a value at a wall time: a deadline ends it, also where the event of it is yet to come. */
+    /**
+     * Returns whether the key has a value at a wall time. An expired value is absent even before its expiry commits.
+     */
     public boolean hasValue(long wallMillis) {
         return hasValue && (expiresMillis == 0 || expiresMillis > wallMillis);
     }

@@ -7,35 +7,35 @@ import io.statehouse.statemachine.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The state as a decision sees it. */
+/** The view of the state against which commands are decided. */
 public interface KeyHeads extends KnownTimelines {
     /** Returns the feature level in force. */
     int featureLevel();
 
-    /** The key's newest version, {@link KeyHead#NEVER} when there is none. */
+    /** Returns the key's newest version, or {@link KeyHead#NEVER} if there is none. */
     KeyHead headOf(Key key);
 
-    /** What the key's newest version holds, its deadline not looked at; null when that is no value. */
+    /** Returns the value of the key's newest version, ignoring expiry; null if it has none. */
     @Nullable
     JsonBytes valueOf(Key key);
 
     /**
-     * Keys that were found by how their names begin.
+     * The result of a prefix scan.
      *
-     * @param probes what that cost: one for each key, and a part of one for each name that was passed over
+     * @param probes the cost of the scan: one per key found, and a fraction of one per name skipped
      */
     record Found(List<Key> keys, int probes) {}
 
     /**
-     * Returns the agent's keys with a prefix in byte order, as far as {@code probesMax} reaches. Below feature level 10 that includes
-     * deleted keys.
+     * Returns the agent's keys with a prefix in byte order, stopping after {@code probesMax} probes. Below feature
+     * level 10 the result includes deleted keys.
      */
     Found keysOf(Agent agent, String prefix, int probesMax);
 
-    /** What a commit made of the first of an agent's keys that it wrote. */
+    /** The first version that a commit wrote for an agent. */
     record Change(Key key, long version, CommitTs commitTs) {}
 
-    /** The first change of an agent after a commit; null when there is none. */
+    /** Returns the agent's first change after a commit; null if there is none. */
     @Nullable
     Change firstChangeAfter(CommitTs commitTs, Agent agent);
 }

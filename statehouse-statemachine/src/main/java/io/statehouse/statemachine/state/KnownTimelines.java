@@ -2,9 +2,9 @@ package io.statehouse.statemachine.state;
 
 import io.statehouse.statemachine.TimelineId;
 
-/** Which timelines a transaction may name beside main. */
+/** Checks whether the timelines that a transaction names exist. */
 @FunctionalInterface
 public interface KnownTimelines {
-    /** Whether the namespace has the timeline. */
+    /** Returns whether the namespace has the timeline. */
     boolean isThere(TimelineId timeline, String namespace);
 }

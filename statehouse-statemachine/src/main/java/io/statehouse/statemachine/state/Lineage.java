@@ -5,29 +5,28 @@ import io.statehouse.statemachine.TimelineId;
 import java.util.List;
 
 /**
- * Where a timeline has its keys: in rows of its own, and below them in those of the timelines that it comes from, each up to a
- * commit.
+ * The timelines that store a timeline's keys: the timeline itself, then each ancestor up to its fork point.
  *
  * @param spans the timeline itself first, main last; their commits do not overlap
  */
 public record Lineage(List<Span> spans) {
-    /** Of every namespace. */
+    /** The lineage of main, in every namespace. */
     public static final Lineage MAIN = new Lineage(List.of(Span.whole(TimelineId.MAIN)));
 
     /**
      * A timeline up to a commit.
      *
-     * @param upTo the last commit that counts
+     * @param upTo the last commit included
      */
     public record Span(TimelineId timeline, CommitTs upTo) {
-        /** No commit is later. */
+        /** An upper bound on all commits. */
         private static final CommitTs END = new CommitTs(Long.MAX_VALUE - 1);
 
         public static Span whole(TimelineId timeline) {
             return new Span(timeline, END);
         }
 
-        /** The same without what comes after a commit. */
+        /** Returns this span truncated at a commit. */
         public Span asOf(CommitTs at) {
             return upTo.isAfter(at) ? new Span(timeline, at) : this;
         }
@@ -41,12 +40,12 @@ public record Lineage(List<Span> spans) {
         return spans.size() == 1;
     }
 
-    /** The timeline itself. */
+    /** Returns the timeline whose lineage this is. */
     public TimelineId timeline() {
         return spans.getFirst().timeline();
     }
 
-    /** On which timeline a commit was made that counts here. */
+    /** Returns the timeline on which a commit of this lineage was made. */
     public TimelineId madeOn(CommitTs commit) {
         int index = 0;
         while (index + 1 < spans.size() && !commit.isAfter(spans.get(index + 1).upTo())) {

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A timeline that was made and not deleted.
+ * A timeline that was created and has not been deleted.
  *
- * @param ancestors the timelines that it has keys of, its parent first; each up to the commit that counts last
- * @param created the commit that made it
- * @param endsMillis log time at which it is deleted; 0 = never
- * @param isWithoutEffects the agent layer grants no tool effect on it
+ * @param ancestors the timelines that it inherits keys from, parent first, each up to the last inherited commit
+ * @param created the commit that created it
+ * @param endsMillis the log time at which it expires and is deleted; 0 = never
+ * @param isWithoutEffects whether the agent layer refuses tool side effects on it
  */
 public record LivingTimeline(
         TimelineId timeline,
@@ -24,7 +24,7 @@ public record LivingTimeline(
         ancestors = List.copyOf(ancestors);
     }
 
-    /** The timeline that it was made from, up to the last commit that it has of it. */
+    /** Returns the parent timeline, up to the fork point. */
     public Lineage.Span parent() {
         return ancestors.getFirst();
     }

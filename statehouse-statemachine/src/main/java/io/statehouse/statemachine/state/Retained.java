@@ -5,23 +5,23 @@ import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.RetentionLimits;
 
 /**
- * What retention has come to in one namespace.
+ * The retention policy and progress of one namespace.
  *
- * @param floor the oldest commit as of which the namespace can be read; 0 = all of them
- * @param cut up to where whatever a later commit has superseded is gone, by age or by count
- * @param seen up to where commits were looked at, to be counted and for the versions that they push out
- * @param awaitsTick a step beside a commit met very large journal rows, so commits do no more until the next tick
+ * @param floor the oldest commit as of which the namespace can be read; 0 = all commits
+ * @param cut versions superseded by commits up to this mark have been removed, by age or by count
+ * @param seen commits up to this mark have been counted and checked against the per-key version limit
+ * @param awaitsTick a step triggered by a commit met very large journal rows, so retention pauses until the next tick
  */
 public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark seen, boolean awaitsTick) {
-    /** A namespace that never had a policy. */
+    /** The state of a namespace that never had a policy. */
     public static final Retained ALL = new Retained(RetentionLimits.NONE, CommitTs.ZERO, Mark.START, Mark.START, false);
 
     /**
-     * A commit of the namespace, or a later one of others before its next.
+     * A position in the namespace's commits. It may be at another namespace's commit that lies between two of them.
      *
-     * @param commits how many the namespace has up to there
-     * @param nextWallMillis wall time of the next one; 0 = not known
-     * @param nextOperations how many operations of the next one are already processed
+     * @param commits the number of the namespace's commits up to this position
+     * @param nextWallMillis the wall time of the next commit; 0 = unknown
+     * @param nextOperations the number of operations of the next commit that are already processed
      */
     public record Mark(CommitTs at, long commits, long nextWallMillis, int nextOperations) {
         public static final Mark START = new Mark(CommitTs.ZERO, 0, 0, 0);
@@ -30,23 +30,23 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
             return new Mark(next, commits + 1, 0, 0);
         }
 
-        /** A step ended inside the next commit, after so many of its operations. */
+        /** Records that a step stopped inside the next commit, after the given number of operations. */
         public Mark within(int operations) {
             return new Mark(at, commits, nextWallMillis, operations);
         }
 
-        /** The next commit was made at a wall time. */
+        /** Records the wall time of the next commit. */
         public Mark before(long wallMillis) {
             return new Mark(at, commits, wallMillis, nextOperations);
         }
 
-        /** Passes over commits of other namespaces. */
+        /** Skips commits of other namespaces. */
         public Mark upTo(CommitTs later) {
             return later.isAfter(at) ? new Mark(later, commits, 0, 0) : this;
         }
     }
 
-    /** Under another policy all commits are looked at anew; the floor stays where it is. */
+    /** Applies a policy. A different policy restarts the scan of all commits; the floor is unchanged. */
     public Retained under(RetentionLimits other) {
         return other.equals(policy) ? this : new Retained(other, floor, cut, Mark.START, awaitsTick);
     }
@@ -55,15 +55,15 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
         return new Retained(policy, floor, cut, seen, awaits);
     }
 
-    /** What goes along the commits of a namespace, one after the other. */
+    /** A sequential pass over the commits of a namespace. */
     public enum Pass {
-        /** Counts them, and lets go of the versions that they push out. */
+        /** Counts commits and removes the versions that exceed the per-key limit. */
         LOOK,
-        /** Lets go of what they have superseded, by age or by count. */
+        /** Removes the versions that commits have superseded, by age or by count. */
         CUT
     }
 
-    /** How far a pass has come. */
+    /** Returns the position of a pass. */
     public Mark mark(Pass pass) {
         return pass == Pass.LOOK ? seen : cut;
     }
@@ -74,24 +74,24 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
                 : new Retained(policy, floor, mark, seen, awaitsTick);
     }
 
-    /** Whether a pass may go by now to the next commit, which was made at a wall time. */
+    /** Returns whether a pass may process its next commit now, given that commit's wall time. */
     public boolean takes(Pass pass, long wallMillis, long nowMillis) {
         return pass == Pass.LOOK ? looksAt(wallMillis, nowMillis) : letsGo(wallMillis, nowMillis);
     }
 
-    /** The floor never falls. */
+    /** Raises the floor; it never decreases. */
     public Retained from(CommitTs oldest) {
         return oldest.isAfter(floor) ? new Retained(policy, oldest, cut, seen, awaitsTick) : this;
     }
 
-    /** Whether a commit that was made at a wall time may be looked at by now. */
+    /** Returns whether a commit with the given wall time may be counted now. */
     private boolean looksAt(long wallMillis, long nowMillis) {
         return policy.isCounting()
                 && (wallMillis <= nowMillis - Limits.RETENTION_GRACE.toMillis()
                         || isOfLaterTime(wallMillis, nowMillis));
     }
 
-    /** Whether a rule lets go of what a commit has superseded that follows the cut and was made at a wall time. */
+    /** Returns whether the policy allows the cut to pass the next commit, given that commit's wall time. */
     private boolean letsGo(long wallMillis, long nowMillis) {
         long ageMillis = Math.max(policy.maxAgeMillis(), Limits.RETENTION_GRACE.toMillis());
         return isOverCount()
@@ -99,12 +99,12 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
                         && (wallMillis <= nowMillis - ageMillis || isOfLaterTime(wallMillis, nowMillis)));
     }
 
-    /** Log time was set back since the mark noted this: the commit is to be looked at again. */
+    /** Detects a wall time cached before log time was set back; the commit must then be read again. */
     private static boolean isOfLaterTime(long wallMillis, long nowMillis) {
         return wallMillis > nowMillis && wallMillis != Long.MAX_VALUE;
     }
 
-    /** Whether more commits that were looked at follow the cut than are kept. The one that is cut at stays readable. */
+    /** Returns whether the counted commits from the cut on exceed the limit. The commit at the cut stays readable. */
     private boolean isOverCount() {
         return policy.maxCommits() > 0 && seen.commits() - cut.commits() >= policy.maxCommits();
     }

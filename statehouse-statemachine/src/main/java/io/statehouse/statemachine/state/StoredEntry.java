@@ -6,18 +6,18 @@ import io.statehouse.statemachine.TxnId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key holds, with the numbers that made it; without a value it is a tombstone.
+ * A version of a key with its commit metadata; without a value it is a tombstone.
  *
- * @param expiresMillis the wall time from which on views show it without its value; 0 = none
+ * @param expiresMillis the wall time from which views show it without its value; 0 = never
  */
 public record StoredEntry(
         @Nullable JsonBytes value, long version, CommitTs commitTs, long wallMillis, TxnId txnId, long expiresMillis) {
-    /** An entry without a deadline. */
+    /** Creates an entry that does not expire. */
     public StoredEntry(@Nullable JsonBytes value, long version, CommitTs commitTs, long wallMillis, TxnId txnId) {
         this(value, version, commitTs, wallMillis, txnId, 0);
     }
 
-    /** What is left of it at a wall time: a tombstone once its deadline has come. */
+    /** Returns this entry as seen at a wall time: a tombstone once it has expired. */
     public StoredEntry at(long nowMillis) {
         return expiresMillis == 0 || expiresMillis > nowMillis
                 ? this

@@ -4,23 +4,23 @@ import io.statehouse.statemachine.Quota;
 import java.util.Arrays;
 
 /**
- * What a namespace with a quota takes, as far as it has been counted.
+ * The quota of a namespace and the usage counted so far.
  *
- * @param bytes of the keys and values counted
- * @param agents counted
- * @param countedTo the row of the last key counted; later keys are not in the numbers yet
- * @param isCounted whether all keys are: only then the quota binds
+ * @param bytes the size of the counted keys and values
+ * @param agents the number of counted agents
+ * @param countedTo the row of the last key counted; later keys are not included yet
+ * @param isCounted whether all keys have been counted; the quota is enforced only then
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a record; the row is a key that is never modified
 public record Usage(Quota quota, long bytes, long agents, byte[] countedTo, boolean isCounted) {
     private static final byte[] NOTHING = new byte[0];
 
-    /** A namespace whose keys are still to be counted. */
+    /** Returns the usage of a namespace whose keys have not been counted yet. */
     public static Usage uncounted(Quota quota) {
         return new Usage(quota, 0, 0, NOTHING, false);
     }
 
-    /** A namespace without a quota. */
+    /** Returns the usage of a namespace without a quota. */
     public static Usage unbounded() {
         return new Usage(Quota.NONE, 0, 0, NOTHING, true);
     }
@@ -29,7 +29,7 @@ public record Usage(Quota quota, long bytes, long agents, byte[] countedTo, bool
         return new Usage(other, bytes, agents, countedTo, isCounted);
     }
 
-    /** Whether the numbers hold what lies at a row. */
+    /** Returns whether the totals include a row. */
     public boolean holds(byte[] row) {
         return isCounted || Arrays.compareUnsigned(row, countedTo) <= 0;
     }
@@ -38,7 +38,7 @@ public record Usage(Quota quota, long bytes, long agents, byte[] countedTo, bool
         return new Usage(quota, bytes + moreBytes, agents + moreAgents, countedTo, isCounted);
     }
 
-    /** The same, counted further; to the end when that is over. */
+    /** Returns this usage with the count advanced to a row, and marked complete if {@code isOver}. */
     public Usage countedTo(byte[] row, boolean isOver) {
         return new Usage(quota, bytes, agents, row, isOver);
     }

@@ -1,4 +1,4 @@
-/** What the tables hold, as values. */
+/** Value types for the rows of the tables. */
 @NullMarked
 package io.statehouse.statemachine.state;
 

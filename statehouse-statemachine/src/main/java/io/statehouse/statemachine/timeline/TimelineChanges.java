@@ -30,27 +30,32 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes timelines and deletes them: a few rows and a commit without operations, whatever the namespace holds.
+ * Creates and deletes timelines. Each change writes a few rows and a commit without operations, regardless of the size
+ * of the namespace.
  *
- * <p>The label of the commit puts into the hash chain what the rows say.
+ * <p>The commit's label describes the change, so the hash chain covers it.
  */
 public final class TimelineChanges {
-    /** Begins the name of the label. */
+    /** The prefix of the label name. */
     private static final String LABEL = "statehouse.timeline.";
 
     private final CommitPoint point;
     private final WriteUnit unit;
 
-    /** @param point the numbers of the commit, if there is one */
+    /**
+     * Creates a writer for one change.
+     *
+     * @param point the sequence number and time of the commit, if the change makes one
+     */
     public TimelineChanges(CommitPoint point, WriteUnit unit) {
         this.point = point;
         this.unit = unit;
     }
 
     /**
-     * What a change came to.
+     * The result of a change.
      *
-     * @param commit null = nothing was changed
+     * @param commit null if nothing changed
      */
     public record Outcome(Reply reply, @Nullable CommittedTransaction commit) {
         private static Outcome refused(Reply reply) {
@@ -62,7 +67,7 @@ public final class TimelineChanges {
         }
     }
 
-    /** Makes a timeline. The reply has its number as the version. */
+    /** Creates a timeline. The reply carries the timeline's number in place of a version. */
     public Outcome create(CreateTimeline create) {
         CommitTs last = new CommitTs(point.commitTs().value() - 1);
         CommitTs given = create.from().at();
@@ -118,7 +123,9 @@ public final class TimelineChanges {
                 : Outcome.invalid("name", "a timeline of this name exists");
     }
 
-    /** What was written before a timeline was made is its parent's, so one that begins there is a child of that. */
+    /**
+     * Resolves the fork point. A commit that predates the requested timeline is forked from the ancestor that has it.
+     */
     private Lineage.Span origin(TimelineId requested, CommitTs at) {
         Lineage.Span origin = new Lineage.Span(requested, at);
         LivingTimeline there = Timelines.find(unit, requested);
@@ -142,13 +149,15 @@ public final class TimelineChanges {
                 : new Reply.LimitExceeded("namespaceTimelinesMax", Limits.NAMESPACE_TIMELINES_MAX, here);
     }
 
-    /** No timeline outlives its parent: that could not be deleted then. */
+    /** Caps a timeline's expiry at its parent's, because a timeline with children cannot be deleted. */
     private static long earlierEnd(long own, @Nullable LivingTimeline parent) {
         long parents = parent == null ? 0 : parent.endsMillis();
         return own == 0 || parents == 0 ? Math.max(own, parents) : Math.min(own, parents);
     }
 
-    /** Inherited from the timeline that the caller named, also where that is younger than the moment and thus no ancestor. */
+    /**
+     * Inherits the flag from the requested parent, even if that is newer than the fork point and so not an ancestor.
+     */
     private boolean isWithoutEffects(CreateTimeline create) {
         LivingTimeline requested = Timelines.find(unit, create.from().parent());
         return create.isWithoutEffects() || (requested != null && requested.isWithoutEffects());
@@ -178,7 +187,7 @@ public final class TimelineChanges {
         }
     }
 
-    /** Deletes a timeline, unless others were made from it. */
+    /** Deletes a timeline unless it has children. */
     public Outcome delete(DeleteTimeline delete) {
         LivingTimeline found = Timelines.find(unit, delete.timeline());
         if (found == null || !found.namespace().equals(delete.namespace())) {
@@ -199,7 +208,7 @@ public final class TimelineChanges {
         return unit.first(Table.META, TimelineCodec.forks(namespace)) != null;
     }
 
-    /** Deletes the next timeline whose time is over; null when there is none. */
+    /** Deletes the next expired timeline and returns the commit; null if there is none. */
     public @Nullable CommittedTransaction deleteEnded() {
         Row next = unit.first(Table.META, TimelineCodec.ends());
         if (next == null || TimelineCodec.endOf(next.key()) > point.wallMillis()) {
@@ -211,19 +220,19 @@ public final class TimelineChanges {
         return commit(id, ended, "end", CommitOrigin.NONE);
     }
 
-    /** Whether the time of some timeline is over at a moment of log time. */
+    /** Returns whether any timeline has expired at a log time. */
     public static boolean isEndDue(Rows rows, long logWallMillis) {
         Row next = rows.first(Table.META, TimelineCodec.ends());
         return next != null && TimelineCodec.endOf(next.key()) <= logWallMillis;
     }
 
     /**
-     * Log time is set back: what was made while it was ahead counts as made now, and lives as long as it was to. What ends with
-     * its parent still does.
+     * Adjusts expiry times after log time is set back. A timeline created after the new time counts as created now and
+     * keeps its TTL. A timeline that expires with its parent still does.
      */
     public static void bringEndsForward(long toMillis, WriteUnit unit) {
         Map<TimelineId, Long> before = new HashMap<>();
-        // A parent comes before those that were made from it.
+        // Parents come before their children.
         for (LivingTimeline living : Timelines.all(unit)) {
             if (living.endsMillis() != 0) {
                 before.put(living.timeline(), living.endsMillis());
@@ -267,7 +276,7 @@ public final class TimelineChanges {
         put(new TimelineCodec.Count(count.last(), count.living() - 1), unit);
     }
 
-    /** Has retention erase the versions that it kept for the timeline. */
+    /** Schedules the erasure of the versions that retention held for the timeline. */
     private static void releaseHolds(LivingTimeline gone, WriteUnit unit) {
         byte[] parent = KeyCodec.ofNamespace(gone.parent().timeline(), gone.namespace());
         CommitTs fork = gone.parent().upTo();
@@ -280,14 +289,18 @@ public final class TimelineChanges {
         unit.put(Table.META, TimelineCodec.countKey(), TimelineCodec.encode(count));
     }
 
-    /** Takes back what was made after a commit; the commits on those timelines are gone by then. */
+    /** Removes the timelines created after a commit. Their commits must already be rolled back. */
     public static void takeBack(CommitTs to, WriteUnit unit) {
         Timelines.all(unit).stream()
                 .filter(timeline -> timeline.created().commitTs().isAfter(to))
                 .forEach(timeline -> forget(timeline, unit));
     }
 
-    /** @param what is done to the timeline */
+    /**
+     * Builds the commit that records a change.
+     *
+     * @param what the action, used as the suffix of the label name
+     */
     private CommittedTransaction commit(TxnId id, LivingTimeline timeline, String what, CommitOrigin origin) {
         List<CommitOrigin.Label> labels = new ArrayList<>(origin.labels());
         labels.add(new CommitOrigin.Label(LABEL + what, words(timeline)));

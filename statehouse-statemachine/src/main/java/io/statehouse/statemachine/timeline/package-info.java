@@ -1,4 +1,4 @@
-/** Makes timelines and deletes them. */
+/** Creates and deletes timelines. */
 @NullMarked
 package io.statehouse.statemachine.timeline;
 

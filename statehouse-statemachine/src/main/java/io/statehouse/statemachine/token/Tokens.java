@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who may show which secret, and for what: one row per token. */
+/** Stores access tokens, one row per token. */
 public final class Tokens {
     private Tokens() {}
 
@@ -22,14 +22,14 @@ public final class Tokens {
         return row == null ? null : TokenCodec.decode(row);
     }
 
-    /** All tokens in the order of their names; no more than {@link Limits#TOKENS_MAX}. */
+    /** Returns all tokens in name order; there are at most {@link Limits#TOKENS_MAX}. */
     public static List<AccessToken> all(Rows rows) {
         return rows.all(Table.TOKENS, KeyRange.all()).stream()
                 .map(row -> TokenCodec.decode(row.value()))
                 .toList();
     }
 
-    /** Keeps a new token unless its name is taken or there would be too many. */
+    /** Stores a new token unless its name is taken or the token limit is reached. */
     public static Reply create(AccessToken token, WriteUnit unit) {
         if (find(unit, token.name()) != null) {
             return new Reply.Invalid("name", "a token of this name exists");
@@ -42,7 +42,7 @@ public final class Tokens {
         return new Reply.TokensChanged();
     }
 
-    /** Forgets a token, unless the one that has its name now is another. */
+    /** Deletes a token, unless the command gives a secret hash and the name now belongs to a different token. */
     public static Reply revoke(RevokeToken revoke, WriteUnit unit) {
         AccessToken token = find(unit, revoke.name());
         if (token != null

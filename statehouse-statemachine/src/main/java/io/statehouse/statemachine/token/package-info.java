@@ -1,4 +1,4 @@
-/** Access tokens, as the replicated state keeps them. */
+/** Access tokens in the replicated state. */
 @NullMarked
 package io.statehouse.statemachine.token;
 
