@@ -15,13 +15,13 @@ import io.statehouse.statemachine.storage.Table;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The row of the meta table that says how far the store has come. */
+/** Encodes and decodes the meta row that records the store's applied position. */
 public final class AppliedCodec {
     private static final int FORMAT = 1;
 
     /**
-     * Counted up with each release that keeps other indexes, or keeps them otherwise. One that does not know the number makes all of
-     * them again. The first release reads the indexes of this one as its own: to it, none is late.
+     * The index format version, incremented by each release that changes the indexes. A release that finds another
+     * number rebuilds all indexes. The first release can read the current indexes and treats them as up to date.
      */
     private static final int INDEXES = 4;
 
@@ -34,17 +34,20 @@ public final class AppliedCodec {
         return KEY.clone();
     }
 
-    /** The row in which the first release, which writes heads and lists late, says up to which commits the tables have them. */
+    /**
+     * Returns the key of the row in which the first release, which writes heads and commit lists lazily, records the
+     * last commit that each includes.
+     */
     public static byte[] lateKey() {
         return LATE_KEY.clone();
     }
 
-    /** The last commit whose heads are in their table, with those of all before. */
+    /** Returns the commit through which the heads table is complete. */
     public static CommitTs headsUpTo(Rows rows) {
         return upTo(rows, 0);
     }
 
-    /** The last commit that is listed in the tables, with all before. */
+    /** Returns the commit through which the commit lists are complete. */
     public static CommitTs listsUpTo(Rows rows) {
         return upTo(rows, Long.BYTES);
     }
@@ -66,7 +69,7 @@ public final class AppliedCodec {
         return new CommitTs(upTo);
     }
 
-    /** How far a store has come; nothing is asked of its other rows. */
+    /** Reads a store's progress without accessing any other row. */
     public static Applied read(Rows rows) {
         byte[] row = rows.get(Table.META, KEY);
         return row == null ? Applied.NOTHING : decode(row);
@@ -105,7 +108,7 @@ public final class AppliedCodec {
                 .toByteArray();
     }
 
-    /** Whether the store has every row of every index, in the form of this release. */
+    /** Returns whether all indexes are complete and in this release's format. */
     public static boolean hasIndexes(byte[] bytes) {
         AppliedRow row = parse(bytes);
         return row.getIndexesComplete() && row.getIndexesNow() == INDEXES;
@@ -143,7 +146,9 @@ public final class AppliedCodec {
                 row.getQuotas());
     }
 
-    /** Nothing stands for the empty digest, so that a store without retention reads as an earlier release wrote it. */
+    /**
+     * Encodes the empty digest as no bytes, so that a store without retention has the same row as in earlier releases.
+     */
     private static ByteString toStored(StateDigest digest) {
         return digest.equals(StateDigest.EMPTY) ? ByteString.EMPTY : ByteString.copyFrom(digest.toBytes());
     }

@@ -15,8 +15,8 @@ import io.statehouse.statemachine.storage.Rows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the version table. Its commit_ts stands in the row's key only, and its value may be in the journal: see
- * {@link JournalValues}.
+ * Encodes and decodes rows of the version table. The commit_ts is stored only in the row key, and the value may be in
+ * the journal (see {@link JournalValues}).
  */
 public final class EntryCodec {
     private static final byte[] NO_VALUE = new byte[0];
@@ -24,9 +24,9 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * What a version's row says.
+     * Encodes the row of a version.
      *
-     * @param journalValue the number of the value that the row names instead of having it, or {@link JournalValues#NONE}
+     * @param journalValue the number of the journal value to refer to, or {@link JournalValues#NONE} to store it inline
      */
     public static byte[] encode(KeyEvent event, CommittedTransaction commit, int journalValue) {
         return switch (event) {
@@ -48,16 +48,16 @@ public final class EntryCodec {
         return row.build().toByteArray();
     }
 
-    /** What a row says that has its value, but for the value; with the value's hash it is what the state digest covers. */
+    /** Encodes an inline row without its value. The state digest covers this header and the value's hash. */
     public static byte[] encodeHeader(KeyEvent event, CommittedTransaction commit) {
         return header(event, commit).build().toByteArray();
     }
 
     /**
-     * Reads a version.
+     * Decodes a version.
      *
-     * @param rows the store of the row, asked for the journal
-     * @return null when retention has let the version go since its row was read
+     * @param rows the store that contains the row, used to read the journal
+     * @return null if retention has removed the version since its row was read
      */
     public static @Nullable StoredEntry decode(Row row, Rows rows) {
         EntryRow stored = parse(row.value());
@@ -75,7 +75,7 @@ public final class EntryCodec {
                 stored.getExpiresMs());
     }
 
-    /** Reads a version without its row; null when retention has let it go. */
+    /** Reads a version from its head and the journal. Returns null if retention has removed it. */
     public static @Nullable StoredEntry decode(KeyHead head, int journalValue, Rows rows) {
         JournalValue found = JournalValue.find(head.commitTs(), journalValue, rows);
         return found == null
@@ -98,12 +98,12 @@ public final class EntryCodec {
                 stored.getExpiresMs());
     }
 
-    /** Which of the journal's values a row names; {@link JournalValues#NONE} when it has its own. */
+    /** Returns the number of the journal value that a row refers to, or {@link JournalValues#NONE} if it has none. */
     public static int decodeJournalValue(byte[] row) {
         return parse(row).getJournalValue();
     }
 
-    /** How many bytes the value of a version has, in parts or not; -1 when it has none. */
+    /** Returns the size of a version's value, whether inline or in parts, or -1 if it has no value. */
     public static long decodeValueBytes(Row row) {
         EntryRow stored = parse(row.value());
         if (stored.getJournalValue() != JournalValues.NONE) {
@@ -113,10 +113,10 @@ public final class EntryCodec {
     }
 
     /**
-     * The row as it is with its value in it.
+     * Returns the row with its value inlined.
      *
-     * @param rows the store of the row, asked for the journal
-     * @throws StoreFailedException when it is no row of a version, or names a value that is not there
+     * @param rows the store that contains the row, used to read the journal
+     * @throws StoreFailedException if the row is not a version row or refers to a missing value
      */
     public static byte[] withValue(Row row, Rows rows) {
         EntryRow stored = parse(row.value());
@@ -126,9 +126,9 @@ public final class EntryCodec {
     }
 
     /**
-     * A digest with one more row of the version table, wherever its value is.
+     * The result of adding a version row to a digest, which does not depend on where the value is stored.
      *
-     * @param value of the row; null = it has none
+     * @param value the row's value; null if it has none
      */
     public record Sum(StateDigest digest, @Nullable JsonBytes value) {}
 

@@ -4,14 +4,14 @@ import io.statehouse.proto.storage.v1.HeadRow;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.state.KeyHead;
 
-/** A row of the table of heads: which version of a key is the newest. */
+/** Encodes and decodes rows of the heads table, which records the newest version of each key. */
 public final class HeadCodec {
     private HeadCodec() {}
 
     /**
-     * What the row of a head says.
+     * Encodes the row of a head.
      *
-     * @param journalValue the one that the row of the version names, or {@link JournalValues#NONE}
+     * @param journalValue the journal value that the version row refers to, or {@link JournalValues#NONE}
      */
     public static byte[] encode(KeyHead head, int journalValue) {
         return HeadRow.newBuilder()
@@ -29,7 +29,9 @@ public final class HeadCodec {
         return new KeyHead(row.getVersion(), new CommitTs(row.getCommitTs()), row.getHasValue(), row.getExpiresMs());
     }
 
-    /** Where the journal has the version's value; {@link JournalValues#NONE} when its row must be asked. */
+    /**
+     * Returns the number of the version's journal value, or {@link JournalValues#NONE} if the version row must be read.
+     */
     public static int decodeJournalValue(byte[] bytes) {
         return parse(bytes).getJournalValue();
     }

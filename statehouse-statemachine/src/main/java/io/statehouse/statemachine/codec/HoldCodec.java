@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 public final class HoldCodec {
     private static final byte[] HOLD = {1};
 
-    /** Within {@link TimelineCodec#all}. */
+    /** Lies within the range {@link TimelineCodec#all}. */
     private static final byte[] RELEASE = "timeline-released ".getBytes(StandardCharsets.UTF_8);
 
     private HoldCodec() {}

@@ -25,11 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** A row of the journal: the event that is chained, with a commitment to each value, and the values beside it. */
+/**
+ * Encodes and decodes journal rows. A row holds the hash-chained event, which has a commitment to each value, and
+ * separately the values themselves.
+ */
 public final class JournalCodec {
     private JournalCodec() {}
 
-    /** The bytes that the hash chain covers. */
+    /** Returns the bytes that the hash chain covers. */
     public static byte[] encodeEvent(CommittedTransaction commit, EventSeal seal) {
         CommittedEvent.Builder event = CommittedEvent.newBuilder()
                 .setCommitTs(commit.commitTs().value())
@@ -78,7 +81,7 @@ public final class JournalCodec {
         return decode(row, event);
     }
 
-    /** Whether there is a value for every put. */
+    /** Returns whether the row has a value slot for every put. */
     static boolean isWhole(JournalRow row, CommittedEvent event) {
         int puts = 0;
         for (CommittedOperation operation : event.getOperationsList()) {
@@ -122,7 +125,7 @@ public final class JournalCodec {
                         key, operation.getVersion(), operation.getExpired(), operation.getErasedPut());
     }
 
-    /** The versions that a commit made, without their values. */
+    /** Returns the versions that a commit created, without their values. */
     public static List<MadeVersion> decodeVersions(byte[] bytes) {
         return event(row(bytes)).getOperationsList().stream()
                 .map(JournalCodec::toVersion)
@@ -133,7 +136,10 @@ public final class JournalCodec {
         return new MadeVersion(Stored.toKey(operation.getKey()), operation.getVersion());
     }
 
-    /** A row without the values of some of its versions. The salt proves the values that are left, and goes with the last. */
+    /**
+     * Returns the row with the values of some versions removed. The salt is needed to verify the remaining values, so
+     * it is removed only with the last one.
+     */
     public static byte[] erase(byte[] bytes, Set<MadeVersion> gone) {
         JournalRow row = row(bytes);
         JournalRow.Builder left = row.toBuilder().clearErased();
@@ -176,7 +182,7 @@ public final class JournalCodec {
         return new TxnId(event(row(bytes)).getTxnId());
     }
 
-    /** The id with the namespace that it belongs to where ids have owners. */
+    /** Returns the transaction id with its owner. */
     public static TxnId decodeOwnedTxnId(byte[] bytes) {
         CommittedEvent event = event(row(bytes));
         return new TxnId(event.getTxnId(), ownerOf(event));
@@ -191,7 +197,7 @@ public final class JournalCodec {
                 : event.getOperations(0).getKey().getNamespace();
     }
 
-    /** The row of a commit that has happened. */
+    /** Returns the row of a commit that must exist. */
     public static byte[] rowOf(CommitTs at, Rows rows) {
         byte[] row = rows.get(Table.JOURNAL, KeyCodec.ofNumber(at.value()));
         if (row == null) {
@@ -200,7 +206,7 @@ public final class JournalCodec {
         return row;
     }
 
-    /** A commit that has happened. */
+    /** Reads a commit that must exist. */
     public static CommittedTransaction read(CommitTs at, Rows rows) {
         return decode(rowOf(at, rows));
     }

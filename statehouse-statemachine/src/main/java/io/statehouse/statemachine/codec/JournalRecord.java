@@ -17,7 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A row of the journal taken apart to be proven: what the chain covers, and whether the values are those it commits to. */
+/**
+ * A parsed journal row for verification. It exposes the hash-chained bytes and checks values against their commitments.
+ */
 public final class JournalRecord {
     private final JournalRow row;
     private final CommittedEvent event;
@@ -29,7 +31,7 @@ public final class JournalRecord {
         this.commit = JournalCodec.decode(row, event);
     }
 
-    /** Takes a row apart; null when it is no row of a journal. */
+    /** Parses a row. Returns null if the bytes are not a valid journal row. */
     public static @Nullable JournalRecord read(byte[] bytes) {
         try {
             JournalRow row = JournalRow.parseFrom(bytes);
@@ -43,7 +45,7 @@ public final class JournalRecord {
         }
     }
 
-    /** Returns a commit that has happened; throws {@link StoreFailedException} if its row is missing or damaged. */
+    /** Reads a commit that must exist; throws {@link StoreFailedException} if its row is missing or damaged. */
     public static JournalRecord of(CommitTs at, Rows rows) {
         JournalRecord record = read(JournalCodec.rowOf(at, rows));
         if (record == null) {
@@ -56,7 +58,7 @@ public final class JournalRecord {
         return commit;
     }
 
-    /** The bytes that the chain covers. */
+    /** Returns the bytes that the hash chain covers. */
     public byte[] event() {
         return row.getEvent().toByteArray();
     }
@@ -126,12 +128,12 @@ public final class JournalRecord {
         return row.toBuilder().setVouchedBy(at.value()).build().toByteArray();
     }
 
-    /** Whether retention has let go of some of its versions. */
+    /** Returns whether any of the commit's versions are marked as removed, for example by retention. */
     public boolean hasErased() {
         return row.getErasedCount() > 0;
     }
 
-    /** The first operation whose value is not the one that the event commits to; null when there is none. */
+    /** Returns the position of the first operation whose value does not match its commitment, or null if all match. */
     public @Nullable Integer firstForgedValue() {
         byte[] salt = row.getSalt().toByteArray();
         int value = 0;
@@ -140,7 +142,7 @@ public final class JournalRecord {
             if (JournalCodec.hasSlot(operation)) {
                 byte[] json = row.getValues(value++).toByteArray();
                 if (!(commit.events().get(position) instanceof KeyEvent.EntryPut)) {
-                    // What is gone cannot be proven, only that it is.
+                    // A removed value cannot be verified; only check that its slot is empty.
                     if (json.length > 0) {
                         return position;
                     }
@@ -155,7 +157,7 @@ public final class JournalRecord {
         return null;
     }
 
-    /** What the event says of a value: nothing without the salt. */
+    /** Returns the commitment to a value, which reveals nothing about the value without the salt. */
     static ByteString commitment(byte[] salt, int position, byte[] valueHash) {
         byte[] place = ByteBuffer.allocate(Integer.BYTES).putInt(position).array();
         return ByteString.copyFrom(Sha256.of(salt, place, valueHash));

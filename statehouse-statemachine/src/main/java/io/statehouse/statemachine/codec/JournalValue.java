@@ -13,14 +13,14 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value of a commit, with what its version's row leaves to the journal too. Read without the rest of the row: readers come
- * here for every value.
+ * One value of a commit, with the metadata that its version row also omits. It is read without parsing the rest of the
+ * journal row, because every value read takes this path.
  */
 record JournalValue(JsonBytes value, long wallMillis, TxnId txnId) {
     /**
-     * Finds a value of a commit; null when retention has let it go.
+     * Returns a value of a commit, or null if retention has removed it.
      *
-     * @param number counted from 1
+     * @param number the value's position, starting at 1
      */
     static @Nullable JournalValue find(CommitTs at, int number, Rows rows) {
         try {
@@ -30,7 +30,7 @@ record JournalValue(JsonBytes value, long wallMillis, TxnId txnId) {
         }
     }
 
-    /** The event comes before the values: a message is written in the order of its fields. */
+    /** Relies on the event preceding the values, because a message is serialized in field order. */
     private static @Nullable JournalValue read(CodedInputStream row, int number) throws IOException {
         long wallMillis = 0;
         String txnId = "";

@@ -12,12 +12,14 @@ import io.statehouse.statemachine.event.KeyEvent;
  * <p>Reading such a version reads the whole journal row, so the rest of the commit must not be much larger than the value.
  */
 public final class JournalValues {
-    /** Stands for a value that its version has itself. */
+    /** Indicates that the value is stored in the version row. */
     public static final int NONE = 0;
 
     private static final int READ_IN_VAIN_BYTES_MAX = 4 << 10;
 
-    /** About what the journal has of an event or a read beside names and value: a commitment above all. */
+    /**
+     * The approximate journal overhead of an event or read, excluding names and value. Most of it is the commitment.
+     */
     private static final int BYTES_PER_PART = 64;
 
     private final ValueHome home;
@@ -36,7 +38,7 @@ public final class JournalValues {
         this.bytes = sum;
     }
 
-    /** Which of the journal's values belongs to the next event, counted from 1; {@link #NONE} when the version has it itself. */
+    /** Returns the 1-based number of the next event's journal value, or {@link #NONE} if the version row stores it. */
     public int next(KeyEvent event) {
         if ((event instanceof KeyEvent.EntryErased erased && erased.wasPut())
                 || (event instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut())) {

@@ -12,9 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The keys of rows. Byte order is the order of the parts, texts by their UTF-8; two different tuples never make one key.
+ * Encodes tuples as row keys. Keys sort by their components, strings in UTF-8 byte order, and distinct tuples have
+ * distinct keys.
  *
- * <p>A text ends with {@code 00 01}; a {@code 00} within it becomes {@code 00 FF}. So an end sorts before any continuation.
+ * <p>A string ends with {@code 00 01}, and a {@code 00} within it is escaped as {@code 00 FF}. A string therefore sorts
+ * before any longer string that starts with it.
  */
 public final class KeyCodec {
     private static final int ESCAPE = 0x00;
@@ -22,10 +24,10 @@ public final class KeyCodec {
     private static final int ESCAPED_ZERO = 0xFF;
     private static final int END_BYTES = 2;
 
-    /** UTF-8 has no such byte. */
+    /** A byte that never occurs in UTF-8. */
     private static final byte NO_TEXT = (byte) 0xFF;
 
-    /** What follows the key in a row of the version table. */
+    /** The size of the suffix that follows the key in a row key of the version table. */
     public static final int VERSION_BYTES = 2 * Long.BYTES;
 
     private KeyCodec() {}
@@ -34,7 +36,7 @@ public final class KeyCodec {
         return ByteBuffer.allocate(Integer.BYTES).putInt(timeline.id()).array();
     }
 
-    /** The same key on another timeline. */
+    /** Returns the encoded key with its timeline replaced. */
     public static byte[] onTimeline(TimelineId timeline, byte[] key) {
         if (ByteBuffer.wrap(key).getInt() == timeline.id()) {
             return key;
@@ -52,7 +54,7 @@ public final class KeyCodec {
         return writeNamespace(ByteWriter.begin(), timeline, namespace).toBytes();
     }
 
-    /** That of an agent. */
+    /** Encodes the timeline and namespace of an agent. */
     public static byte[] ofNamespace(Agent agent) {
         return ofNamespace(agent.timeline(), agent.namespace());
     }
@@ -65,7 +67,7 @@ public final class KeyCodec {
         return write(ByteWriter.begin(), key).toBytes();
     }
 
-    /** A row of the version table: newest first. */
+    /** Returns a row key of the version table. Newer versions sort first. */
     public static byte[] ofVersion(byte[] key, CommitTs commitTs, long version) {
         return ByteWriter.begin()
                 .put(key)
@@ -74,7 +76,7 @@ public final class KeyCodec {
                 .toBytes();
     }
 
-    /** Where the versions of a key begin that are not newer than a commit. */
+    /** Returns the seek key for the versions of a key at or before a commit. */
     public static byte[] ofVersionsUpTo(byte[] key, CommitTs commitTs) {
         return append(key, ~commitTs.value());
     }
@@ -87,7 +89,7 @@ public final class KeyCodec {
         return ~ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
     }
 
-    /** A row of a table that lists commits under something: its bytes, then the commit. */
+    /** Returns a row key of a table that lists commits: the parent prefix followed by the commit_ts. */
     public static byte[] ofListed(byte[] parent, CommitTs commitTs) {
         return append(parent, commitTs.value());
     }
@@ -96,17 +98,17 @@ public final class KeyCodec {
         return new CommitTs(ByteBuffer.wrap(row).getLong(row.length - Long.BYTES));
     }
 
-    /** What the rows of a version's readers begin with. */
+    /** Returns the key prefix of the rows that list a version's readers. */
     public static byte[] ofReaders(byte[] key, long version) {
         return append(key, version);
     }
 
-    /** What the rows of an id's commits begin with. */
+    /** Returns the key prefix of the rows that list the commits of a transaction id. */
     public static byte[] ofTransactions(TxnId id) {
         return write(ByteWriter.begin(), id.value()).toBytes();
     }
 
-    /** A row of the table of transactions: newest first. */
+    /** Returns a row key of the transactions table. Newer commits sort first. */
     public static byte[] ofTransaction(TxnId id, CommitTs commitTs) {
         return write(ByteWriter.begin(), id.value()).putLong(~commitTs.value()).toBytes();
     }
@@ -115,7 +117,7 @@ public final class KeyCodec {
         return new CommitTs(~ByteBuffer.wrap(row).getLong(row.length - Long.BYTES));
     }
 
-    /** A row of the table of deadlines: the earliest first. */
+    /** Returns a row key of the deadlines table. Earlier deadlines sort first. */
     public static byte[] ofDeadline(long expiresMillis, byte[] key) {
         return ByteBuffer.allocate(Long.BYTES + key.length)
                 .putLong(expiresMillis)
@@ -127,7 +129,7 @@ public final class KeyCodec {
         return keyAt(row, Long.BYTES);
     }
 
-    /** Decodes what {@link #ofKey} made, from an offset of a row's key. */
+    /** Decodes a key that {@link #ofKey} encoded, starting at an offset in a row key. */
     public static Key keyAt(byte[] row, int offset) {
         ByteBuffer parts = ByteBuffer.wrap(row, offset, row.length - offset);
         TimelineId timeline = new TimelineId(parts.getInt());
@@ -135,7 +137,7 @@ public final class KeyCodec {
         return agent.key(nextText(parts));
     }
 
-    /** The part of a key's row that is its agent's. */
+    /** Returns the prefix of an encoded key that identifies its agent. */
     public static byte[] agentOfKey(byte[] key) {
         return Arrays.copyOf(key, textEnd(key, textEnd(key, Integer.BYTES)));
     }
@@ -168,7 +170,7 @@ public final class KeyCodec {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** The row of the reply that is kept under an id: its characters and, if it has an owner, that behind a byte no text has. */
+    /** Returns the ledger key of an id: its UTF-8 bytes and, if it has an owner, a 0xFF separator and the owner. */
     public static byte[] ofTxn(TxnId id) {
         byte[] value = id.value().getBytes(StandardCharsets.UTF_8);
         if (id.isCommon()) {
@@ -182,12 +184,12 @@ public final class KeyCodec {
                 .array();
     }
 
-    /** What the rows begin with that owners have under the characters of an id. */
+    /** Returns the key prefix of all owners' ledger rows for an id. */
     public static byte[] ofOwnedTxns(TxnId id) {
         return concat(ofTxn(id.common()), new byte[] {NO_TEXT});
     }
 
-    /** What stands under a refusal's number: when it was kept, and under which transaction id. */
+    /** Returns the value of a refusal row: the time when the reply was stored, then its ledger key. */
     public static byte[] ofRefusal(long keptWallMillis, byte[] txn) {
         return concat(ofNumber(keptWallMillis), txn);
     }
@@ -196,13 +198,12 @@ public final class KeyCodec {
         return Arrays.copyOfRange(refusal, Long.BYTES, refusal.length);
     }
 
-    /** The beginning of every key that goes on after a parent with a text that has this prefix. */
+    /** Returns the prefix of all keys under a parent whose next string starts with {@code prefix}. */
     public static byte[] ofPrefix(byte[] parent, String prefix) {
         byte[] ended = append(parent, prefix);
         return Arrays.copyOf(ended, ended.length - END_BYTES);
     }
 
-    /** Parts of a key, one behind the other. */
     public static byte[] concat(byte[]... parts) {
         ByteWriter key = ByteWriter.begin();
         for (byte[] part : parts) {
@@ -219,7 +220,7 @@ public final class KeyCodec {
         return write(ByteWriter.begin().put(parent), text).toBytes();
     }
 
-    /** The text with which a key goes on after its parent, and ends. */
+    /** Decodes the final string of a key, which follows the parent prefix. */
     public static String lastText(byte[] key, int parentBytes) {
         ByteArrayOutputStream text = new ByteArrayOutputStream(key.length - parentBytes);
         int end = key.length - END_BYTES;
@@ -240,12 +241,12 @@ public final class KeyCodec {
         return write(writeNamespace(out, agent.timeline(), agent.namespace()), agent.id());
     }
 
-    /** Adds what {@link #ofKey} makes. */
+    /** Appends a key in the encoding of {@link #ofKey}. */
     public static ByteWriter write(ByteWriter out, Key key) {
         return write(write(out, key.agent()), key.name());
     }
 
-    /** Adds a text with its end. */
+    /** Appends an escaped string and its terminator. */
     public static ByteWriter write(ByteWriter out, String text) {
         int from = 0;
         for (int zero = text.indexOf(ESCAPE); zero >= 0; zero = text.indexOf(ESCAPE, from)) {

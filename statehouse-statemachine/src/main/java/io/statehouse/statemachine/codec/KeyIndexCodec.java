@@ -81,12 +81,12 @@ public final class KeyIndexCodec {
         return KeyCodec.concat(live(agent), Arrays.copyOfRange(key, agent.length, key.length));
     }
 
-    /** Returns what precedes the names of an agent's live keys. */
+    /** Returns the row key prefix of an agent's live keys. */
     public static byte[] live(byte[] agent) {
         return KeyCodec.concat(PREFIX, agent, LIVE);
     }
 
-    /** Returns what precedes the names of an agent's deleted keys in a bucket. */
+    /** Returns the row key prefix of an agent's deleted keys in a bucket. */
     public static byte[] deleted(byte[] agent, Bucket bucket) {
         return KeyCodec.concat(PREFIX, agent, DELETED_BY_NAME, bucket.toBytes());
     }

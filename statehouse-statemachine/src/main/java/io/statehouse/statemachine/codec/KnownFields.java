@@ -11,7 +11,7 @@ import io.statehouse.proto.storage.v1.LoggedRead;
 import io.statehouse.proto.storage.v1.LoggedTransaction;
 import java.util.List;
 
-/** Makes sure that a log entry says nothing this release would pass over: a field that one replica obeys and another ignores. */
+/** Rejects log entries with unknown fields, which one replica would apply and another would ignore. */
 final class KnownFields {
     private KnownFields() {}
 
@@ -28,7 +28,10 @@ final class KnownFields {
         }
     }
 
-    /** Goes through whatever a message holds; too slow for transactions, which have many parts and are most of a log. */
+    /**
+     * Checks a message recursively by reflection. Too slow for transactions, which are large and make up most of the
+     * log.
+     */
     private static void checkAll(Message message) {
         check(message);
         for (Object value : message.getAllFields().values()) {

@@ -19,7 +19,7 @@ import io.statehouse.statemachine.state.KeptReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The reply kept under a transaction id. */
+/** Encodes and decodes the reply that is stored under a transaction id. */
 public final class LedgerCodec {
     private LedgerCodec() {}
 

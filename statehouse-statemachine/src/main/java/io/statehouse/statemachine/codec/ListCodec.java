@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Reads the rows in which earlier releases listed many commits of an agent or a namespace.
+ * Reads the rows in which earlier releases listed several commits of an agent or a namespace.
  *
- * <p>The key ends with the last of its commits, and the value holds how far each one before lies back from the next. So a row
- * of one commit has no value, as every row of this release.
+ * <p>The key ends with the last commit, and the value holds the delta from each commit to the previous one. A row for a
+ * single commit therefore has an empty value, as do all rows that this release writes.
  */
 public final class ListCodec {
     private static final int VARINT_BITS = 7;
@@ -18,7 +18,7 @@ public final class ListCodec {
 
     private ListCodec() {}
 
-    /** The commits of a row, ascending. */
+    /** Returns the commits of a row in ascending order. */
     public static long[] decode(Row row) {
         long[] commits = new long[1 + countOf(row.value())];
         int index = commits.length - 1;
@@ -29,7 +29,7 @@ public final class ListCodec {
         return commits;
     }
 
-    /** The key of a row without the commit. */
+    /** Returns a row key without its commit_ts suffix. */
     public static byte[] parentOf(byte[] key) {
         return Arrays.copyOf(key, key.length - Long.BYTES);
     }
@@ -37,7 +37,7 @@ public final class ListCodec {
     private static int countOf(byte[] value) {
         int count = 0;
         for (byte next : value) {
-            // Of each number only the last byte has no sign.
+            // Only the last byte of a varint has its high bit clear.
             count += next >= 0 ? 1 : 0;
         }
         if (value.length > 0 && value[value.length - 1] < 0) {

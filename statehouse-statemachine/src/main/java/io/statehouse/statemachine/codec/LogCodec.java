@@ -53,7 +53,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A logged batch to the bytes of one log entry and back: four bytes of magic, then one LogBatch. */
+/** Encodes and decodes a batch as one log entry: a four-byte magic number followed by a LogBatch message. */
 public final class LogCodec {
     /** "SHL1". */
     private static final int MAGIC = 0x53484C31;
@@ -74,7 +74,10 @@ public final class LogCodec {
         return entry;
     }
 
-    /** Throws StoreFailedException when the bytes are no entry this release knows: skipping one would fork the replicas. */
+    /**
+     * Decodes an entry. Throws StoreFailedException if this release does not support it, because skipping it would make
+     * replicas diverge.
+     */
     public static LoggedBatch decode(ByteBuffer entry) {
         ByteBuffer bytes = entry.slice();
         if (bytes.remaining() < Integer.BYTES || bytes.getInt() != MAGIC) {
@@ -172,7 +175,7 @@ public final class LogCodec {
         return at == null ? stored : stored.setForkTs(at.value());
     }
 
-    /** A command as the log stores it, without its transaction id and its origin: a retry may carry another trace. */
+    /** Encodes a command as in the log, but without its transaction id and origin: a retry may carry another trace. */
     public static byte[] encodeRequest(SettingCommand command) {
         LoggedCommand.Builder stored = toStored(command).clearTxnId().clearTxnOwner();
         FieldDescriptor kind = LoggedCommand.getDescriptor()

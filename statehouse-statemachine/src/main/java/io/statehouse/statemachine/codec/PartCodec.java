@@ -7,13 +7,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The keys of the rows about parts of large values. They lie in the table of readers, behind those of all timelines: a member of a
- * release that knows no parts could not open a store with one table more.
+ * Builds the row keys for the parts of large values. The rows are in the readers table, after those of all timelines,
+ * because an earlier release could not open a store with an additional table.
  *
- * <p>Each begins with {@code kind · namespace · sha256}.
+ * <p>Each key begins with {@code kind · namespace · sha256}.
  */
 public final class PartCodec {
-    /** No timeline has this number. */
+    /** An unused timeline number that sorts after all real ones. */
     private static final int BEHIND_TIMELINES = -1;
 
     private static final byte CONTENT = 1;
@@ -21,30 +21,30 @@ public final class PartCodec {
     private static final byte USE = 3;
     private static final byte RELEASED = 4;
 
-    /** More than a version's row begins with. */
+    /** Greater than the first byte of any version row key. */
     private static final byte BEHIND_VERSIONS = (byte) 0xFF;
 
     private static final int KIND_BYTES = Integer.BYTES + 1;
 
     private PartCodec() {}
 
-    /** A part of a namespace. */
+    /** A part within a namespace. */
     public record Place(String namespace, PartId part) {
         private byte[] row(byte kind) {
             return KeyCodec.concat(KeyCodec.append(of(kind), namespace), part.toHash());
         }
 
-        /** The row that has the part itself. */
+        /** Returns the key of the row that holds the part's content. */
         public byte[] ofContent() {
             return row(CONTENT);
         }
 
-        /** The row that says until when the part is kept without a use. */
+        /** Returns the key of the row that records when the part expires if no version uses it. */
         public byte[] ofUpload() {
             return row(UPLOAD);
         }
 
-        /** The row that says that a version has the part. */
+        /** Returns the key of the row that records that a version uses the part. */
         public byte[] ofUse(byte[] version) {
             return KeyCodec.concat(row(USE), version);
         }
@@ -54,12 +54,12 @@ public final class PartCodec {
             return Arrays.copyOfRange(use, row(USE).length, use.length);
         }
 
-        /** The rows of all versions that have the part. */
+        /** Returns the range of the rows for all versions that use the part. */
         public KeyRange uses() {
             return KeyRange.ofPrefix(row(USE));
         }
 
-        /** Where the uses of the next part begin. */
+        /** Returns a key after all uses of this part and before those of the next. */
         public byte[] behindUses() {
             return KeyCodec.concat(row(USE), new byte[] {BEHIND_VERSIONS});
         }
@@ -80,17 +80,17 @@ public final class PartCodec {
         return KeyRange.ofPrefix(of(UPLOAD));
     }
 
-    /** The rows of versions that are gone and whose parts are not, by the time at which those go. */
+    /** Returns the rows of removed versions whose parts still exist, ordered by when the parts are to be deleted. */
     public static KeyRange allReleased() {
         return KeyRange.ofPrefix(of(RELEASED));
     }
 
-    /** Those of them whose parts go after a time. */
+    /** Returns the rows of removed versions whose parts are to be deleted after a time. */
     public static KeyRange releasedAfter(long millis) {
         return allReleased().startingAt(ofReleased(millis + 1, new byte[0]));
     }
 
-    /** The row of a version that is gone; a row of the version table begins with its namespace. */
+    /** Returns the row key for a removed version. The version's own row key already includes its namespace. */
     public static byte[] ofReleased(long untilMillis, byte[] version) {
         return KeyCodec.concat(of(RELEASED), KeyCodec.ofNumber(untilMillis), version);
     }
@@ -113,7 +113,7 @@ public final class PartCodec {
         return new Place(namespace, PartId.ofHash(Arrays.copyOfRange(row, hashAt, hashAt + Sha256.BYTES)));
     }
 
-    /** The namespace of a row of the version table. */
+    /** Returns the namespace in a row key of the version table. */
     public static String namespaceOf(byte[] version) {
         return KeyCodec.lastText(Arrays.copyOf(version, KeyCodec.textEnd(version, Integer.BYTES)), Integer.BYTES);
     }

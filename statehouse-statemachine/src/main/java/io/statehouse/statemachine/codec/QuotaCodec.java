@@ -6,7 +6,7 @@ import io.statehouse.proto.storage.v1.QuotaRules;
 import io.statehouse.statemachine.Quota;
 import io.statehouse.statemachine.state.Usage;
 
-/** What a namespace may take and takes, and the rules as the log carries them. */
+/** Encodes and decodes a namespace's quota and usage row, and the quota as the log carries it. */
 public final class QuotaCodec {
     private QuotaCodec() {}
 

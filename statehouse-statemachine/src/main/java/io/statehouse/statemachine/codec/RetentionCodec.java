@@ -7,7 +7,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.RetentionLimits;
 import io.statehouse.statemachine.state.Retained;
 
-/** A row of the table of retention, and the rules as the log carries them. */
+/** Encodes and decodes rows of the retention table, and the policy as the log carries it. */
 public final class RetentionCodec {
     private RetentionCodec() {}
 

@@ -21,7 +21,7 @@ import io.statehouse.statemachine.command.RecordedRead;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The parts that several stored formats share, and the one way to read a message without copying its bytes. */
+/** Conversions that several stored formats share, and zero-copy parsing of messages. */
 final class Stored {
     private Stored() {}
 
@@ -45,7 +45,7 @@ final class Stored {
         return UnsafeByteOperations.unsafeWrap(json.stored());
     }
 
-    /** How many bytes a value has, in parts or not. */
+    /** Returns the size of a value, whether inline or in parts. */
     static long sizeOf(ByteString json) {
         JsonBytes head = json(json.substring(0, Math.min(json.size(), LargeValue.HEAD_BYTES)));
         return head.isInParts() ? head.size() : json.size();
@@ -66,7 +66,7 @@ final class Stored {
     }
 
     static Key toKey(LoggedKey key) {
-        // One object for the timeline that nearly all keys are of: equal keys are then told by looking at less memory.
+        // Nearly all keys are on main. Sharing that instance lets key comparisons touch less memory.
         TimelineId timeline =
                 key.getTimeline() == TimelineId.MAIN.id() ? TimelineId.MAIN : new TimelineId(key.getTimeline());
         return new Agent(timeline, key.getNamespace(), key.getAgent()).key(key.getName());

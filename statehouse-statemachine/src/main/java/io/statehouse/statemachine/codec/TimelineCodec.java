@@ -14,9 +14,9 @@ import io.statehouse.statemachine.storage.Row;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The rows of the meta table that say which timelines there are beside main. */
+/** Encodes and decodes the meta rows that describe timelines other than main. */
 public final class TimelineCodec {
-    /** What all of them begin with. */
+    /** The common prefix of all timeline rows. */
     private static final byte[] ANY = bytes("timeline");
 
     private static final byte[] COUNT = bytes("timelines");
@@ -30,16 +30,16 @@ public final class TimelineCodec {
     private TimelineCodec() {}
 
     /**
-     * How many timelines there are and were.
+     * The timeline counters.
      *
-     * @param last the number that was given last
+     * @param last the last timeline number assigned
      */
     public record Count(int last, int living) {}
 
     /**
-     * A timeline that was deleted and still has values.
+     * A deleted timeline whose values have not all been removed.
      *
-     * @param erasedTo up to which commit they are gone
+     * @param erasedTo the commit through which its values have been removed
      */
     public record Deleted(TimelineId timeline, String namespace, CommitTs erasedTo) {}
 
@@ -55,12 +55,12 @@ public final class TimelineCodec {
         return COUNT.clone();
     }
 
-    /** The row of a timeline; there is none when it was deleted. */
+    /** Returns the key of a timeline's row. A deleted timeline has no such row. */
     public static byte[] key(TimelineId timeline) {
         return KeyCodec.concat(BY_NUMBER, KeyCodec.ofTimeline(timeline));
     }
 
-    /** The rows of all timelines that were not deleted. */
+    /** Returns the rows of all timelines that have not been deleted. */
     public static KeyRange living() {
         return KeyRange.ofPrefix(BY_NUMBER);
     }
@@ -69,7 +69,7 @@ public final class TimelineCodec {
         return new TimelineId(ByteBuffer.wrap(key).getInt(key.length - Integer.BYTES));
     }
 
-    /** Under the names of a namespace's timelines are their numbers. */
+    /** Returns the rows that map the names of a namespace's timelines to their numbers. */
     public static KeyRange names(String namespace) {
         return KeyRange.ofPrefix(KeyCodec.concat(BY_NAME, KeyCodec.ofNamespace(TimelineId.MAIN, namespace)));
     }
@@ -79,9 +79,9 @@ public final class TimelineCodec {
     }
 
     /**
-     * The timelines that were made from one, by the commit up to which they have it.
+     * Returns the rows of a timeline's children, ordered by fork commit.
      *
-     * @param parent the row of the timeline's namespace
+     * @param parent the encoded timeline and namespace of the parent
      */
     public static KeyRange forks(byte[] parent) {
         return KeyRange.ofPrefix(KeyCodec.concat(BY_FORK, parent));
@@ -107,7 +107,8 @@ public final class TimelineCodec {
     /**
      * Encodes the value of a fork's row.
      *
-     * @param floor the oldest commit of the parent that the child can read; it counts once the parent's floor has passed the fork
+     * @param floor the oldest commit of the parent that the child can read; it applies once the parent's floor has
+     *     passed the fork
      */
     public static byte[] encodeFork(TimelineId child, CommitTs floor) {
         byte[] number = KeyCodec.ofTimeline(child);
@@ -122,7 +123,7 @@ public final class TimelineCodec {
         return new CommitTs(ByteBuffer.wrap(key).getLong(key.length - Integer.BYTES - Long.BYTES));
     }
 
-    /** The timelines that end by themselves, the next one first; of those that end together the last that was made. */
+    /** Returns the rows of timelines that expire, earliest first. Among equal times, the newest timeline is first. */
     public static KeyRange ends() {
         return KeyRange.ofPrefix(BY_END);
     }
@@ -142,7 +143,7 @@ public final class TimelineCodec {
         return new TimelineId(~ByteBuffer.wrap(key).getInt(key.length - Integer.BYTES));
     }
 
-    /** The timelines that were deleted and still have values. */
+    /** Returns the rows of deleted timelines that still have values. */
     public static KeyRange deleted() {
         return KeyRange.ofPrefix(DELETED);
     }

@@ -8,7 +8,7 @@ import io.statehouse.statemachine.Role;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A row of the table of tokens; the log carries the same message. */
+/** Encodes and decodes rows of the tokens table. The log carries the same message. */
 public final class TokenCodec {
     private TokenCodec() {}
 

@@ -16,9 +16,9 @@ import io.statehouse.statemachine.command.RecordedRead;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A transaction to the form in which the log carries it and back. */
+/** Converts a transaction to and from its log format. */
 public final class TransactionCodec {
-    /** What the value of a logged operation is for. */
+    /** The purpose codes, which tell how to interpret the value of a logged operation. */
     private static final int PUT = 0;
 
     private static final int APPEND = 1;
@@ -26,7 +26,10 @@ public final class TransactionCodec {
     private static final int MERGE_PATCH = 3;
     private static final int JSON_PATCH = 4;
 
-    /** There is none, but a release that does not know the purpose must stop, and not take it for a delete of one key. */
+    /**
+     * A prefix delete is logged with an empty value, so that a release that does not know this code stops instead of
+     * treating it as the delete of one key.
+     */
     private static final int DELETE_PREFIX = 5;
 
     private static final int PUT_IF_ABSENT = 6;
@@ -34,7 +37,7 @@ public final class TransactionCodec {
 
     private TransactionCodec() {}
 
-    /** What the log says of an operation, by which it is told from others. */
+    /** Returns the log encoding of an operation, which identifies it in a fingerprint. */
     public static byte[] encode(KeyOperation operation) {
         return toStored(operation).build().toByteArray();
     }

@@ -2,16 +2,19 @@ package io.statehouse.statemachine.codec;
 
 import io.statehouse.statemachine.FeatureLevel;
 
-/** Where versions have their values. */
+/** The place where the values of versions are stored. */
 public enum ValueHome {
-    /** Each in its own row, as every release reads it. */
+    /** In each version's own row. Every release can read this. */
     VERSIONS,
-    /** In the journal alone, which has them anyway, where that costs a reader little: see {@link JournalValues}. */
+    /** Only in the journal, which has them anyway, if that adds little read cost. See {@link JournalValues}. */
     JOURNAL,
     /** Like {@link #JOURNAL}, also for a value that its commit holds twice, as that of a session event does. */
     JOURNAL_WITH_PAIRS;
 
-    /** Where they are at a feature level: a member of an earlier release may copy the store until all know better. */
+    /**
+     * Returns the placement for a feature level. Until the level is raised, a member of an earlier release may copy the
+     * store and must be able to read it.
+     */
     public static ValueHome at(int featureLevel) {
         if (featureLevel >= FeatureLevel.PAIRS_IN_JOURNAL) {
             return JOURNAL_WITH_PAIRS;

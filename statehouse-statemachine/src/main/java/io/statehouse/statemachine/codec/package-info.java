@@ -1,4 +1,4 @@
-/** Domain records to stored bytes and back, one codec per stored format. */
+/** Converts domain records to and from stored bytes, with one codec per format. */
 @NullMarked
 package io.statehouse.statemachine.codec;
 

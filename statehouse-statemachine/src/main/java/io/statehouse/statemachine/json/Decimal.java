@@ -3,8 +3,8 @@ package io.statehouse.statemachine.json;
 import java.math.BigInteger;
 
 /**
- * A JSON number by its value: sign, significant digits without zeros at either end, power of ten. Equal numbers are equal
- * records, however long their digits or large their exponents: nothing is expanded.
+ * A normalized JSON number: sign, significant digits without leading or trailing zeros, and a power of ten. Equal
+ * numbers are equal records. The exponent is never expanded, so it may be arbitrarily large.
  */
 record Decimal(boolean isNegative, String digits, BigInteger exponent) implements Comparable<Decimal> {
     private static final Decimal ZERO = new Decimal(false, "", BigInteger.ZERO);

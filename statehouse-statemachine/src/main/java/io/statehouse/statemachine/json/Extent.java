@@ -6,14 +6,14 @@ import io.statehouse.statemachine.json.JsonNode.JsonString;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** How deep and how large a value is. */
+/** Measures the depth and size of a JSON value. */
 final class Extent {
-    /** What separates a value from the next, and the shortest scalar. */
+    /** One byte for a separator and one for the shortest scalar. */
     private static final int BYTES_PER_NODE = 2;
 
     private Extent() {}
 
-    /** How deeply arrays and objects nest; a scalar has depth 0. */
+    /** Returns the nesting depth of arrays and objects; a scalar has depth 0. */
     static int depth(JsonNode node) {
         int deepest = 0;
         if (node instanceof JsonArray array) {
@@ -31,7 +31,7 @@ final class Extent {
         return 0;
     }
 
-    /** About how long its text is; counting ends behind the bound. */
+    /** Returns the approximate size of the JSON text. Counting stops once the bound is exceeded. */
     static long bytes(JsonNode node, long bound) {
         long bytes = 0;
         Deque<JsonNode> left = new ArrayDeque<>();

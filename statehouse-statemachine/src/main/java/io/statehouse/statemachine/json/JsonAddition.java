@@ -5,11 +5,11 @@ import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
-/** Adds numbers to numbers at the same places, exactly: a thousand times 0.001 is 1.000. */
+/** Adds the numbers at matching paths of two values with exact decimal arithmetic: 1,000 times 0.001 is 1.000. */
 public final class JsonAddition {
     private JsonAddition() {}
 
-    /** Where an amount is; made a pointer only where one is refused. */
+    /** The path of an amount. It is converted to a JSON pointer only for error messages. */
     private record Place(@Nullable Place above, String name) {
         private static final Place ROOT = new Place(null, "");
 
@@ -24,17 +24,17 @@ public final class JsonAddition {
     }
 
     /**
-     * The target with each number of the amounts added to the one at its place; where there is none, to zero.
+     * Returns the target with each amount added to the number at the same path. A missing number counts as zero.
      *
-     * @param target null = there is nothing yet
+     * @param target null if there is no value yet
      * @param amounts a number, or an object of amounts
-     * @param digitsMax the most digits of any number, before and after the point together
+     * @param digitsMax the most digits of any number, integer and fraction together
      */
     public static JsonNode add(@Nullable JsonNode target, JsonNode amounts, int digitsMax) throws JsonPatchException {
         return add(target, amounts, Place.ROOT, digitsMax);
     }
 
-    /** What must be added to one to make the other. */
+    /** Returns {@code from} with each amount subtracted from the number at the same path. */
     public static JsonNode subtract(JsonNode from, JsonNode amounts, int digitsMax) throws JsonPatchException {
         return add(from, negated(amounts), digitsMax);
     }
@@ -86,7 +86,7 @@ public final class JsonAddition {
         return new JsonObject(members);
     }
 
-    /** Most amounts are counts, and the sum of two is a long within the bound. */
+    /** Detects the common case of a small whole number. The sum of two fits a long and the digit limit. */
     private static boolean isCount(JsonNumber number, int digitsMax) {
         return number.isWhole() && number.text().length() < digitsMax;
     }
@@ -99,7 +99,7 @@ public final class JsonAddition {
         }
     }
 
-    /** Before it is written out: a short text such as 1e999999999 stands for very many digits. */
+    /** Checks the digit limit before the number is expanded: a short text such as 1e999999999 has very many digits. */
     private static BigDecimal bounded(BigDecimal number, Place at, int digitsMax) throws JsonPatchException {
         long fraction = Math.max(0L, number.scale());
         long whole = Math.max(0L, (long) number.precision() - number.scale());

@@ -4,9 +4,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that UTF-8 text is one JSON value by the rules of {@link JsonParser}, reading it piece by piece and keeping none.
+ * Validates streamed UTF-8 text as one JSON value by the rules of {@link JsonParser}, without buffering it.
  *
- * <p>Only names are not compared: that one stands twice in an object is not found.
+ * <p>Unlike the parser, it does not detect duplicate member names.
  */
 public final class JsonCheck {
     private static final int END = -1;
@@ -29,9 +29,9 @@ public final class JsonCheck {
     }
 
     /**
-     * Reads a whole text.
+     * Validates a whole text.
      *
-     * @param pieces the next bytes of the text each time; null at its end
+     * @param pieces supplies the next chunk of the text, or null at the end
      * @param depthMax how deeply arrays and objects may nest; a scalar has depth 0
      */
     public static void require(Supplier<byte @Nullable []> pieces, int depthMax) throws JsonSyntaxException {
@@ -58,7 +58,7 @@ public final class JsonCheck {
         return piece[next] & BYTE;
     }
 
-    /** The next byte, which is passed; the end of the text is an error. */
+    /** Consumes and returns the next byte. Throws at the end of the text. */
     private int take() throws JsonSyntaxException {
         int taken = peek();
         if (taken == END) {
@@ -219,7 +219,10 @@ public final class JsonCheck {
         };
     }
 
-    /** The rest of a character of several bytes: the second byte tells what is too long, a surrogate or beyond Unicode. */
+    /**
+     * Validates the rest of a multibyte character. The second byte reveals overlong encodings, surrogates and code
+     * points beyond Unicode.
+     */
     private void character(int first) throws JsonSyntaxException {
         switch (first) {
             case 0xE0 -> continued(0xA0, CONTINUED_MAX, 1);

@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What makes one JSON value of another, as a patch of adds, removes and replaces: applied to the first it gives the second.
+ * Computes a patch of add, remove and replace steps that transforms one JSON value into another.
  *
- * <p>Objects are compared name by name. Arrays keep what they share at both ends; what lies between is replaced position by
- * position, then added or removed. That is linear in the values and readable, not minimal.
+ * <p>Objects are compared by member name. Arrays keep their common prefix and suffix; the items in between are compared
+ * by position, and the remainder is added or removed. This takes linear time and gives a readable patch, but not a
+ * minimal one.
  */
 public final class JsonDiff {
     private final List<Step> steps = new ArrayList<>();

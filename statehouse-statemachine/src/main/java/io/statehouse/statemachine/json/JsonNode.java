@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One JSON value as a tree. Numbers keep the text they were written with, objects the order of their members.
+ * A JSON value as a tree. Numbers keep their original text, and objects keep their member order.
  *
- * <p>Two nodes are {@code equals} when they are written alike; {@link #means} compares values, so 1.0 means 1 and the
- * order of members does not count.
+ * <p>{@code equals} compares the representation. {@link #means} compares values, so 1.0 matches 1 and member order is
+ * ignored.
  */
 public sealed interface JsonNode {
 
@@ -22,12 +22,12 @@ public sealed interface JsonNode {
     /** {@code true} or {@code false}. */
     record JsonBoolean(boolean value) implements JsonNode {}
 
-    /** A number, as the text of RFC 8259 that it was written with. */
+    /** A number, held as its original RFC 8259 text. */
     record JsonNumber(String text) implements JsonNode {
-        /** Any text of so many digits is a long, and so is the sum of two. */
+        /** Any number with this many digits fits a long, and so does the sum of two. */
         private static final int WHOLE_DIGITS_MAX = 18;
 
-        /** Whether it is written as a whole number that is not negative, and is a long. */
+        /** Returns whether the text consists only of digits and is short enough to be sure to fit a long. */
         public boolean isWhole() {
             for (int index = 0; index < text.length(); index++) {
                 if (text.charAt(index) < '0' || text.charAt(index) > '9') {
@@ -41,7 +41,7 @@ public sealed interface JsonNode {
     /** A string; it may contain lone surrogates. */
     record JsonString(String value) implements JsonNode {}
 
-    /** Values in order. */
+    /** An array of values. */
     record JsonArray(List<JsonNode> items) implements JsonNode {
         public JsonArray {
             items = List.copyOf(items);
@@ -66,7 +66,7 @@ public sealed interface JsonNode {
         }
     }
 
-    /** Named values, each name once, in the order they were written. */
+    /** An object whose members have unique names and keep their original order. */
     record JsonObject(Map<String, JsonNode> members) implements JsonNode {
         public static final JsonObject EMPTY = new JsonObject(Map.of());
 
@@ -91,7 +91,7 @@ public sealed interface JsonNode {
         }
     }
 
-    /** Whether both stand for the same value, as RFC 6902 section 4.6 compares them. */
+    /** Returns whether both nodes have equal values, as defined by RFC 6902 section 4.6. */
     default boolean means(JsonNode other) {
         return switch (this) {
             case JsonNull ignored -> other instanceof JsonNull;
@@ -104,7 +104,7 @@ public sealed interface JsonNode {
         };
     }
 
-    /** How two numbers, or two strings, are ordered: by value, and by the bytes of their UTF-8; null for anything else. */
+    /** Compares two numbers by value, or two strings by their UTF-8 bytes. Returns null for any other pair. */
     default @Nullable Integer compare(JsonNode other) {
         if (this instanceof JsonNumber ours && other instanceof JsonNumber theirs) {
             return Decimal.of(ours.text).compareTo(Decimal.of(theirs.text));

@@ -12,12 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
 /**
- * Reads UTF-8 text as one JSON value, strictly by RFC 8259, and refuses what would not survive elsewhere: a name twice in
- * one object, broken UTF-8, a number of more than {@value #NUMBER_CHARS_MAX} characters, nesting beyond a
- * limit. An escaped lone surrogate is accepted, as the RFC's grammar does.
+ * Parses UTF-8 text as one JSON value, strictly by RFC 8259. It also rejects input that is not interoperable: duplicate
+ * member names, invalid UTF-8, numbers longer than {@value #NUMBER_CHARS_MAX} characters, and nesting beyond a limit.
+ * An escaped lone surrogate is accepted, as in the RFC's grammar.
  */
 public final class JsonParser {
-    /** Longer numbers are refused: comparing them would cost more than they can mean. */
+    /** The longest accepted number. Longer ones would be expensive to compare and are of no practical use. */
     public static final int NUMBER_CHARS_MAX = 1_000;
 
     private static final int HEX_DIGITS = 4;
@@ -33,7 +33,7 @@ public final class JsonParser {
     }
 
     /**
-     * Reads a whole text.
+     * Parses a whole text.
      *
      * @param depthMax how deeply arrays and objects may nest; a scalar has depth 0
      */
@@ -181,7 +181,7 @@ public final class JsonParser {
         return chars.toString();
     }
 
-    /** What a string has up to its next escape, or its end. */
+    /** Reads a string up to its next escape or its end. */
     private String plain() throws JsonSyntaxException {
         int start = at;
         while (at < text.length && text[at] != '"' && text[at] != '\\') {
@@ -191,7 +191,7 @@ public final class JsonParser {
         return decoded(start);
     }
 
-    /** The text from a place up to here; broken UTF-8 is refused, not replaced. */
+    /** Decodes the bytes from {@code start} to the current position. Invalid UTF-8 is rejected, not replaced. */
     private String decoded(int start) throws JsonSyntaxException {
         if (isAscii(start)) {
             return new String(text, start, at - start, StandardCharsets.US_ASCII);

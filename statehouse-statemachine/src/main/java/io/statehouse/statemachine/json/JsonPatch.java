@@ -19,22 +19,22 @@ public record JsonPatch(List<Step> steps) {
     public sealed interface Step {
         JsonPointer path();
 
-        /** Puts a value at a place, making room in an array. */
+        /** Adds a value at the path. In an array, it shifts later items. */
         record Add(JsonPointer path, JsonNode value) implements Step {}
 
-        /** Takes away what is there. */
+        /** Removes the value at the path. */
         record Remove(JsonPointer path) implements Step {}
 
-        /** Puts a value in the place of another. */
+        /** Replaces the value at the path. */
         record Replace(JsonPointer path, JsonNode value) implements Step {}
 
-        /** Takes away what is at one place and puts it at another. */
+        /** Moves the value at {@code from} to the path. */
         record Move(JsonPointer path, JsonPointer from) implements Step {}
 
-        /** Puts at one place what is at another. */
+        /** Copies the value at {@code from} to the path. */
         record Copy(JsonPointer path, JsonPointer from) implements Step {}
 
-        /** Fails the patch unless the value there means this. */
+        /** Fails the patch unless the value at the path equals this value. */
         record Test(JsonPointer path, JsonNode value) implements Step {}
     }
 
@@ -49,7 +49,7 @@ public record JsonPatch(List<Step> steps) {
         return new JsonPatch(steps);
     }
 
-    /** The patch as the array of operations it is written as. */
+    /** Returns the patch as a JSON array of operations. */
     public JsonNode toJson() {
         return new JsonArray(steps.stream().map(JsonPatch::toJson).toList());
     }
@@ -74,17 +74,17 @@ public record JsonPatch(List<Step> steps) {
     }
 
     /**
-     * What a patch may make of a value.
+     * The limits on the result of a patch.
      *
-     * @param depthMax how deeply a value may lie that a step puts
-     * @param copiedBytesMax about how much all copies may add: each may be of all that those before it made
+     * @param depthMax the maximum nesting depth of a value that a step writes, counted from the root
+     * @param copiedBytesMax the approximate total size that copy steps may add; each could otherwise double the value
      */
     public record Bounds(int depthMax, long copiedBytesMax) {}
 
-    /** Hears what each step is about to cost; may refuse it. */
+    /** Receives the cost of each step before it is applied, and may refuse it by throwing. */
     @FunctionalInterface
     public interface Meter<E extends Exception> {
-        /** A step is about to be applied to a value of about so many bytes. */
+        /** Charges for a step that is about to be applied to a value of approximately this size. */
         void charge(long bytes) throws E;
     }
 
@@ -92,7 +92,7 @@ public record JsonPatch(List<Step> steps) {
         return apply(target, new Bounds(Integer.MAX_VALUE, Long.MAX_VALUE), bytes -> {});
     }
 
-    /** The target with all steps, or the reason why one does not fit it or the bounds. */
+    /** Returns the target with all steps applied. Throws if a step is not applicable or exceeds the bounds. */
     public <E extends Exception> JsonNode apply(JsonNode target, Bounds bounds, Meter<E> meter)
             throws JsonPatchException, E {
         JsonNode changed = target;
@@ -101,7 +101,7 @@ public record JsonPatch(List<Step> steps) {
         for (var step : steps) {
             JsonNode put = putBy(step, changed);
             if (put != null && !(step instanceof Step.Move)) {
-                // Never less, whatever is taken away: a step costs at most what the value ever was.
+                // Removals do not lower the size, so it remains an upper bound on the cost of a step.
                 size += Extent.bytes(put, bounds.copiedBytesMax);
             }
             meter.charge(size);
@@ -119,7 +119,7 @@ public record JsonPatch(List<Step> steps) {
         return changed;
     }
 
-    /** The value that a step puts somewhere; null when it puts none. */
+    /** Returns the value that a step writes, or null if it writes none. */
     private static @Nullable JsonNode putBy(Step step, JsonNode target) throws JsonPatchException {
         return switch (step) {
             case Step.Add add -> add.value();

@@ -1,10 +1,10 @@
 package io.statehouse.statemachine.json;
 
-/** A patch that is malformed or does not fit the value it is applied to; the value stays as it was. */
+/** Thrown when a patch is malformed or cannot be applied to a value. The value is unchanged. */
 public final class JsonPatchException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** The reason is kept with the reply, and a pointer in it may be as long as a value. */
+    /** Messages are truncated because they are stored with the reply, and a pointer may be as long as a value. */
     private static final int MESSAGE_CHARS_MAX = 500;
 
     public JsonPatchException(String message) {

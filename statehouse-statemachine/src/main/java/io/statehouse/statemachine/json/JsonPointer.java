@@ -3,7 +3,7 @@ package io.statehouse.statemachine.json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A place in a JSON value, as in RFC 6901: the names and positions on the way to it, none for the whole value. */
+/** A JSON Pointer, RFC 6901: the member names and array indexes on the path to a value. The root has none. */
 public record JsonPointer(List<String> tokens) {
     public static final JsonPointer ROOT = new JsonPointer(List.of());
 

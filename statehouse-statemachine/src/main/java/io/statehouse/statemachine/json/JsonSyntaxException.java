@@ -1,6 +1,6 @@
 package io.statehouse.statemachine.json;
 
-/** Text that is no JSON value we accept; says what is wrong and at which byte. */
+/** Thrown when text is not acceptable JSON. It reports the reason and the byte offset. */
 public final class JsonSyntaxException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,7 @@ import io.statehouse.statemachine.json.JsonNode.JsonString;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Writes a tree as compact JSON: members in their order, numbers as they came, only what must be escaped escaped. */
+/** Writes a tree as compact JSON. It preserves member order and number text, and escapes only where required. */
 public final class JsonWriter {
     private JsonWriter() {}
 
@@ -19,12 +19,12 @@ public final class JsonWriter {
         return JsonBytes.ofTrusted(put(ByteWriter.begin(), node, false).toBytes());
     }
 
-    /** The compact text. */
+    /** Returns the compact JSON text. */
     public static String text(JsonNode node) {
         return put(ByteWriter.begin(), node, false).toText();
     }
 
-    /** SHA-256 of the compact text with the members of each object in the order of their names. */
+    /** Returns the SHA-256 of the compact text with the members of each object sorted by name. */
     public static byte[] sortedSha256(JsonNode node) {
         return put(ByteWriter.begin(), node, true).toSha256();
     }

@@ -2,13 +2,16 @@ package io.statehouse.statemachine.json;
 
 import java.util.regex.Pattern;
 
-/** Finds halves of surrogate pairs, which are left when UTF-16 text is cut through an emoji. JSON can escape them; UTF-8 has none. */
+/**
+ * Finds unpaired surrogates, which arise when UTF-16 text is cut in the middle of a character such as an emoji. JSON
+ * can escape them, but UTF-8 cannot encode them.
+ */
 public final class LoneSurrogates {
     private static final Pattern LONE = Pattern.compile("\\p{Cs}");
 
     private LoneSurrogates() {}
 
-    /** Returns whether the text contains one. */
+    /** Returns whether the text contains a lone surrogate. */
     public static boolean areIn(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (isAt(text, i)) {
@@ -18,7 +21,7 @@ public final class LoneSurrogates {
         return false;
     }
 
-    /** Returns whether a string or a member name anywhere in the value contains one. */
+    /** Returns whether any string or member name in the value contains a lone surrogate. */
     public static boolean areIn(JsonNode value) {
         return switch (value) {
             case JsonNode.JsonString string -> areIn(string.value());
@@ -32,7 +35,7 @@ public final class LoneSurrogates {
         };
     }
 
-    /** Returns the text with each one replaced by U+FFFD. */
+    /** Returns the text with each lone surrogate replaced by U+FFFD. */
     public static String replaced(String text) {
         return areIn(text) ? LONE.matcher(text).replaceAll("\uFFFD") : text;
     }

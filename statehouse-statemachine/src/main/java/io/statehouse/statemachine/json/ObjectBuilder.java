@@ -3,7 +3,9 @@ package io.statehouse.statemachine.json;
 import io.statehouse.statemachine.json.JsonNode.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an object member by member. It shares its members with the objects that it came from or has made, until it is changed. */
+/**
+ * Builds an object member by member. It shares its members, copy-on-write, with the initial object and built objects.
+ */
 public final class ObjectBuilder {
     private ObjectMembers members;
     private boolean isShared = true;
@@ -12,7 +14,7 @@ public final class ObjectBuilder {
         this.members = first.ordered();
     }
 
-    /** Replaces the value of a name where it stands, or adds the member at the end. */
+    /** Replaces a member's value in place, or appends a new member. */
     public void set(String name, JsonNode value) {
         if (isShared) {
             members = members.isEmpty() ? new ObjectMembers() : new ObjectMembers(members);

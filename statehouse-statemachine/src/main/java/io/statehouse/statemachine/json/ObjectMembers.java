@@ -11,14 +11,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of an object in their order, in one array: most objects have few, and a hash table would be most of their memory.
+ * The ordered members of an object, stored in one array. Most objects are small, so a hash table would dominate their
+ * memory use.
  *
- * <p>Only {@link #set} changes it. The object keeps this very map, so it must not be called once the object is made.
+ * <p>Only {@link #set} modifies the map. A JsonObject does not copy it, so it must not be modified once the object is
+ * created.
  */
 final class ObjectMembers extends AbstractMap<String, JsonNode> {
     private static final int TYPICAL_MEMBERS = 4;
 
-    /** With more members, names are found through a hash table. */
+    /** The most members that are searched linearly. Larger objects use a hash table. */
     private static final int SEARCHED_MAX = 8;
 
     /** Each name is followed by its value. */
@@ -42,7 +44,7 @@ final class ObjectMembers extends AbstractMap<String, JsonNode> {
         }
     }
 
-    /** Replaces the value of a name where it stands, or adds the member at the end; false when it replaced one. */
+    /** Replaces a member's value in place, or appends a new member. Returns false if it replaced a value. */
     boolean set(String name, JsonNode value) {
         int position = positionOf(name);
         if (position < 0) {
@@ -82,7 +84,7 @@ final class ObjectMembers extends AbstractMap<String, JsonNode> {
         return -1;
     }
 
-    /** The same members in the order of their names. */
+    /** Returns a copy sorted by member name. */
     ObjectMembers sorted() {
         String[] names = new String[size];
         Arrays.setAll(names, this::name);

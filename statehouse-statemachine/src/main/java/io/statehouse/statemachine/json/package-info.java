@@ -1,4 +1,6 @@
-/** JSON as a tree: read strictly, compared by meaning, patched and diffed; the same on every replica for ever. */
+/**
+ * Strict parsing, comparison, patching and diffing of JSON trees. Results must be equal on all replicas and releases.
+ */
 @NullMarked
 package io.statehouse.statemachine.json;
 
