@@ -22,12 +22,13 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
- * Gives a store of an earlier release the index rows of this one: from its journal those that were in memory only when its
- * process died, and a row for each commit that it lists together with others. It also builds the key index, and finishes the
- * {@link JournalRewrites} of an entry that a crash interrupted.
+ * Adds the index rows that a store from an earlier release lacks. It recovers from the journal the rows that were only
+ * in memory when the process died, and splits rows that list several commits into one row per commit. It also builds
+ * the key index and finishes the {@link JournalRewrites} of an entry that a crash interrupted.
  *
- * <p>It runs before the first read of the store. A process that dies meanwhile begins anew: the same rows are put again. The earlier
- * release may open the store instead, and believes what it said of missing rows. So only heads are put that it knows to lack.
+ * <p>It runs before the first read of the store and is idempotent: after a crash it starts over. The earlier release
+ * may instead reopen the store and trust its own record of which rows are missing, so only the heads that it recorded
+ * as missing are written.
  */
 public final class Backfill {
     private static final int ROWS_PER_UNIT = 1_000;
@@ -35,7 +36,7 @@ public final class Backfill {
 
     private Backfill() {}
 
-    /** Whether {@link #run} has something to do. */
+    /** Returns whether {@link #run} has work to do. */
     public static boolean isNeeded(Rows rows) {
         return lacksIndexes(rows) || JournalRewrites.isIncomplete(rows);
     }
@@ -45,9 +46,9 @@ public final class Backfill {
         return applied != null && !(AppliedCodec.hasIndexes(applied) && AppliedCodec.hasKeyIndex(applied));
     }
 
-    /** Puts what is missing; does nothing in a store that has it all. */
+    /** Writes the missing rows; does nothing if the store is complete. */
     public static void run(Store store) {
-        // Before anything is written: a store of a later release is refused here.
+        // Rejects a store from a later release before anything is written.
         Applied now = AppliedCodec.read(store);
         JournalRewrites.complete(store, store);
         if (!lacksIndexes(store)) {
@@ -90,13 +91,13 @@ public final class Backfill {
                 (row, unit) -> Projector.projectHeads(JournalCodec.decode(row), unit));
     }
 
-    /** Puts the rows of an index for all commits behind the last one that has them. */
+    /** Writes the rows of an index for all commits after the last indexed one. */
     private static void complete(TableWalk walk, CommitTs last, BiConsumer<byte[], WriteUnit> index) {
         KeyRange later = KeyRange.all().startingBehind(KeyCodec.ofNumber(last.value()));
         walk.forEach(Table.JOURNAL, later, (row, unit) -> index.accept(row.value(), unit));
     }
 
-    /** Puts a row for each commit of one that lists many. */
+    /** Splits a row that lists several commits into one row per commit. */
     private static void separate(Table lists, Row row, WriteUnit unit) {
         if (row.value().length > 0) {
             byte[] parent = ListCodec.parentOf(row.key());

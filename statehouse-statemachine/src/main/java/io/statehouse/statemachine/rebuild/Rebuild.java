@@ -38,15 +38,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a store again from the journal of another: every event through the projector into an empty one.
+ * Rebuilds a store by projecting every event of its journal into an empty store.
  *
- * <p>For a store without writers. What does not follow from events alone, kept replies, the order of deadlines, parts of large values and what
- * retention has come to, is carried over as it is, so that the new store can take the old one's place.
+ * <p>The original must have no writers. State that cannot be derived from events (stored replies, the deadline index,
+ * parts of large values and retention progress) is copied unchanged, so that the new store can replace the old one.
  */
 public final class Rebuild {
     private static final int ROWS_PER_UNIT = 1_000;
 
-    /** Each has as much as some hundred other rows. */
+    /** One part is as large as several hundred other rows. */
     private static final int PARTS_PER_UNIT = 16;
 
     private final Rows original;
@@ -63,8 +63,8 @@ public final class Rebuild {
     /**
      * Fills an empty store and compares it with the original.
      *
-     * @param original a store of this release; {@link Backfill} makes one of an earlier release such a store
-     * @throws IllegalArgumentException when the store is not empty
+     * @param original a store in this release's format; {@link Backfill} upgrades an older one
+     * @throws IllegalArgumentException if the target store is not empty
      */
     public static Outcome run(Rows original, Store empty) {
         if (empty.get(Table.META, AppliedCodec.key()) != null || empty.first(Table.JOURNAL, KeyRange.all()) != null) {
@@ -134,7 +134,9 @@ public final class Rebuild {
         }
     }
 
-    /** Where the original has the values of a commit: that depended on what its cluster knew by then. */
+    /**
+     * Returns where the original stores a commit's values, which depended on the cluster's feature level at the time.
+     */
     private ValueHome homeOf(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {
             byte[] place = KeyCodec.ofVersion(KeyCodec.ofKey(event.key()), commit.commitTs(), event.version());
@@ -173,11 +175,11 @@ public final class Rebuild {
     }
 
     /**
-     * What a rebuild came to.
+     * The result of a rebuild.
      *
      * @param at the last commit of the journal
-     * @param isDigestSame whether the rows made again add up to the digest that apply kept
-     * @param firstDiffering the first table that is not the same row by row; null when all are
+     * @param isDigestSame whether the rebuilt rows sum to the stored digest
+     * @param firstDiffering the first table whose rows differ; null if all tables match
      */
     public record Outcome(
             CommitTs at, boolean isDigestSame, @Nullable Table firstDiffering) {

@@ -47,10 +47,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a store back to what it was right after a commit: what later commits left behind is taken away, the newest first.
+ * Rolls a store back to its state just after a commit by undoing later commits, newest first.
  *
- * <p>What stays is not touched, so versions, times, chain and digest are those of then. For a copy that is not in use: when it
- * fails halfway, the copy is of no use.
+ * <p>The remaining rows are untouched, so versions, times, chain hash and digest are those of that commit. Run it only
+ * on an offline copy: a failure partway leaves the copy unusable.
  */
 public final class Rewind {
     private static final int COMMITS_PER_UNIT = 50;
@@ -60,7 +60,7 @@ public final class Rewind {
     private final Store store;
     private final CommitPoint point;
     private final RepeatedVouchers vouchers;
-    /** Whether some version was gone that a later commit had made. */
+    /** Whether an undone commit contained a version that was already erased. */
     private boolean hasErased;
 
     /** Timelines on which the expiry of an inherited value was undone, and must be scheduled again. */
@@ -73,11 +73,11 @@ public final class Rewind {
     }
 
     /**
-     * Takes the store back, and flushes it. Erased data stays erased; if it was erased after the commit, new commits without operations
-     * follow and vouch for that.
+     * Rewinds and flushes the store. Erased data stays erased; if it was erased after the commit, new commits without
+     * operations are appended to vouch for the erasure.
      *
-     * @throws IllegalArgumentException when the store has no such commit, retention has removed versions that it needs, or an
-     *     erasure is running
+     * @throws IllegalArgumentException if the store has no such commit, retention has removed versions that it needs,
+     *     or an erasure is running
      */
     public static Applied run(Store store, CommitTs to) {
         Backfill.run(store);
@@ -98,7 +98,10 @@ public final class Rewind {
         return rewind.run(now, record);
     }
 
-    /** First of all, because it may refuse: below a floor rows are missing. Policies stay, and go along the commits anew. */
+    /**
+     * Rewinds retention progress, so that the policies, which are kept, process the commits again. Runs first because
+     * it rejects a commit below a floor, where rows are missing.
+     */
     private void takeBackRetention() {
         try (WriteUnit unit = new WriteUnit(store)) {
             for (Row row : store.all(Table.RETENTION, KeyRange.all())) {
@@ -130,12 +133,12 @@ public final class Rewind {
         return isRestarted || isBeyond(mark) ? Retained.Mark.START : new Retained.Mark(mark.at(), mark.commits(), 0, 0);
     }
 
-    /** A mark that is inside a commit does not say which, so that one counts as later. */
+    /** A mark inside a commit does not identify that commit, so it is treated as past the rewind point. */
     private boolean isBeyond(Retained.Mark mark) {
         return mark.at().isAfter(point.commitTs()) || mark.nextOperations() > 0;
     }
 
-    /** Versions that a later commit made due are not due any more, and may be the newest again. */
+    /** Deletes the holds caused by undone commits. Their versions are no longer due and may be the newest again. */
     private void takeBackHolds(byte[] namespace) {
         new TableWalk(store, store, ROWS_PER_UNIT).forEach(Table.META, HoldCodec.of(namespace), (row, unit) -> {
             if (HoldCodec.decode(namespace, row).cause().isAfter(point.commitTs())) {
@@ -154,7 +157,7 @@ public final class Rewind {
         Applied rewound =
                 now.takenBackTo(point, last.chainHash(), last.digest()).with(forgetting);
         if (hasErased || now.featureLevel() >= FeatureLevel.ERASURE) {
-            // Removed commits have contributed to it, through their nonces or through versions that are gone.
+            // Recomputes the trimmed digest: removed commits contributed to it through nonces or erased versions.
             StateDigest trimmed = last.digest().minus(sumOfVersions());
             rewound = rewound.with(new Applied.Trimming(now.trimming().namespaces(), trimmed));
         }
@@ -166,7 +169,7 @@ public final class Rewind {
                     .forEach(timeline -> InheritedDeadlines.schedule(timeline, point.commitTs(), unit));
             Quotas.forget(unit, unit);
             if (LogTimeResets.latestMillis(store) != 0) {
-                // Those that were renewed after the commit have their old deadlines again.
+                // Keys renewed after the rewind point have their old deadlines back and must be renewed again.
                 RenewedDeadlines.begin(unit);
             }
             unit.put(Table.META, AppliedCodec.key(), AppliedCodec.encode(rewound));
@@ -221,7 +224,7 @@ public final class Rewind {
         }
     }
 
-    /** The projector writes these only where there are none, so it does not name them here. */
+    /** Deletes the name rows that a commit created. Projecting it again omits them, because they already exist. */
     private void takeBackNames(Key key, CommitTs at, WriteUnit unit) {
         takeBackIfSince(Table.KEYS, KeyCodec.ofKey(key), at, unit);
         takeBackIfSince(Table.AGENTS, KeyCodec.ofAgent(key.agent()), at, unit);
@@ -235,7 +238,7 @@ public final class Rewind {
         }
     }
 
-    /** The version before is the newest again. */
+    /** Points the head at the newest remaining version. */
     private static void keepHead(byte[] key, WriteUnit unit) {
         Row newest = unit.first(Table.VERSIONS, KeyRange.ofPrefix(key));
         if (newest != null) {
@@ -244,7 +247,7 @@ public final class Rewind {
         }
     }
 
-    /** The value that holds again may have had a deadline, whose row was taken away when the deadline came. */
+    /** Reschedules the expiry of the restored value; its deadline row was deleted if the deadline had passed. */
     private static void keepDeadline(byte[] key, WriteUnit unit) {
         byte[] row = unit.get(Table.HEADS, key);
         KeyHead head = row == null ? KeyHead.NEVER : HeadCodec.decode(row);
@@ -262,9 +265,8 @@ public final class Rewind {
         });
         byte[] first = firstLaterRefusal();
         if (first != null) {
-            // And all with higher numbers: log time may have been set back between them, so their times do not tell
-            // which
-            // are later, and the numbers must have no gap.
+            // Also deletes all refusals with higher numbers. The numbers must have no gaps, and the timestamps cannot
+            // order them because log time may have been set back.
             walk.forEach(Table.REFUSALS, KeyRange.between(first, null), (row, unit) -> {
                 unit.delete(Table.REFUSALS, row.key());
                 takeBackRefusal(KeyCodec.txnOfRefusal(row.value()), unit);
@@ -289,7 +291,7 @@ public final class Rewind {
         return null;
     }
 
-    /** The id may have been used again for a commit that stays. */
+    /** Deletes a refusal from the ledger, unless its id was reused for a commit that stays. */
     private void takeBackRefusal(byte[] id, WriteUnit unit) {
         byte[] row = store.get(Table.LEDGER, id);
         if (row != null && !(LedgerCodec.decode(row).reply() instanceof Reply.Committed)) {

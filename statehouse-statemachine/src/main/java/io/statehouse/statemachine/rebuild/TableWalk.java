@@ -10,9 +10,9 @@ import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Goes along the rows of a table and writes what is made of them, one bounded unit after another.
+ * Scans a table and writes the derived rows in a series of bounded units.
  *
- * @param rowsPerUnit a unit is written as soon as it has so many rows
+ * @param rowsPerUnit the number of rows at which a unit is written
  */
 record TableWalk(Rows from, Store to, int rowsPerUnit) {
     void forEach(Table table, KeyRange range, BiConsumer<Row, WriteUnit> taker) {

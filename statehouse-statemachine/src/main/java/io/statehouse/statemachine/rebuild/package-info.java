@@ -1,4 +1,4 @@
-/** Makes a store, or an earlier state of one, from a journal. */
+/** Rebuilds a store from its journal or rewinds it to an earlier commit. */
 @NullMarked
 package io.statehouse.statemachine.rebuild;
 

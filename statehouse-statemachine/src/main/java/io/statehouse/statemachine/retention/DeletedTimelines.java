@@ -19,13 +19,13 @@ import io.statehouse.statemachine.storage.WriteUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets go of what timelines held that were deleted, a bounded way by each tick.
+ * Removes the data of deleted timelines, a bounded amount per tick.
  *
- * <p>It goes along the commits of the timeline. Its versions and heads go, with their values in the journal. What stays is what the journal says
- * of its commits, and the names of its keys.
+ * <p>It scans the timeline's commits and deletes its versions, its heads and its values in the journal. The journal's
+ * commit metadata and the key names remain.
  */
 public final class DeletedTimelines {
-    /** The last commit may pass them. Ticks come about twice a second, and no caller waits for the deletion. */
+    /** A tick may exceed these limits by one commit. Ticks run about twice a second; no caller waits for them. */
     private static final int OPERATIONS_BY_TICK_MAX = 4_000;
 
     private static final long BYTES_BY_TICK_MAX = 8 << 20;
@@ -53,12 +53,12 @@ public final class DeletedTimelines {
         this.bytes = entry.bytes().share(BYTES_BY_TICK_MAX);
     }
 
-    /** Whether some deleted timeline still has values. */
+    /** Returns whether any deleted timeline still has values. */
     public static boolean isDue(Rows rows) {
         return rows.first(Table.META, TimelineCodec.deleted()) != null;
     }
 
-    /** Lets go of some more, of one timeline after the other. */
+    /** Removes the next batch of data, one timeline after another. */
     public Trimming tick() {
         Row next = unit.first(Table.META, TimelineCodec.deleted());
         while (next != null && hasRoom()) {
@@ -79,7 +79,7 @@ public final class DeletedTimelines {
         return operations.hasRoom() && bytes.hasRoom();
     }
 
-    /** Returns the last commit whose values are gone; null when that was the last of all. */
+    /** Returns the last commit whose values were removed; null if the timeline is finished. */
     private @Nullable CommitTs erase(TimelineCodec.Deleted deleted) {
         byte[] namespace = KeyCodec.ofNamespace(deleted.timeline(), deleted.namespace());
         KeyRange rest = KeyRange.ofPrefix(namespace)
@@ -87,7 +87,7 @@ public final class DeletedTimelines {
         CommitTs erasedTo = deleted.erasedTo();
         try (Cursor commits = unit.ascending(Table.NAMESPACE_EVENTS, rest)) {
             while (hasRoom()) {
-                // To find that there is nothing takes time, too.
+                // An empty scan also has a cost.
                 operations.spend(1);
                 if (!commits.advance()) {
                     return null;
@@ -99,7 +99,7 @@ public final class DeletedTimelines {
         return erasedTo;
     }
 
-    /** What a commit has written on the timeline; it may have written on others too. */
+    /** Erases a commit's writes to one timeline; the commit may have written to others too. */
     private void erase(CommitTs at, TimelineId timeline) {
         byte[] row = JournalCodec.rowOf(at, unit);
         bytes.spend(row.length);

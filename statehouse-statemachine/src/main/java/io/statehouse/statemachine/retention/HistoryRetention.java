@@ -28,20 +28,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the history of namespaces according to their policies, in steps beside commits and in ticks.
+ * Erases the history of namespaces according to their policies, in steps triggered by commits and by ticks.
  *
- * <p>Two marks walk the commits of a namespace that are older than the grace period. The first counts commits and erases the versions
- * that exceed the number to keep. The second follows as far as age and count allow, and erases what each commit superseded. Only
- * superseded versions are erased, and the floor rises to the superseding commit, so reads at or after the floor miss nothing.
+ * <p>Two marks walk the commits of a namespace that are older than the grace period. The first counts commits and
+ * erases the versions that exceed the number to keep. The second follows as far as age and count allow, and erases what
+ * each commit superseded. Only superseded versions are erased, and the floor rises to the superseding commit, so reads
+ * at or after the floor miss nothing.
  */
 public final class HistoryRetention {
-    /** Each pass gets this much beside a commit, plus a multiple of the commit's own size so that a backlog shrinks. */
+    /** The budget of each pass per commit. A multiple of the commit's own size is added so that a backlog shrinks. */
     private static final int OPERATIONS_PER_COMMIT = 64;
 
     private static final long BYTES_PER_COMMIT = 256 << 10;
     private static final int TIMES_COMMIT_SIZE = 2;
 
-    /** A step beside a commit that needs more journal bytes delays its caller too long; ticks continue from there. */
+    /** A commit's step that needs more journal bytes delays its caller too long; ticks continue from there. */
     private static final long JOURNAL_BYTES_PER_COMMIT_MAX = 16L << 20;
 
     private static final int OPERATIONS_BY_TICK_MAX = 4_000;
@@ -56,7 +57,11 @@ public final class HistoryRetention {
     private final Erasure erasure;
     private final RetentionBudget entry;
 
-    /** @param entry the budget of the log entry; not used below feature level 10 */
+    /**
+     * Creates the retention steps for one command.
+     *
+     * @param entry the budget of the log entry; not used below feature level 10
+     */
     public HistoryRetention(Applied applied, WriteUnit unit, Erasure erasure, RetentionBudget entry) {
         this.nowMillis = applied.logWallMillis();
         this.isBounded = applied.featureLevel() >= FeatureLevel.BOUNDED_STEPS;
@@ -78,7 +83,7 @@ public final class HistoryRetention {
         return after;
     }
 
-    /** Whether a tick would find work at a log time. */
+    /** Returns whether a tick would find work at a log time. */
     public static boolean isDue(Rows rows, int featureLevel, long logWallMillis) {
         for (Row row : rows.all(Table.RETENTION, KeyRange.all())) {
             byte[] namespace = row.key();
@@ -129,7 +134,7 @@ public final class HistoryRetention {
         return erasure.finish();
     }
 
-    /** Takes a step in every namespace. Each gets half of what is left, so that a long backlog does not starve the others. */
+    /** Takes a step in every namespace. Each gets half of the remaining budget, so a long backlog starves no other. */
     public Trimming tick() {
         List<Row> namespaces = unit.all(Table.RETENTION, KeyRange.all());
         if (isBounded) {

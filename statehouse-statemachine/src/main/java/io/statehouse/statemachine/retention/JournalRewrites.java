@@ -36,7 +36,11 @@ public final class JournalRewrites implements Rows {
     private final Map<CommitTs, Set<MadeVersion>> deferred = new HashMap<>();
     private long inUnitBytes;
 
-    /** @param lastStored the last commit before the entry */
+    /**
+     * Creates the rewrites for one log entry.
+     *
+     * @param lastStored the last commit before the entry
+     */
     public JournalRewrites(Rows store, CommitTs lastStored) {
         this.store = store;
         this.lastStored = lastStored;

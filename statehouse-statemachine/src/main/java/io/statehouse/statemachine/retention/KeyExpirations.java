@@ -23,21 +23,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order in which keys lose their values by time.
+ * The index of key expirations, ordered by deadline.
  *
- * <p>A row is written with a value that has a deadline and taken away when log time has passed it. A key that was written
- * again meanwhile keeps its old row until then: it is passed over. For the executing thread.
+ * <p>A row is written with each value that has a deadline and deleted once log time passes it. If the key is
+ * overwritten in the meantime, the stale row stays until then and is skipped. Confined to the apply thread.
  */
 public final class KeyExpirations {
     private static final byte[] EMPTY = new byte[0];
 
-    /** What an expired key costs in addition to its name. */
+    /** The cost of an expired key, in addition to its name. */
     private static final long BYTES_PER_KEY = 256;
 
     /** Bounds the lookups on other timelines in one step. */
     private static final int TIMELINE_CHECKS_MAX = 4_000;
 
-    /** No row is due before; so that nothing is read before it is. Derived, never stored. */
+    /** A lower bound on the next deadline, which avoids reads until then. Derived, never stored. */
     private long nextMillis = Long.MIN_VALUE;
 
     /** Schedules the deadlines of a commit's values. */
@@ -118,7 +118,7 @@ public final class KeyExpirations {
         return due;
     }
 
-    /** When the next row is due, in milliseconds since 1970; {@link Long#MAX_VALUE} when there is none. */
+    /** Returns the next deadline in epoch milliseconds; {@link Long#MAX_VALUE} if there is none. */
     public static long next(Rows rows) {
         Row row = rows.first(Table.DEADLINES, KeyRange.all());
         return row == null ? Long.MAX_VALUE : KeyCodec.number(row.key());

@@ -22,18 +22,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives keys their time to live anew that got it while log time was ahead. Otherwise they would live longer by as much as log time
- * was set back.
+ * Restarts the TTL of keys that were written while log time was ahead. Otherwise their lifetime would grow by the
+ * amount that log time was set back.
  *
- * <p>The deadlines are walked through once after each reset, a bounded way by each command. A row of {@link Table#META} has the last
- * deadline that was looked at; there is none when nothing is left to do.
+ * <p>The deadlines are scanned once after each reset, a bounded number per command. A row in {@link Table#META} holds
+ * the last deadline scanned and is deleted when the scan ends.
  */
 public final class RenewedDeadlines {
     private static final byte[] PLACE = "renewed deadlines".getBytes(StandardCharsets.UTF_8);
     private static final byte[] START = new byte[0];
     private static final int ROWS_MAX = 1_000;
 
-    /** Of the values in the commits that are read; the last one may pass it. */
+    /** Limits the value bytes of the commits read in one step; the last commit may exceed it. */
     private static final long BYTES_MAX = 4 << 20;
 
     private final CommitPoint point;
@@ -42,7 +42,7 @@ public final class RenewedDeadlines {
     private final List<LogTimeResets.Span> ahead;
     private final List<KeyEvent> renewed = new ArrayList<>();
 
-    /** The commit that was read last: keys that were put together often expire together. */
+    /** The last commit read, cached because keys written together often expire together. */
     private @Nullable CommittedTransaction read;
 
     private long bytes;
@@ -54,17 +54,17 @@ public final class RenewedDeadlines {
         this.ahead = LogTimeResets.datedAfter(point, rows);
     }
 
-    /** Has all deadlines looked at: log time was set back. */
+    /** Starts a scan of all deadlines after log time was set back. */
     public static void begin(WriteUnit unit) {
         unit.put(Table.META, PLACE, START);
     }
 
-    /** Whether deadlines are left to be looked at. */
+    /** Returns whether a scan is unfinished. */
     public static boolean isInProgress(Rows rows) {
         return rows.get(Table.META, PLACE) != null;
     }
 
-    /** Goes on in another store with the same deadlines. */
+    /** Copies the scan position to another store that has the same deadlines. */
     public static void carryOver(Rows from, WriteUnit unit) {
         byte[] place = from.get(Table.META, PLACE);
         if (place != null) {
@@ -73,9 +73,9 @@ public final class RenewedDeadlines {
     }
 
     /**
-     * Looks at the next deadlines and returns puts with new ones for the keys that need them.
+     * Scans the next deadlines and returns puts that renew the affected keys.
      *
-     * @param point the commit that will have the puts
+     * @param point the commit that will contain the puts
      */
     public static List<KeyEvent> next(CommitPoint point, KeyHeads heads, WriteUnit unit) {
         byte[] place = unit.get(Table.META, PLACE);
@@ -92,7 +92,7 @@ public final class RenewedDeadlines {
         return deadlines.renewed;
     }
 
-    /** Returns the last deadline that was looked at; null when there are no more. */
+    /** Returns the last deadline scanned; null if the scan is complete. */
     private byte @Nullable [] walk(byte[] place) {
         byte[] last = place;
         try (Cursor cursor = rows.ascending(Table.DEADLINES, KeyRange.all().startingBehind(place))) {
@@ -107,7 +107,7 @@ public final class RenewedDeadlines {
         return last;
     }
 
-    /** A key that was written again since has another deadline, or none. */
+    /** Renews a key if it still has this deadline and was written while log time was ahead. */
     private void scan(Key key, long expiresMillis) {
         if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
             return;

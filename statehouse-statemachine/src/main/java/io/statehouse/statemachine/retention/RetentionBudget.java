@@ -26,7 +26,7 @@ public record RetentionBudget(Allowance operations, Allowance values, Allowance 
                 Allowance.of(ENTRY_REWRITE_BYTES_MAX));
     }
 
-    /** Returns a part of this budget with at most so many operations, and so many bytes of each kind. */
+    /** Returns a part of this budget, limited in operations and in bytes of each kind. */
     RetentionBudget share(long operationsMax, long bytesMax) {
         return new RetentionBudget(
                 operations.share(operationsMax),
@@ -35,7 +35,7 @@ public record RetentionBudget(Allowance operations, Allowance values, Allowance 
                 rewrites.share(bytesMax));
     }
 
-    /** Returns a part of this budget with at most so many operations. */
+    /** Returns a part of this budget, limited in operations. */
     RetentionBudget share(long operationsMax) {
         return new RetentionBudget(operations.share(operationsMax), values, reads, rewrites);
     }

@@ -115,7 +115,7 @@ final class RetentionStep {
         return true;
     }
 
-    /** Erases what a new version superseded or pushed out; returns false if the budget ended first. */
+    /** Erases the versions that a new one superseded or put over the limit; returns false if the budget ran out. */
     private boolean eraseFor(Pass pass, MadeVersion made, CommitTs at, RetentionBudget budget) {
         long keepVersions = pass == Pass.CUT ? 1 : retained.policy().keepVersions();
         if (made.version() <= keepVersions) {

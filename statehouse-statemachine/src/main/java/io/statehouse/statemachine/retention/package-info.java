@@ -1,4 +1,4 @@
-/** What time takes away: expired values, and history that a policy lets go. */
+/** Removes expired values, and history according to retention policies. */
 @NullMarked
 package io.statehouse.statemachine.retention;
 
