@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * A unit as the bytes of a RocksDB write batch, so that it crosses into RocksDB once and not row by row.
+ * Serializes a unit as a RocksDB write batch, so that it takes one JNI call instead of one per row.
  *
- * <p>The layout is that of RocksDB's own log records ({@code db/write_batch.cc}): a sequence number, which RocksDB sets, the
- * number of rows, and for each row a tag, its column family, key and value with their lengths. For one thread, one batch after
- * another.
+ * <p>The layout is that of RocksDB's log records ({@code db/write_batch.cc}): a sequence number, which RocksDB sets,
+ * the row count, and for each row a tag, the column family, and the length-prefixed key and value. Not thread-safe; an
+ * instance is reused for successive batches.
  */
 final class BatchBytes implements WriteUnit.Writer {
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
@@ -22,7 +22,7 @@ final class BatchBytes implements WriteUnit.Writer {
     private static final int VARINT_MORE = 0x80;
     private static final int FIRST_BYTES = 1 << 12;
 
-    /** More is not kept from one batch to the next. */
+    /** A larger buffer is not reused for the next batch. */
     private static final int KEPT_BYTES_MAX = 4 << 20;
 
     private final Map<Table, Integer> columnFamilies;
@@ -30,7 +30,11 @@ final class BatchBytes implements WriteUnit.Writer {
     private int length = HEADER_BYTES;
     private int rows;
 
-    /** @param columnFamilies RocksDB's number of each table */
+    /**
+     * Creates an empty batch.
+     *
+     * @param columnFamilies the column family id of each table
+     */
     BatchBytes(Map<Table, Integer> columnFamilies) {
         this.columnFamilies = columnFamilies;
     }
@@ -48,7 +52,7 @@ final class BatchBytes implements WriteUnit.Writer {
         write(key);
     }
 
-    /** Begins another batch, with no row. */
+    /** Starts a new, empty batch. */
     void clear() {
         length = HEADER_BYTES;
         rows = 0;
@@ -57,7 +61,7 @@ final class BatchBytes implements WriteUnit.Writer {
         }
     }
 
-    /** The batch with all rows so far. */
+    /** Returns the serialized batch. */
     byte[] toBytes() {
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(rows);
         return Arrays.copyOf(bytes, length);

@@ -1,17 +1,17 @@
 package io.statehouse.statemachine.storage;
 
-/** Walks the rows of a range one by one. For one thread; holds on to the store's resources until it is closed. */
+/** An iterator over the rows of a range. It is not thread-safe and holds store resources until it is closed. */
 public interface Cursor extends AutoCloseable {
-    /** Moves to the next row, the first time to the first one; false at the end of the range. */
+    /** Moves to the next row, or to the first row on the first call; returns false at the end of the range. */
     boolean advance();
 
-    /** Makes the next {@link #advance} land on the nearest row at or past a key, in the direction of the walk. */
+    /** Positions the next {@link #advance} on the nearest row at or past a key, in the cursor's direction. */
     void seek(byte[] key);
 
-    /** The key of the row the last {@link #advance} moved to. */
+    /** Returns the key of the row that the last {@link #advance} moved to. */
     byte[] key();
 
-    /** The value of the row the last {@link #advance} moved to. */
+    /** Returns the value of the row that the last {@link #advance} moved to. */
     byte[] value();
 
     @Override

@@ -3,7 +3,7 @@ package io.statehouse.statemachine.storage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Keys from one, inclusive, to another, exclusive, in unsigned byte order; without a second one, to the end. */
+/** A half-open range of keys in unsigned byte order. A null end means that it has no upper bound. */
 public final class KeyRange {
     private static final KeyRange ALL = new KeyRange(new byte[0], null);
 
@@ -23,17 +23,17 @@ public final class KeyRange {
         return new KeyRange(from, to);
     }
 
-    /** Every key that begins with a prefix. */
+    /** Returns the range of all keys with a prefix. */
     public static KeyRange ofPrefix(byte[] prefix) {
         return new KeyRange(prefix, endOfPrefix(prefix));
     }
 
-    /** The same range without what comes before a key. */
+    /** Returns the part of this range at or after a key. */
     public KeyRange startingAt(byte[] key) {
         return Arrays.compareUnsigned(key, from) > 0 ? new KeyRange(key, to) : this;
     }
 
-    /** The same range without a key and what comes before it. */
+    /** Returns the part of this range strictly after a key. */
     public KeyRange startingBehind(byte[] key) {
         return startingAt(Arrays.copyOf(key, key.length + 1));
     }
@@ -58,7 +58,7 @@ public final class KeyRange {
         return to != null && Arrays.compareUnsigned(key, to) >= 0;
     }
 
-    /** The smallest key above all keys with the prefix; null when there is none. */
+    /** Returns the smallest key above all keys with the prefix; null if there is none. */
     private static byte @Nullable [] endOfPrefix(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xFF) {

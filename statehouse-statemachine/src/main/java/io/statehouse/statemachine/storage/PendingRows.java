@@ -10,19 +10,19 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one table that a unit will write: found by their key at once, and sorted when a reader needs an order.
+ * A unit's pending rows for one table, with hash lookup by key and lazy sorting for ordered reads.
  *
- * <p>Most tables get their rows in order or nearly so, and most are asked for single rows only. Deletes stand here as values
- * that {@link WriteUnit} knows. For one thread.
+ * <p>Most tables receive their rows nearly in order and serve only point lookups. Deletes are stored as a sentinel
+ * value that {@link WriteUnit} defines. Not thread-safe.
  */
 final class PendingRows {
     private static final byte[] NOTHING = new byte[0];
     private static final int FIRST_ROWS = 16;
 
-    /** So few new rows are inserted one by one: a sort compares all rows, which is quadratic when reads and writes alternate. */
+    /** Up to this many new rows are inserted one by one. Full sorts are quadratic when reads and writes alternate. */
     private static final int INSERTED_ROWS_MAX = 32;
 
-    /** The first {@link #ordered} in the order of their keys, those after them as they came. */
+    /** The first {@link #ordered} rows are in key order; the rest are in insertion order. */
     private Pending[] rows = new Pending[FIRST_ROWS];
 
     private int size;
@@ -31,8 +31,8 @@ final class PendingRows {
     private final Map<Pending, Pending> byKey = new HashMap<>();
 
     /**
-     * A row, equal to any other of its key; another value takes the place of the one before. Names in keys are their writers'
-     * choice, and those of one hash are found by their order, not by a walk.
+     * A row whose equality depends only on its key; a later put replaces its value. It is comparable because users
+     * choose the names in keys, and the hash map then resolves collisions with a tree instead of a linear search.
      */
     private static final class Pending implements Comparable<Pending> {
         private final byte[] key;
@@ -61,7 +61,7 @@ final class PendingRows {
         }
     }
 
-    /** Puts a row; whether there was none under its key. */
+    /** Puts a row and returns whether its key is new. */
     boolean put(byte[] key, byte[] value) {
         Pending row = new Pending(key, value);
         Pending known = byKey.putIfAbsent(row, row);
@@ -81,7 +81,7 @@ final class PendingRows {
         return row == null ? null : row.value;
     }
 
-    /** Hands on the key and the value of each row, ascending. */
+    /** Passes each key and value to the consumer, in ascending order. */
     void forEach(BiConsumer<byte[], byte[]> taker) {
         order();
         for (int index = 0; index < size; index++) {
@@ -89,13 +89,13 @@ final class PendingRows {
         }
     }
 
-    /** The rows from a key on, ascending. No row may be added meanwhile. */
+    /** Returns the rows at or after a key, in ascending order. No row may be added during the iteration. */
     Iterator<Row> from(byte[] key) {
         order();
         return new Ascending(firstAt(key));
     }
 
-    /** The first row at or behind a key; null when there is none. */
+    /** Returns the first row at or after a key; null if there is none. */
     @Nullable
     Row first(byte[] key) {
         order();
@@ -134,7 +134,7 @@ final class PendingRows {
         return found < 0 ? ~found : found;
     }
 
-    /** Puts the rows in the order of their keys. What is in order already is one run to the sort, and costs a glance. */
+    /** Sorts the rows by key. The sorted prefix is a single run for the merge sort, so it costs little. */
     private void order() {
         if (size - ordered > INSERTED_ROWS_MAX) {
             Arrays.sort(rows, 0, size);

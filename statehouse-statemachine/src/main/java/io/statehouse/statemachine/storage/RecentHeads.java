@@ -4,23 +4,24 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@link Table#HEADS} that were written last, which spares a read of the present one of its two lookups of a key.
+ * A cache of the most recently written rows of {@link Table#HEADS}. It saves one of the two lookups of a current read.
  *
- * <p>Only the writer fills it, after the database has the rows, so a slow reader cannot put an old row back. Readers take no lock:
- * they start from a commit that was published after its rows were here, and so see those rows or later ones.
+ * <p>Only the writer fills it, after the database has the rows, so a slow reader cannot reinsert a stale row. Readers
+ * take no lock: they start from a commit that was published after its rows were cached, so they see those rows or newer
+ * ones.
  */
 final class RecentHeads implements WriteUnit.Writer {
     private static final int SLOT_BITS = 15;
 
-    /** With this, all slots take 12 MiB at most. */
+    /** Limits the cache to 12 MiB. */
     private static final int KEY_BYTES_MAX = 256;
 
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
-    /** Each key has one slot, which holds the last row that was written of any of its keys. */
+    /** Direct-mapped: a slot holds the last row written among the keys that hash to it. */
     private final @Nullable Row[] slots = new Row[1 << SLOT_BITS];
 
-    /** The value of a row; null = the database must be asked. */
+    /** Returns the value of a row; null on a cache miss. */
     byte @Nullable [] get(Table table, byte[] key) {
         Row row = table == Table.HEADS ? slots[slotOf(key)] : null;
         return row != null && Arrays.equals(row.key(), key) ? row.value() : null;

@@ -17,13 +17,15 @@ final class RocksCursor implements Cursor {
     private final KeyRange range;
     private final boolean isDescending;
 
-    /** Nothing is sought before it is asked for: a caller that will seek does not pay for a way to the start of the range. */
+    /** The first seek is lazy, so a caller that seeks does not also pay for a seek to the start of the range. */
     private boolean isUnused = true;
 
     private boolean isPlaced;
     private byte @Nullable [] key;
 
     /**
+     * Opens a cursor.
+     *
      * @param options owned by this cursor from now on
      * @param open creates the iterator
      */
@@ -67,7 +69,7 @@ final class RocksCursor implements Cursor {
         place(target);
     }
 
-    /** @param target null = the start of the range */
+    /** Seeks to the target, or to the start of the range if it is null. */
     private void place(byte @Nullable [] target) {
         isUnused = false;
         isPlaced = true;
@@ -115,7 +117,7 @@ final class RocksCursor implements Cursor {
         }
     }
 
-    /** To the last row below the exclusive end. */
+    /** Seeks to the last row before the exclusive end of the range. */
     private void seekEnd() {
         byte[] to = range.to();
         if (to == null) {

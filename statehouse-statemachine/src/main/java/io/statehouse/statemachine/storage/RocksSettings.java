@@ -26,9 +26,9 @@ import org.rocksdb.TableFileCreationInfo;
 final class RocksSettings implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
     private static final int WRITE_BUFFERS_MAX = 4;
-    /** Of all tables together. */
+    /** The total for all tables. */
     private static final long WRITE_BUFFERS_BYTES_MAX = 256L << 20;
-    // Merging twice as many at once halves how often a table is rewritten whose keys are written in no order.
+    // Merging twice as many files at once halves the rewrites of a table whose keys arrive in random order.
     private static final int NEW_FILES_MERGED = 8;
 
     /**
@@ -38,11 +38,11 @@ final class RocksSettings implements AutoCloseable {
     static final long JOURNAL_STEP_BYTES = 128L << 20;
 
     private static final long BLOCK_CACHE_BYTES = 128L << 20;
-    // For indexes, filters and what was found there before: the binding's default is none.
+    // The cache share for indexes, filters and blocks that were hit before. The Java binding defaults to 0.
     private static final double HIGH_PRIORITY_SHARE = 0.5;
     private static final int SHARDS_BY_SIZE = -1;
     private static final long BLOCK_BYTES = 16L << 10;
-    /** A read of the past unpacks a block of versions in each of up to eight files, and needs one row of one of them. */
+    /** Small because a historical read decompresses a block in each of up to eight files to get a single row. */
     private static final long VERSIONS_BLOCK_BYTES = 4L << 10;
 
     private static final int BLOOM_BITS_PER_KEY = 10;
@@ -55,19 +55,20 @@ final class RocksSettings implements AutoCloseable {
     private static final long MANIFEST_BYTES_MAX = 1L << 20;
 
     /**
-     * One flushes, and one merges files; when new files gather, three do. With the default of two, a long merge of one table
-     * holds up those of all others, and after 36 new files of one of them RocksDB stops all writes.
+     * One flush job and one compaction job, or three when level 0 files accumulate. With the default of two, a long
+     * compaction of one table blocks those of all others, and RocksDB stops all writes once a table has 36 level 0
+     * files.
      */
     private static final int BACKGROUND_JOBS = 4;
 
     private static final int INFO_LOGS_KEPT = 4;
     private static final long INFO_LOG_BYTES_MAX = 4L << 20;
-    // The first whose checksums cover the end of a file too, and bind each block to its place.
+    // The first format whose checksums cover the file footer and depend on each block's position.
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * Of new files, of the first level that is in use, and of those below it. While a table is small all of it is in the first
-     * two: what was just written is merged again soon, and ZSTD took a third of the CPU of compactions there.
+     * Compression for level 0, the base level and the levels below it. A small table lies entirely in the first two,
+     * where data is soon compacted again and ZSTD took a third of the compaction CPU time.
      */
     private static final List<CompressionType> COMPRESSION =
             List.of(CompressionType.LZ4_COMPRESSION, CompressionType.LZ4_COMPRESSION, CompressionType.ZSTD_COMPRESSION);
@@ -89,10 +90,10 @@ final class RocksSettings implements AutoCloseable {
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)
                 .setAtomicFlush(true)
-                // Closing flushes by itself; a crash is closing without it.
+                // RocksStore.close flushes explicitly; closing without that flush simulates a crash.
                 .setAvoidFlushDuringShutdown(true)
                 .setAllowConcurrentMemtableWrite(false)
-                // A disk that failed once is not tried again: the replica stops and is rebuilt from the others.
+                // Never resumes after a disk error: the replica stops and is rebuilt from its peers.
                 .setMaxBgErrorResumeCount(0)
                 .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
@@ -143,7 +144,7 @@ final class RocksSettings implements AutoCloseable {
         cache.close();
     }
 
-    /** Where single rows are asked for, a filter saves the walk through the files and levels that do not have them. */
+    /** Returns whether a table serves point lookups, for which a Bloom filter skips files that lack the key. */
     private static boolean hasPointLookups(Table table) {
         return switch (table) {
             case VERSIONS, HEADS, AGENTS, NAMESPACES, LEDGER, RETENTION, TOKENS -> true;
@@ -153,8 +154,9 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /**
-     * Small rows in no order of time would all be rewritten with every few new ones, until they fill a level. So files of one size
-     * are merged with each other, and a row is rewritten as often as the table doubles.
+     * Returns whether a table uses universal compaction. With small rows in random key order, leveled compaction would
+     * rewrite all of them for every few new ones until they fill a level. Universal compaction merges files of similar
+     * size, so a row is rewritten once per doubling of the table.
      */
     static boolean isUniversal(Table table) {
         return table == Table.VERSIONS || table == Table.READERS;
@@ -166,7 +168,7 @@ final class RocksSettings implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
-                // The index of a large file is half a megabyte; a question needs some kilobytes of it.
+                // Partitions the index: a large file's is half a megabyte, and a lookup needs a few kilobytes.
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
@@ -187,10 +189,11 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /**
-     * Listens for failed flushes and compactions and remembers the first.
+     * Listens for failed flushes and compactions and records the first failure.
      *
-     * <p>RocksDB's Java binding drops the background error it reports most often here, a failed flush without a write-ahead
-     * log: it has no name for that reason. The file that could not be made is reported too, so both are listened to.
+     * <p>RocksDB's Java binding drops the most common background error here, a failed flush without a write-ahead log,
+     * because it has no constant for that reason. The failed file creation is reported separately, so this listens for
+     * both events.
      */
     private static final class FailureListener extends AbstractEventListener {
         private final Consumer<StoreFailedException> onFailure;

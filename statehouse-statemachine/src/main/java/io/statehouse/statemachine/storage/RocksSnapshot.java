@@ -15,7 +15,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** RocksDB's snapshot. It pins no files by itself: cursors do, and are opened anew by each page of a reader. */
+/** A RocksDB snapshot. It pins no files itself; only cursors do, and readers reopen them for each page. */
 final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot {
     private final RocksDB database;
     private final Map<Table, ColumnFamilyHandle> tables;
@@ -24,7 +24,7 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
     private final ReadOptions options;
     private boolean isClosed;
 
-    /** What is left of the files that there were when the first was asked for; null = none was. */
+    /** The unverified files among those that were live when file verification began; null until then. */
     private @Nullable Deque<String> unprovenFiles;
 
     RocksSnapshot(RocksDB database, Map<Table, ColumnFamilyHandle> tables, Consumer<RocksSnapshot> onClose) {
@@ -32,7 +32,7 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
         this.tables = tables;
         this.onClose = onClose;
         this.snapshot = database.getSnapshot();
-        // What a reader of everything passes by must not push out what others read again and again.
+        // Full scans must not evict frequently read blocks from the cache.
         this.options = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
     }
 
@@ -66,12 +66,12 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
         return true;
     }
 
-    /** Not by the database's own check of all files: a thread that closes it would wait for as long as that takes. */
+    /** Verifies one file. RocksDB's whole-database check would block a thread that closes the store until it ends. */
     private void verify(String file) {
         try {
             RocksStore.verifyFile(Path.of(file));
         } catch (StoreFailedException e) {
-            // One that was merged with others meanwhile is gone, and its rows were checked on their way.
+            // A compaction may have deleted the file in the meantime, and has then verified its checksums.
             if (liveFiles().contains(file)) {
                 throw new StoreFailedException("a file of the database is damaged; this replica must stop", e);
             }
@@ -89,7 +89,7 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
         onClose.accept(this);
     }
 
-    /** Gives back what it holds of the database, which must be open; once. */
+    /** Releases the native resources. Call it once, while the database is open. */
     void release() {
         isClosed = true;
         options.close();

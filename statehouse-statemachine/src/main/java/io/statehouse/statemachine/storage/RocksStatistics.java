@@ -16,7 +16,7 @@ record RocksStatistics(RocksDB database, Map<Table, ColumnFamilyHandle> tables) 
                 sum("rocksdb.total-sst-files-size"),
                 sum("rocksdb.estimate-live-data-size"),
                 sum("rocksdb.cur-size-all-mem-tables"),
-                // All tables share one cache, and each reports the whole of it.
+                // All tables share one cache, and each reports its total usage.
                 database.getLongProperty(tables.get(Table.META), "rocksdb.block-cache-usage"),
                 sum("rocksdb.estimate-table-readers-mem"),
                 sum("rocksdb.num-files-at-level0"),
@@ -44,7 +44,7 @@ record RocksStatistics(RocksDB database, Map<Table, ColumnFamilyHandle> tables) 
         return sum(property, table -> true);
     }
 
-    /** RocksDB offers every number as text, and some only as text. */
+    /** Reads the property as a string, because RocksDB exposes some numeric properties only that way. */
     private long sum(String property, Predicate<Table> isIncluded) throws RocksDBException {
         long sum = 0;
         for (Map.Entry<Table, ColumnFamilyHandle> table : tables.entrySet()) {

@@ -26,26 +26,26 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The store on RocksDB.
+ * A store backed by RocksDB.
  *
- * <p>There is no write-ahead log: the replicated log is one. What a crash leaves behind is the last flush, which takes all
- * tables at one point (atomic_flush), so the applied row never speaks of rows that are not there. Once anything failed,
- * in a call or in RocksDB's own threads, every later write and flush fails too.
+ * <p>The write-ahead log is disabled because the replicated log serves as one. A crash reverts to the last flush, which
+ * is atomic across tables (atomic_flush), so the applied row never refers to missing rows. After any failure, in a call
+ * or in a background thread, every later write and flush also fails.
  */
 public final class RocksStore implements Store {
-    /** Serializing a unit takes up to three times its size in the heap, so units with more rows are passed row by row. */
+    /** Serializing a unit takes up to three times its size in the heap, so larger units are passed row by row. */
     private static final int SERIALIZED_ROWS_MAX = 20_000;
 
     private static final String BACKGROUND_ERRORS = "rocksdb.background-errors";
 
-    /** With this end the names of the files that hold rows. */
+    /** The suffix of the files that hold rows. */
     private static final String ROW_FILE = ".sst";
 
     private final RocksSettings settings;
     private final RocksDB database;
     private final Map<Table, ColumnFamilyHandle> tables;
     private final boolean isReadOnly;
-    /** The writer's. */
+    /** Used only by the writer thread. */
     private final BatchBytes rows;
 
     private final GarbageMeter garbage = new GarbageMeter(new StoredRows());
@@ -53,7 +53,7 @@ public final class RocksStore implements Store {
     private final RecentHeads heads = new RecentHeads();
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
 
-    /** Guarded by its own monitor: what readers hold open, and must be let go before the database is. */
+    /** Guarded by its own monitor: the open snapshots, which must be released before the database is closed. */
     private final Set<RocksSnapshot> snapshots = new LinkedHashSet<>();
 
     private volatile boolean isClosed;
@@ -75,21 +75,25 @@ public final class RocksStore implements Store {
         settings.onFileCreated(compactor::onFileCreated);
     }
 
-    /** Opens the database in a directory, made if it is missing. A failure in RocksDB's threads shows at the next write. */
+    /** Opens the database, creating the directory if needed. A background failure surfaces at the next write. */
     public static RocksStore open(Path directory) {
         return open(directory, failure -> {});
     }
 
     /**
-     * Opens the database in a directory, made if it is missing.
+     * Opens the database, creating the directory if needed.
      *
-     * @param onFailure told at once, on a thread of RocksDB, when a flush or compaction in the background failed
+     * @param onFailure called immediately, on a RocksDB thread, when a background flush or compaction fails
      */
     public static RocksStore open(Path directory, Consumer<StoreFailedException> onFailure) {
         return open(directory, onFailure, directory.toFile()::getUsableSpace);
     }
 
-    /** @param freeBytes returns the free space of the disk */
+    /**
+     * Opens the database, creating the directory if needed.
+     *
+     * @param freeBytes returns the free space of the disk
+     */
     static RocksStore open(Path directory, Consumer<StoreFailedException> onFailure, LongSupplier freeBytes) {
         try {
             Files.createDirectories(directory);
@@ -99,7 +103,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Opens the database in a directory without changing it: whatever is written fails. */
+    /** Opens the database read-only; every write fails. */
     public static RocksStore openReadOnly(Path directory) {
         try {
             return open(directory, failure -> {}, true, () -> 0);
@@ -109,9 +113,9 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Reads every block of a closed database, without changing it.
+     * Verifies the checksum of every block of a closed database, without modifying it.
      *
-     * @throws StoreFailedException when a checksum of RocksDB's own does not hold
+     * @throws StoreFailedException if a RocksDB checksum does not match
      */
     public static void verify(Path directory) {
         try (RocksStore store = open(directory, failure -> {}, true, () -> 0)) {
@@ -139,9 +143,9 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Reads every block of one file of a database, without changing it. Files that hold no rows are passed over.
+     * Verifies the checksum of every block of one file, without modifying it. Skips files that are not SST files.
      *
-     * @throws StoreFailedException when a checksum of RocksDB's own does not hold
+     * @throws StoreFailedException if a RocksDB checksum does not match
      */
     public static void verifyFile(Path file) {
         if (!file.toString().endsWith(ROW_FILE)) {
@@ -156,7 +160,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** The handles come in the order of the descriptors: the default column family, which stays empty, then the tables. */
+    /** The handles are in descriptor order: the default column family, which stays empty, then the tables. */
     private static Map<Table, ColumnFamilyHandle> byTable(List<ColumnFamilyHandle> handles) {
         Map<Table, ColumnFamilyHandle> tables = new EnumMap<>(Table.class);
         Iterator<ColumnFamilyHandle> rest = handles.iterator();
@@ -204,7 +208,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** A reader may let go while another thread closes the store: the second one finds it done. */
+    /** Idempotent, because a reader may release its snapshot while another thread closes the store. */
     private void release(RocksSnapshot snapshot) {
         synchronized (snapshots) {
             if (snapshots.remove(snapshot)) {
@@ -313,7 +317,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** What a crash does, but for the process. */
+    /** Closes the store and discards unflushed writes, as a crash would. */
     public void closeWithoutFlush() {
         if (isClosed) {
             return;
@@ -331,7 +335,7 @@ public final class RocksStore implements Store {
 
     private RocksDB database() {
         if (isClosed) {
-            // RocksDB itself would end the process here.
+            // Using a closed RocksDB handle would crash the process.
             throw new StoreFailedException("the database was used after it was closed");
         }
         return database;

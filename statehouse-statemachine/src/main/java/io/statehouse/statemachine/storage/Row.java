@@ -1,5 +1,5 @@
 package io.statehouse.statemachine.storage;
 
-/** A key of a table and what is stored under it. The arrays are not copied; do not change them. */
-@SuppressWarnings("ArrayRecordComponent") // never compared: a pair of arrays on its way from a table to a codec
+/** A key and its value in a table. The arrays are not copied and must not be modified. */
+@SuppressWarnings("ArrayRecordComponent") // never compared; it only carries the arrays to a codec
 public record Row(byte[] key, byte[] value) {}

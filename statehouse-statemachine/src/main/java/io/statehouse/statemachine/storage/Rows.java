@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Ordered tables to read from: a store, or a store seen through a unit that is not written yet. */
+/** Read access to ordered tables: a store, or a store overlaid with an unwritten unit. */
 public interface Rows {
-    /** What is stored under a key; null when nothing is. */
+    /** Returns the value stored under a key; null if there is none. */
     byte @Nullable [] get(Table table, byte[] key);
 
-    /** The first row of a range; null when the range is empty. */
+    /** Returns the first row of a range; null if the range is empty. */
     default @Nullable Row first(Table table, KeyRange range) {
         try (Cursor cursor = ascending(table, range)) {
             return cursor.advance() ? new Row(cursor.key(), cursor.value()) : null;
         }
     }
 
-    /** All rows of a range that is known to have few, smallest key first. */
+    /** Returns all rows of a range in ascending order. Use it only for ranges that are known to be small. */
     default List<Row> all(Table table, KeyRange range) {
         List<Row> all = new ArrayList<>();
         try (Cursor cursor = ascending(table, range)) {
@@ -27,6 +27,6 @@ public interface Rows {
         return all;
     }
 
-    /** The rows of a range, smallest key first. Must be closed. */
+    /** Opens a cursor over a range in ascending order. The caller must close it. */
     Cursor ascending(Table table, KeyRange range);
 }

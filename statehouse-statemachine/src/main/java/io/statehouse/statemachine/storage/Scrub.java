@@ -11,9 +11,10 @@ import java.util.Set;
 /**
  * Removes the bytes of deleted and overwritten rows from the files of a {@link RocksStore}.
  *
- * <p>The caller flushes the store, waits while {@link #hasEarlierReaders}, calls {@link #compact} until it succeeds, and waits
- * while {@link #hasObsoleteFiles}. Keys also appear in the MANIFEST and the info logs, so it finally closes the store, calls {@link
- * #deleteInfoLogs} and reopens it, which writes a new MANIFEST. For one thread, which may run beside the writer.
+ * <p>The caller flushes the store, waits while {@link #hasEarlierReaders}, calls {@link #compact} until it succeeds,
+ * and waits while {@link #hasObsoleteFiles}. Keys also appear in the MANIFEST and the info logs, so it finally closes
+ * the store, calls {@link #deleteInfoLogs} and reopens it, which writes a new MANIFEST. Use it from one thread, which
+ * may run concurrently with the writer.
  */
 public final class Scrub {
     private final RocksStore store;

@@ -1,17 +1,17 @@
 package io.statehouse.statemachine.storage;
 
 /**
- * A store as it was at one moment, to be read for as long as it takes; what is written or deleted meanwhile does not show.
+ * A point-in-time view of a store that can be read for any length of time. Later writes and deletes are not visible.
  *
- * <p>For one thread at a time. It keeps the store from giving space back, so it must be closed. When the store is closed
- * first, every further question throws an {@link IllegalStateException}: the caller begins anew.
+ * <p>Not thread-safe. It prevents the store from reclaiming space, so it must be closed. If the store is closed first,
+ * every later read throws an {@link IllegalStateException} and the caller must start over.
  */
 public interface Snapshot extends Rows, AutoCloseable {
     /**
-     * Reads every block of the next file that the store lies in, also those that no question passes, such as filters.
+     * Verifies every block of the store's next file, including blocks that reads do not touch, such as filters.
      *
-     * @return false when all of them have been read
-     * @throws io.statehouse.statemachine.StoreFailedException when a checksum does not hold
+     * @return false if all files have been verified
+     * @throws io.statehouse.statemachine.StoreFailedException if a checksum does not match
      */
     boolean verifyNextFile();
 

@@ -4,37 +4,37 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The port to a disk or a memory: ordered tables, written by atomic units.
+ * Ordered tables on disk or in memory, written in atomic units.
  *
- * <p>One thread writes, any thread reads. Every failure is a {@link io.statehouse.statemachine.StoreFailedException}; none
- * is ever answered as "no such row".
+ * <p>One thread writes, and any thread may read. Every failure throws a {@link
+ * io.statehouse.statemachine.StoreFailedException} and is never reported as a missing row.
  */
 public interface Store extends Rows, AutoCloseable {
-    /** The rows of a range, largest key first. Must be closed. */
+    /** Opens a cursor over a range in descending order. The caller must close it. */
     Cursor descending(Table table, KeyRange range);
 
-    /** The rows of this moment. Must be closed. */
+    /** Takes a snapshot of the current rows. The caller must close it. */
     Snapshot snapshot();
 
-    /** Writes all rows of a unit or none of them. */
+    /** Writes all rows of a unit atomically. */
     void write(WriteUnit unit);
 
-    /** Throws when something failed that no call has told yet: for a watchdog, since an idle store is never written to. */
+    /** Throws if a background failure has occurred. A watchdog calls it, since an idle store has no write to fail. */
     void requireHealthy();
 
-    /** What this store can say of itself; for metrics, so it is asked seldom. */
+    /** Returns the store's metrics. It is meant to be called infrequently. */
     default StoreFigures figures() {
         return StoreFigures.NONE;
     }
 
     /**
-     * Makes everything written so far survive a crash, all tables at one point. Blocks; may run beside a writer.
+     * Makes all writes so far durable, atomically across tables. Blocks, and may run concurrently with the writer.
      *
-     * @return false when nothing ever survives here, because this store is a memory
+     * @return false if this is an in-memory store, where nothing is durable
      */
     boolean flush();
 
-    /** Flushes and writes a consistent copy into a directory that does not exist yet, by hard links where it can. */
+    /** Flushes and writes a consistent copy to a directory that does not exist yet, using hard links where possible. */
     void checkpoint(Path directory);
 
     /**
@@ -46,7 +46,7 @@ public interface Store extends Rows, AutoCloseable {
         throw new UnsupportedOperationException("this store has no files");
     }
 
-    /** Flushes and closes. Nothing may read or write meanwhile or afterwards. */
+    /** Flushes and closes the store. No thread may read or write during or after this call. */
     @Override
     void close();
 }

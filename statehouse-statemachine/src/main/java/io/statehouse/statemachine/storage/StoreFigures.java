@@ -1,24 +1,24 @@
 package io.statehouse.statemachine.storage;
 
 /**
- * What a store can say of itself.
+ * The metrics of a store.
  *
  * @param rowsEstimate estimated number of rows in all tables
- * @param fileBytes of SST files, including those that readers or a backup still hold
- * @param liveBytes of live data, estimated; far below {@code fileBytes} there is much to clean up
- * @param memtableBytes in memtables
- * @param cacheBytes in the block cache
+ * @param fileBytes size of the SST files, including those that readers or a backup still hold
+ * @param liveBytes estimated size of the live data; far below {@code fileBytes} if there is much space to reclaim
+ * @param memtableBytes size of the memtables
+ * @param cacheBytes block cache usage
  * @param readerBytes memory of SST readers, excluding the block cache
- * @param levelZeroFiles files that flushes made and no compaction has merged; reads look into each of them
- * @param compactionBytesPending to be rewritten, estimated; writes are slowed when there is too much
- * @param compactionsRunning at the moment
- * @param flushesRunning at the moment
- * @param isWriteStopped whether writes wait because flushes or compactions do not keep up
- * @param delayedWriteBytesPerSecond to which writes are slowed for the same reason; 0 = they are not
- * @param snapshotsOpen that readers hold; what they see cannot be cleaned up
+ * @param levelZeroFiles flushed files that are not compacted yet; reads check each of them
+ * @param compactionBytesPending estimated bytes to rewrite; writes are throttled when this is too high
+ * @param compactionsRunning number of running compactions
+ * @param flushesRunning number of running flushes
+ * @param isWriteStopped whether writes are stalled because flushes or compactions are behind
+ * @param delayedWriteBytesPerSecond the rate to which writes are throttled for the same reason; 0 = not throttled
+ * @param snapshotsOpen number of open snapshots; the rows that they see cannot be reclaimed
  * @param files number of live SST files
- * @param compactionRoomBytes free disk space that compaction may need at once, because it writes its output before it deletes
- *     its input
+ * @param compactionRoomBytes free disk space that compaction may need at once, because it writes its output before it
+ *     deletes its input
  */
 public record StoreFigures(
         long rowsEstimate,
@@ -36,10 +36,10 @@ public record StoreFigures(
         long snapshotsOpen,
         long files,
         long compactionRoomBytes) {
-    /** Of a store that has nothing to say. */
+    /** The value for a store that has no metrics. */
     public static final StoreFigures NONE = new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0);
 
-    /** Whether a write takes as long as flushes and compactions let it: it ends by itself. */
+    /** Returns whether writes are stalled or throttled. This ends once flushes and compactions catch up. */
     public boolean isHoldingWrites() {
         return isWriteStopped || delayedWriteBytesPerSecond > 0;
     }

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store in memory: the in-memory mode, the model RocksDB is compared with, and the engine of fast seeded tests.
+ * An in-memory store, used for the in-memory mode, as the reference model for RocksDB and in fast seeded tests.
  *
- * <p>The monitor of this object guards the trees: a unit goes in as a whole, and a cursor finds its next row under it,
- * from the key it stands on, so that it survives whatever was written in between.
+ * <p>This object's monitor guards the trees, so a unit is written atomically. A cursor takes the monitor to look up
+ * each next row from its current key, so it tolerates concurrent writes.
  */
 public final class TreeStore implements Store, Snapshot {
     private final Map<Table, NavigableMap<byte[], byte[]>> trees = new EnumMap<>(Table.class);
@@ -38,13 +38,13 @@ public final class TreeStore implements Store, Snapshot {
         return new TreeCursor(rowsIn(table, range).descendingMap());
     }
 
-    /** Copies the trees, not the rows: costs a few dozen bytes per row for as long as it is held. */
+    /** Copies the trees but not the rows, which costs a few dozen bytes per row while the snapshot is held. */
     @Override
     public Snapshot snapshot() {
         return copy();
     }
 
-    /** A store of its own with the same rows. */
+    /** Returns an independent store with the same rows. */
     public synchronized TreeStore copy() {
         TreeStore copy = new TreeStore();
         trees.forEach((table, tree) -> copy.tree(table).putAll(tree));
@@ -69,7 +69,7 @@ public final class TreeStore implements Store, Snapshot {
     @Override
     public void requireHealthy() {}
 
-    /** Nothing here survives the process. */
+    /** Returns false, because nothing here is durable. */
     @Override
     public boolean flush() {
         return false;
@@ -80,7 +80,7 @@ public final class TreeStore implements Store, Snapshot {
         throw new UnsupportedOperationException("an in-memory store has no files to copy to " + directory);
     }
 
-    /** Memory has no files. */
+    /** Returns false, because there are no files. */
     @Override
     public boolean verifyNextFile() {
         return false;
@@ -97,7 +97,7 @@ public final class TreeStore implements Store, Snapshot {
         return tree;
     }
 
-    /** What the tree has of a range, now and later. */
+    /** Returns a live view of a range of the tree. */
     private NavigableMap<byte[], byte[]> rowsIn(Table table, KeyRange range) {
         byte[] to = range.to();
         if (to == null) {
@@ -108,13 +108,13 @@ public final class TreeStore implements Store, Snapshot {
 
     private final class TreeCursor implements Cursor {
         private final NavigableMap<byte[], byte[]> rows;
-        /** From where the next row is looked for; null = the beginning. */
+        /** The key from which to search for the next row; null = the start. */
         private byte @Nullable [] place;
 
         private boolean isSought;
         private Map.@Nullable Entry<byte[], byte[]> current;
 
-        /** @param rows in the order of the walk */
+        /** Creates a cursor over rows that are already in iteration order. */
         TreeCursor(NavigableMap<byte[], byte[]> rows) {
             this.rows = rows;
         }

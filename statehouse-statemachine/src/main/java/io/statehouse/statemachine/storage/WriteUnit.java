@@ -8,12 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that will be written together or not at all, readable before they are.
+ * An atomic batch of writes that can be read before it is written to the store.
  *
- * <p>Each table has an overlay; reading looks into the overlay first and into the store beneath. For one thread.
+ * <p>Each table has an overlay; reads check the overlay first and then the underlying store. Not thread-safe.
  */
 public final class WriteUnit implements Rows, AutoCloseable {
-    /** Stands in the overlay for a row that will be gone; compared by identity. */
+    /** The overlay's sentinel for a deleted row; compared by identity. */
     private static final byte[] DELETED = new byte[0];
 
     private final Rows store;
@@ -21,12 +21,16 @@ public final class WriteUnit implements Rows, AutoCloseable {
     private final Map<Table, Cursor> seekers = new EnumMap<>(Table.class);
     private int rowCount;
 
-    /** @param store what lies beneath until this unit is written to it */
+    /**
+     * Creates an empty unit.
+     *
+     * @param store the underlying rows, which reads fall through to
+     */
     public WriteUnit(Rows store) {
         this.store = store;
     }
 
-    /** Puts a row. The arrays are kept, not copied; do not change them. */
+    /** Puts a row. The arrays are not copied and must not be modified. */
     public void put(Table table, byte[] key, byte[] value) {
         stage(table, key, value);
     }
@@ -35,7 +39,7 @@ public final class WriteUnit implements Rows, AutoCloseable {
         stage(table, key, DELETED);
     }
 
-    /** Deletes every row that another unit has. */
+    /** Deletes every row that another unit puts or deletes. */
     public void deleteRowsOf(WriteUnit other) {
         other.overlays.forEach((table, overlay) -> overlay.forEach((key, value) -> delete(table, key)));
     }
@@ -71,7 +75,7 @@ public final class WriteUnit implements Rows, AutoCloseable {
     }
 
     private @Nullable Row firstBeneath(Table table, KeyRange range) {
-        // Opening an iterator costs more than moving one, and a unit asks the same table again and again.
+        // Reuses the iterator: opening one costs more than a seek, and a unit reads the same table repeatedly.
         Cursor seeker = seekers.computeIfAbsent(table, t -> store.ascending(t, KeyRange.all()));
         seeker.seek(range.from());
         return seeker.advance() && !range.isBeyond(seeker.key()) ? new Row(seeker.key(), seeker.value()) : null;
@@ -82,12 +86,12 @@ public final class WriteUnit implements Rows, AutoCloseable {
         return new MergedCursor(this, table, range, store.ascending(table, range));
     }
 
-    /** How many rows this unit puts or deletes. */
+    /** Returns the number of rows that this unit puts or deletes. */
     public int rowCount() {
         return rowCount;
     }
 
-    /** Hands every row to a writer, table by table in the order of the enum, keys ascending: a store takes them soonest so. */
+    /** Passes every row to a writer, in table order and then ascending key order, which stores insert fastest. */
     public void replay(Writer writer) {
         overlays.forEach((table, overlay) -> overlay.forEach((key, value) -> {
             if (isDeleted(value)) {
@@ -115,19 +119,19 @@ public final class WriteUnit implements Rows, AutoCloseable {
         return overlay == null ? Collections.emptyIterator() : overlay.from(key);
     }
 
-    @SuppressWarnings("ReferenceEquality") // an empty value is a value; only this very array says deleted
+    @SuppressWarnings("ReferenceEquality") // an empty array is a valid value; only this instance marks a delete
     private static boolean isDeleted(byte[] value) {
         return value == DELETED;
     }
 
-    /** Where the rows of a unit go when it is written. */
+    /** Receives the rows of a unit when it is written. */
     public interface Writer {
         void put(Table table, byte[] key, byte[] value);
 
         void delete(Table table, byte[] key);
     }
 
-    /** The overlay and the store beneath as one; where both have a key, the overlay's row counts. */
+    /** Merges the overlay with the underlying store; the overlay wins where both have a key. */
     private static final class MergedCursor implements Cursor {
         private final WriteUnit unit;
         private final Table table;
@@ -137,7 +141,7 @@ public final class WriteUnit implements Rows, AutoCloseable {
         private @Nullable Row nextPending;
         private boolean hasBeneath;
 
-        /** A caller that will seek does not pay for a way to the start of the range. */
+        /** The first seek is lazy, so a caller that seeks does not also pay for a seek to the start of the range. */
         private boolean isUnused = true;
 
         private Row current = new Row(new byte[0], new byte[0]);

@@ -1,4 +1,4 @@
-/** Tables, the atomic unit that writes them, and RocksDB beneath. */
+/** Tables, atomic write units and the RocksDB implementation. */
 @NullMarked
 package io.statehouse.statemachine.storage;
 

@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of the keys that were edited last, so that the next edit of one asks no table: sums are added to again and again.
+ * A cache of recently edited values, so that repeated edits of a key, such as increments, need no table read.
  *
- * <p>Belongs to the executing thread. Only saves time: an answer is the same with it and without it.
+ * <p>Confined to the apply thread. It affects only performance, never results.
  */
 final class EditedValues {
-    /** With the longest names and values they take about 20 MiB. */
+    /** Limits the cache to about 20 MiB with the longest names and values. */
     private static final int KEYS_MAX = 1 << 12;
 
-    /** To edit a larger one costs much more than to find it. */
+    /** Editing a larger value costs much more than reading it. */
     private static final int VALUE_BYTES_MAX = 2 << 10;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -29,7 +29,7 @@ final class EditedValues {
         }
     };
 
-    /** What a key holds; null = it is not known here. */
+    /** Returns the key's value; null on a cache miss. */
     @Nullable
     JsonBytes get(Key key) {
         return values.get(key);
@@ -43,7 +43,7 @@ final class EditedValues {
         }
     }
 
-    /** A key was written, by an edit or otherwise. */
+    /** Updates the cached value after any write to its key. */
     void follow(KeyEvent event) {
         if (!values.containsKey(event.key())) {
             return;

@@ -13,7 +13,7 @@ import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import java.util.List;
 
-/** How far back namespaces and their timelines can be read. */
+/** Reads retention floors, the oldest commits as of which namespaces and their timelines can be read. */
 public final class Floors {
     private Floors() {}
 
@@ -47,7 +47,7 @@ public final class Floors {
         if (!floor.isAfter(main.upTo())) {
             return floor;
         }
-        // Main's floor has passed the fork, which has a floor of its own since then.
+        // Main's floor has passed the fork point, so the fork now has its own floor.
         TimelineId child = spans.get(spans.size() - 2).timeline();
         byte[] fork = rows.get(Table.META, TimelineCodec.forkKey(main, namespace, child));
         if (fork == null) {

@@ -8,17 +8,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest versions of the keys written last, so that writing them again asks no table.
+ * A cache of the heads of recently written keys, so that writing them again needs no table read.
  *
- * <p>Belongs to the executing thread. Only saves time: an answer is the same with it and without it.
+ * <p>Confined to the apply thread. It affects only performance, never results.
  */
 public final class HeadCache {
     private static final int KEYS_MAX = 1 << 16;
 
-    /** Names may be long, so counting them is not enough. */
+    /** Names may be long, so the number of keys alone does not bound memory. */
     private static final long BYTES_MAX = 32L << 20;
 
-    /** About what a key, its head and their place in the map take beside the names. */
+    /** The approximate overhead of a key, its head and their map entry, excluding the names. */
     private static final int BYTES_PER_KEY = 200;
 
     private static final int INITIAL_CAPACITY = 1 << 10;
@@ -35,7 +35,7 @@ public final class HeadCache {
 
     private long bytes;
 
-    /** What some of the keys hold. */
+    /** Returns the cache of recently edited values. */
     EditedValues edited() {
         return edited;
     }
@@ -75,7 +75,7 @@ public final class HeadCache {
                                 + key.agent().namespace().length());
     }
 
-    /** About how much memory the heads take. */
+    /** Returns the approximate memory used by the heads. */
     long bytes() {
         return bytes;
     }

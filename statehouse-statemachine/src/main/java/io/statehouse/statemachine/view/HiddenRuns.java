@@ -27,7 +27,7 @@ public final class HiddenRuns {
     /** The least recently stored comes first. */
     private final LinkedHashMap<Start, Run> runs = new LinkedHashMap<>();
 
-    /** Where a walk meets a run. {@code key} names the ancestor too. */
+    /** The key at which a scan enters a run. {@code key} also identifies the ancestor. */
     private record Start(TimelineId reader, ByteBuffer key, boolean isDescending) {}
 
     /**

@@ -51,10 +51,10 @@ final class IndexedNames implements Cursor {
     private Row current = new Row(new byte[0], new byte[0]);
 
     /**
-     * Where and how to read.
+     * The rows to read and how to scan them.
      *
-     * @param opening opens a range of the meta table in the direction of the walk
-     * @param isConcurrent whether commits may be applied during the walk
+     * @param opening opens a range of the meta table in the direction of the scan
+     * @param isConcurrent whether commits may be applied during the scan
      */
     private record Source(Rows rows, Function<KeyRange, Cursor> opening, boolean isDescending, boolean isConcurrent) {}
 
@@ -69,7 +69,7 @@ final class IndexedNames implements Cursor {
         this.chunk = new TreeMap<>(source.isDescending ? ascending.reversed() : ascending);
     }
 
-    /** Opens a range of an agent's keys, inherited ones included, for a reader beside the apply thread. */
+    /** Opens a range of an agent's keys, inherited ones included, for a reader concurrent with the apply thread. */
     static Cursor asOf(
             CommitTs at,
             Store store,
@@ -92,7 +92,7 @@ final class IndexedNames implements Cursor {
                 isDescending);
     }
 
-    /** Opens a range of an agent's present keys, inherited ones included, for the apply thread. */
+    /** Opens a range of an agent's current keys, inherited ones included, for the apply thread. */
     static Cursor pending(Rows rows, Agent agent, Lineage lineage, KeyRange range) {
         Source source = new Source(rows, some -> rows.ascending(Table.META, some), false, false);
         return LineNames.merge(lineage, span -> open(source, agent, span, range), false);
@@ -138,8 +138,8 @@ final class IndexedNames implements Cursor {
     public void close() {}
 
     /**
-     * Reads the next chunk. A concurrent commit may move a key's row from a place that is still to be read to one that was read, so
-     * the keys of commits that were applied meanwhile are added last.
+     * Reads the next chunk. A concurrent commit may move a key's row from an unread index range to one that was already
+     * read, so the keys of commits that were applied meanwhile are added last.
      */
     private void fill(KeyRange keys) {
         CommitTs settled = source.isConcurrent ? AppliedCodec.read(source.rows).commitTs() : null;
@@ -150,12 +150,13 @@ final class IndexedNames implements Cursor {
                 commitsAfter(settled, Integer.MAX_VALUE).forEach(commit -> addWritten(commit, keys));
             }
         }
-        // Each place gave its first rows, so only as many of their union are sure to have no gap.
+        // Each index range supplied at most chunkRows rows, so only that many of their union are certain to have no
+        // gap.
         rest = chunk.size() < chunkRows ? null : afterFirst(chunkRows, keys);
         chunkRows = Math.min(CHUNK_ROWS_MAX, CHUNK_GROWTH * chunkRows);
     }
 
-    /** Cuts the chunk to so many keys, and returns the range that follows them. */
+    /** Truncates the chunk to {@code count} keys and returns the range that follows them. */
     private KeyRange afterFirst(int count, KeyRange keys) {
         while (chunk.size() > count) {
             chunk.pollLastEntry();
@@ -182,7 +183,7 @@ final class IndexedNames implements Cursor {
         }
     }
 
-    /** Replaces the beginning of a key. */
+    /** Replaces the prefix of a key. */
     private static byte[] move(byte[] key, byte[] from, byte[] to) {
         return KeyCodec.concat(to, Arrays.copyOfRange(key, from.length, key.length));
     }
@@ -208,7 +209,7 @@ final class IndexedNames implements Cursor {
         return buckets;
     }
 
-    /** Returns the agent's first commits after one. */
+    /** Returns up to {@code max} of the agent's commits after the given one. */
     private List<CommitTs> commitsAfter(CommitTs after, int max) {
         List<CommitTs> commits = new ArrayList<>();
         KeyRange later = KeyRange.ofPrefix(agentRow).startingAt(KeyCodec.ofListed(agentRow, after.next()));

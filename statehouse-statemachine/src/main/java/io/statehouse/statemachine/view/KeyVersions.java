@@ -16,24 +16,25 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds versions of keys that are not newer than a commit, with one cursor for many questions.
+ * Looks up versions of keys as of a commit, reusing one cursor across lookups.
  *
- * <p>The present is two lookups of single rows: the key's head and the version that it names. The past is a seek.
+ * <p>A current read takes two point lookups: the key's head and the version that it refers to. A historical read takes
+ * a seek.
  */
 public final class KeyVersions implements AutoCloseable {
     private final Rows rows;
     private final CommitTs at;
 
-    /** Opened when the first question needs it. */
+    /** Opened lazily. */
     private @Nullable Cursor opened;
 
-    /** @param at versions of later commits are not found */
+    /** Creates a reader that ignores the versions of commits after {@code at}. */
     public KeyVersions(Rows rows, CommitTs at) {
         this.rows = rows;
         this.at = at;
     }
 
-    /** The newest version of a key; null when there is none. */
+    /** Returns the newest version of a key; null if there is none. */
     @Nullable
     StoredEntry newest(byte[] key) {
         byte[] found = rows.get(Table.HEADS, key);
@@ -46,7 +47,7 @@ public final class KeyVersions implements AutoCloseable {
         if (entry != null) {
             return entry;
         }
-        // A later commit has superseded it since, and retention may have let it go: what there is, a seek finds.
+        // A later commit has superseded the version, and retention may have removed it, so fall back to a seek.
         return newestUpTo(key, at) ? EntryCodec.decode(row(), rows) : null;
     }
 
@@ -59,7 +60,7 @@ public final class KeyVersions implements AutoCloseable {
         return version == null ? null : EntryCodec.decode(new Row(place, version), rows);
     }
 
-    /** The newest version of a key without its value; null when there is none. */
+    /** Returns the newest version of a key without its value; null if there is none. */
     @Nullable
     KeyHead newestHead(byte[] key) {
         byte[] found = rows.get(Table.HEADS, key);
@@ -74,16 +75,16 @@ public final class KeyVersions implements AutoCloseable {
     }
 
     /**
-     * The row of one version; null when there is none.
+     * Returns the row of one version; null if there is none.
      *
-     * <p>Versions grow with commits, so this halves the span of commits until it stands on the version: a number of seeks
-     * that grows with the logarithm of the history, not with its length.
+     * <p>Versions increase with commits, so this is a binary search over commits. The number of seeks is logarithmic in
+     * the length of the history.
      */
     public @Nullable Row ofVersion(byte[] key, long version) {
         if (version < 1 || !newestUpTo(key, at) || version > standingVersion()) {
             return null;
         }
-        // The version lies in a commit above `low` and not above `high`.
+        // Invariant: the version's commit is in (low, high].
         long low = 0;
         long high = standingCommit();
         while (low + 1 < high) {
@@ -97,14 +98,14 @@ public final class KeyVersions implements AutoCloseable {
         return withinCommit(key, new CommitTs(high), version) ? row() : null;
     }
 
-    /** The newest version of a key that is not above a version; null when there is none. */
+    /** Returns the newest version of a key at or below {@code version}; null if there is none. */
     @Nullable
     Row newestUpToVersion(byte[] key, long version) {
         boolean isCurrent = newestUpTo(key, at);
         return isCurrent && standingVersion() > version ? ofVersion(key, version) : isCurrent ? row() : null;
     }
 
-    /** The version before the one it stands on; null when there is none. */
+    /** Returns the version before the one at the cursor; null if there is none. */
     @Nullable
     Row older(byte[] key) {
         return cursor().advance() && isOf(key) ? row() : null;
@@ -117,7 +118,7 @@ public final class KeyVersions implements AutoCloseable {
         }
     }
 
-    /** One commit may hold many versions of a key; their rows are ordered, so the wanted one is a seek away. */
+    /** A commit may contain many versions of a key. Their rows are ordered, so one seek finds the requested one. */
     private boolean withinCommit(byte[] key, CommitTs commitTs, long version) {
         cursor().seek(KeyCodec.ofVersion(key, commitTs, version));
         return cursor().advance() && isOf(key) && standingVersion() == version;

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The names that a table lists for a timeline, its own and those that it was forked with, each once.
+ * Merges the names that a table lists for a timeline and for its ancestors, without duplicates.
  *
- * <p>A name that counts on none of its timelines is listed too, with a commit that never comes: to pass over it costs a reader.
+ * <p>A name that is not visible on the timeline is still returned, with the commit {@code NEVER}, so that the reader
+ * can count the cost of skipping it.
  */
 final class LineNames implements Cursor {
     static final long NEVER = Long.MAX_VALUE;
@@ -34,12 +35,12 @@ final class LineNames implements Cursor {
         this.isDescending = isDescending;
     }
 
-    /** The names of a range of the timeline's own keys. */
+    /** Opens an ascending cursor over the names in a range, which is given in the timeline's own keys. */
     static Cursor ascending(Rows rows, Table table, KeyRange range, Lineage lineage) {
         return merge(lineage, span -> rows.ascending(table, on(span.timeline(), range)), false);
     }
 
-    /** The same from the other end. */
+    /** Opens a descending cursor over the names in a range, which is given in the timeline's own keys. */
     static Cursor descending(Store store, Table table, KeyRange range, Lineage lineage) {
         return merge(lineage, span -> store.descending(table, on(span.timeline(), range)), true);
     }
@@ -87,7 +88,7 @@ final class LineNames implements Cursor {
         return isDescending ? compared > 0 : compared < 0;
     }
 
-    /** Without the number of the timeline. */
+    /** Compares two keys, ignoring their timeline numbers. */
     private static int compare(byte[] one, byte[] other) {
         return Arrays.compareUnsigned(one, Integer.BYTES, one.length, other, Integer.BYTES, other.length);
     }
@@ -105,7 +106,7 @@ final class LineNames implements Cursor {
         return key;
     }
 
-    /** The commit since which the timeline has the name. */
+    /** Returns the commit since which the timeline has the name. */
     @Override
     public byte[] value() {
         return KeyCodec.ofNumber(since);
@@ -116,7 +117,7 @@ final class LineNames implements Cursor {
         parts.forEach(part -> part.cursor.close());
     }
 
-    /** The names of one timeline, and whether the one that its cursor stands on is still to come. */
+    /** The cursor of one timeline, and whether its current row is still to be returned. */
     private static final class Part {
         private final Cursor cursor;
         private final Lineage.Span span;

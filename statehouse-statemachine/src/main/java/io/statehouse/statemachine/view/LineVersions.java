@@ -13,23 +13,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds versions of the keys of a timeline, as of a commit: its own and, below them, those that it was forked with.
+ * Looks up versions of a timeline's keys as of a commit, falling back to its ancestors.
  *
- * <p>The versions of a key go on from one timeline to the next, so the first timeline that has any has the newest.
+ * <p>Version numbers continue across a fork, so the nearest timeline that has any version has the newest.
  */
 final class LineVersions implements AutoCloseable {
     private final List<Part> parts;
-    /** The part that {@link #newestUpToVersion} has found a version in. */
+    /** The index of the part in which {@link #newestUpToVersion} found a version. */
     private int standing;
 
-    /** The keys of one timeline have the same bytes as those of another but for its number. */
+    /** The versions on one timeline. A key's bytes differ between timelines only in the timeline number. */
     private record Part(TimelineId timeline, KeyVersions versions) {
         private byte[] key(byte[] key) {
             return KeyCodec.onTimeline(timeline, key);
         }
     }
 
-    /** @param at versions of later commits are not found */
+    /** Creates a reader that ignores the versions of commits after {@code at}. */
     LineVersions(Rows rows, Lineage lineage, CommitTs at) {
         this.parts = new ArrayList<>(lineage.spans().size());
         for (Lineage.Span span : lineage.spans()) {
@@ -38,7 +38,7 @@ final class LineVersions implements AutoCloseable {
         }
     }
 
-    /** The newest version of a key; null when there is none. */
+    /** Returns the newest version of a key; null if there is none. */
     @Nullable
     StoredEntry newest(byte[] key) {
         for (Part part : parts) {
@@ -50,7 +50,7 @@ final class LineVersions implements AutoCloseable {
         return null;
     }
 
-    /** The newest version of a key without its value; null when there is none. */
+    /** Returns the newest version of a key without its value; null if there is none. */
     @Nullable
     KeyHead newestHead(byte[] key) {
         for (Part part : parts) {
@@ -62,7 +62,7 @@ final class LineVersions implements AutoCloseable {
         return null;
     }
 
-    /** The row of one version; null when there is none. */
+    /** Returns the row of one version; null if there is none. */
     @Nullable
     Row ofVersion(byte[] key, long version) {
         for (Part part : parts) {
@@ -74,7 +74,7 @@ final class LineVersions implements AutoCloseable {
         return null;
     }
 
-    /** The newest version of a key that is not above a version; null when there is none. */
+    /** Returns the newest version of a key at or below {@code version}; null if there is none. */
     @Nullable
     Row newestUpToVersion(byte[] key, long version) {
         for (standing = 0; standing < parts.size(); standing++) {
@@ -87,7 +87,7 @@ final class LineVersions implements AutoCloseable {
         return null;
     }
 
-    /** The version before the one it stands on; null when there is none. */
+    /** Returns the version before the one returned last; null if there is none. */
     @Nullable
     Row older(byte[] key) {
         Part part = parts.get(standing);

@@ -4,9 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some items in order and where to go on. A page may be short, even empty, and not be the last: only {@code next} tells.
+ * One page of an ordered listing. A short or empty page need not be the last; only {@code next} indicates the end.
  *
- * @param next the name to be given as {@code after} of the next page; null at the end
+ * @param next the value to pass as {@code after} for the next page; null at the end
  */
 public record ListPage<T>(List<T> items, @Nullable String next) {
     public ListPage {

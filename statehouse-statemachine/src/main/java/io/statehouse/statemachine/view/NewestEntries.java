@@ -24,22 +24,25 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the entries of an agent by the commits that wrote them last, from the newest back.
+ * Lists the entries of an agent, most recently written first.
  *
- * <p>It walks the agent's commits and passes over superseded versions. When it has passed over many in comparison with the number of
- * live keys, it takes the commits of those keys from the key index and reads only these.
+ * <p>It scans the agent's commits and skips superseded versions. Once it has skipped many relative to the number of
+ * live keys, it looks up the commits of those keys through the key index and reads only them.
  */
 final class NewestEntries {
-    /** Of the commits that one page reads; their values are in the same rows. */
+    /** Limits the size of the journal rows, values included, that one page reads. */
     private static final long ROWS_BYTES_MAX = 32L << 20;
 
-    /** After so much wasted work the key index is tried for the first time. */
+    /** The amount of wasted work after which the key index is first tried. */
     private static final int FIRST_INDEX_TRY = 64;
 
-    /** The index is used if it has at most this many keys for each unit of wasted work; otherwise it is tried again that much later. */
+    /**
+     * The index is used if it has at most this many keys per unit of wasted work. Otherwise it is tried again when the
+     * wasted work has grown by this factor.
+     */
     private static final int INDEX_TRY_FACTOR = 4;
 
-    /** The commits of the live keys are in the heap together. */
+    /** Bounds memory, because the commits of all live keys are in the heap at once. */
     private static final int INDEXED_KEYS_MAX = 1 << 16;
 
     private final Store store;
@@ -47,7 +50,11 @@ final class NewestEntries {
     private final CommitTs at;
     private final UnaryOperator<StoredEntry> shown;
 
-    /** @param shown what the view shows of an entry */
+    /**
+     * Creates a listing as of a commit.
+     *
+     * @param shown maps a stored entry to the entry that the view shows
+     */
     NewestEntries(Store store, HiddenRuns hidden, CommitTs at, UnaryOperator<StoredEntry> shown) {
         this.store = store;
         this.hidden = hidden;
@@ -55,9 +62,9 @@ final class NewestEntries {
         this.shown = shown;
     }
 
-    /** Behind a name in a commit; its events count from the last one. */
+    /** The position after a name within a commit, whose events are listed last to first. */
     private record Place(CommitTs commitTs, String name) {
-        /** A text that is no place stands for the end. */
+        /** Parses a position; malformed text means the end of the listing. */
         static Place of(String text) {
             int colon = text.indexOf(':');
             boolean isPlace =
@@ -114,7 +121,7 @@ final class NewestEntries {
             this.last = after;
         }
 
-        /** What one of the agent's timelines has, from its last commit back. */
+        /** Adds the entries from one of the agent's timelines, newest commit first. */
         void add(Lineage.Span span, LineVersions versions) {
             Agent there = new Agent(span.timeline(), agent.namespace(), agent.id());
             byte[] listed = KeyCodec.ofAgent(there);
@@ -148,7 +155,7 @@ final class NewestEntries {
             }
         }
 
-        /** Returns null if the index has more keys than that. */
+        /** Returns the commits that last wrote the live keys; null if the index has more than {@code keysMax} keys. */
         private @Nullable NavigableSet<CommitTs> findLiveCommits(int keysMax, LineVersions versions) {
             NavigableSet<CommitTs> commits = new TreeSet<>();
             KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), request.prefix()));
@@ -178,7 +185,7 @@ final class NewestEntries {
                 boolean isMeant = made.key().agent().equals(there)
                         && !made.key().isPlaceholder()
                         && name.startsWith(request.prefix());
-                // Only the last version that a commit made of a key can be the newest.
+                // Only a key's last version within a commit can be its newest.
                 if (isMeant && names.add(name)) {
                     if (isBehind) {
                         add(made, commitTs, versions);
@@ -194,7 +201,7 @@ final class NewestEntries {
                 }
             }
             if (isEnough()) {
-                // No event has this name, so the next page goes on with the commit before.
+                // No event has an empty name, so the next page resumes at the previous commit.
                 last = new Place(commitTs, "");
                 isFull = true;
             }

@@ -3,33 +3,33 @@ package io.statehouse.statemachine.view;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of an ordered listing to return.
+ * Selects one page of an ordered listing.
  *
- * @param prefix only names that begin with it; empty = all
+ * @param prefix only names with this prefix; empty = all
  * @param after only names after this one; null = from the beginning
- * @param itemsMax at most this many items; {@link #ALL} = every one, however many names without a value lie between them
- * @param bytesMax stop after the item with which names and values pass this many bytes
- * @param order what comes first
+ * @param itemsMax the maximum number of items; {@link #ALL} = no limit, not even on skipped names without a value
+ * @param bytesMax stop after the item with which names and values exceed this many bytes
+ * @param order the sort order
  */
 public record PageRequest(String prefix, @Nullable String after, int itemsMax, long bytesMax, Order order) {
-    /** What comes first. */
+    /** The sort order of a listing. */
     public enum Order {
         FIRST_NAME,
         LAST_NAME,
-        /** What was written last; only for entries. A place in it is that of {@link #placeOf}. */
+        /** Most recently written first; only for entries. Positions come from {@link #placeOf}. */
         NEWEST
     }
 
-    /** In the order of names. */
+    /** Creates a request in ascending name order. */
     public PageRequest(String prefix, @Nullable String after, int itemsMax, long bytesMax) {
         this(prefix, after, itemsMax, bytesMax, Order.FIRST_NAME);
     }
 
-    /** Where an entry stands in the listing: what is given as {@code after} to go on behind it. */
+    /** Returns an entry's position in the listing. Pass it as {@code after} to resume after that entry. */
     public String placeOf(NamedEntry entry) {
         return order == Order.NEWEST ? entry.entry().commitTs() + ":" + entry.name() : entry.name();
     }
 
-    /** A page that ends at the end or by its bytes only. */
+    /** No item limit: the page ends only at the end of the listing or at the byte limit. */
     public static final int ALL = Integer.MAX_VALUE;
 }

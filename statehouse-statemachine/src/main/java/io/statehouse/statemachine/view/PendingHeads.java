@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The newest versions as a unit that is not written yet leaves them. */
+/** The heads of keys, including the changes in a unit that is not written yet. */
 public final class PendingHeads implements KeyHeads {
     private final Rows rows;
     private final HeadCache cache;
@@ -45,7 +45,7 @@ public final class PendingHeads implements KeyHeads {
         return featureLevel;
     }
 
-    /** Follows a rise of the feature level within the entry. */
+    /** Records a feature level increase within the log entry. */
     public void learnFeatureLevel(int level) {
         featureLevel = level;
     }
@@ -79,7 +79,7 @@ public final class PendingHeads implements KeyHeads {
     }
 
     private @Nullable JsonBytes read(Key key, KeyHead head) {
-        // An inherited version lies where it was made.
+        // An inherited version is stored under the timeline that wrote it.
         byte[] row = KeyCodec.onTimeline(lineage(key.agent()).madeOn(head.commitTs()), KeyCodec.ofKey(key));
         byte[] place = KeyCodec.ofVersion(row, head.commitTs(), head.version());
         byte[] version = rows.get(Table.VERSIONS, place);
@@ -101,9 +101,9 @@ public final class PendingHeads implements KeyHeads {
     }
 
     /**
-     * Passes over names that the parents of a timeline got after the fork and, from feature level 10 on, inherited keys that the
-     * timeline has deleted. Each costs the reading of its row, while a key may
-     * have to be looked for in each generation.
+     * Skips names that ancestors added after the fork and, from feature level 10 on, inherited keys that the timeline
+     * has deleted. A skipped name counts as a fraction of a probe: it costs one row read, whereas a key may need a
+     * lookup in every ancestor.
      */
     @Override
     public Found keysOf(Agent agent, String prefix, int probesMax) {
@@ -166,7 +166,7 @@ public final class PendingHeads implements KeyHeads {
         cache.clear();
     }
 
-    /** Follows a commit whose rows are in the unit. */
+    /** Updates the cache for a commit whose rows are in the unit. */
     public void learn(CommittedTransaction commit) {
         for (KeyEvent event : commit.events()) {
             cache.put(event.key(), KeyHead.of(event, commit.commitTs()));

@@ -23,15 +23,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state as of one commit, read from the rows that are not newer than it. The present is the latest view; a view changes only by an erasure
- * and may be read by any thread.
+ * The state as of one commit, read from the rows that are not newer than it. The current state is the latest view. A
+ * view is thread-safe and changes only through an erasure.
  *
- * <p>Versions never change, so the number alone is the picture: nothing is pinned, and a view may be kept for ever. Retention
- * takes rows away together with raising the floor of a namespace. So each answer asks for the floor after it has read, and
- * below it every question about keys ends in a {@link CompactedException}.
+ * <p>Versions are immutable, so the commit number alone defines the view: it pins nothing and may be kept indefinitely.
+ * Retention removes rows and raises the namespace's floor in the same write, so each read checks the floor afterward.
+ * Below the floor, every read of keys throws a {@link CompactedException}.
  */
 public final class StateView {
-    /** A page stops after passing over this many names without a value: they cost a reader too. */
+    /** A page ends after skipping this many names without a value, to bound the cost of a read. */
     static final int NAMES_PASSED_MAX = 10_000;
 
     private static final long NOT_READ = Long.MIN_VALUE;
@@ -47,15 +47,15 @@ public final class StateView {
     }
 
     /**
-     * A view of a commit whose wall time takes looking up.
+     * Creates a view whose wall time is looked up lazily.
      *
-     * @param wallTime milliseconds since 1970; looked up when a caller asks for it, or a value has a deadline
+     * @param wallTime epoch milliseconds; called when a caller requests the time or a value has a deadline
      */
     public StateView(Store store, CommitTs at, LongSupplier wallTime) {
         this(store, new HiddenRuns(), at, wallTime);
     }
 
-    /** Creates a view that shares with other views of the store what listings of timelines can skip. */
+    /** Creates a view that shares the cache of hidden key runs with other views of the store. */
     public StateView(Store store, HiddenRuns hidden, CommitTs at, LongSupplier wallTime) {
         this.store = store;
         this.hidden = hidden;
@@ -67,9 +67,9 @@ public final class StateView {
         return at;
     }
 
-    /** Wall-clock time of the commit this view is of; 0 before the first. */
+    /** Returns the wall time of this view's commit; 0 before the first commit. */
     public long wallMillis() {
-        // Threads that ask at the same time get the same answer.
+        // The race is benign: every thread computes the same value.
         if (wallMillis == NOT_READ) {
             wallMillis = wallTime.getAsLong();
         }
@@ -90,7 +90,7 @@ public final class StateView {
         return new LineVersions(store, lineage(agent), at);
     }
 
-    /** What this view shows of an entry. */
+    /** Returns the entry, or a tombstone if it has expired as of this view. */
     private StoredEntry shown(StoredEntry entry) {
         return entry.expiresMillis() == 0 ? entry : entry.at(wallMillis());
     }
@@ -99,7 +99,7 @@ public final class StateView {
         return head.expiresMillis() == 0 ? head.hasValue() : head.hasValue(wallMillis());
     }
 
-    /** What the key holds, tombstones included; null when it was never written. */
+    /** Returns the key's entry, which may be a tombstone; null if the key was never written. */
     public @Nullable StoredEntry find(Key key) {
         try (LineVersions versions = versions(key.agent())) {
             StoredEntry newest = versions.newest(KeyCodec.ofKey(key));
@@ -109,8 +109,8 @@ public final class StateView {
     }
 
     /**
-     * What the key held as of one of its versions; null when there is no such version in this view. One that retention has
-     * let go ends in a {@link CompactedException}.
+     * Returns one version of a key; null if this view has no such version. Throws a {@link CompactedException} if
+     * retention has removed it.
      */
     public @Nullable StoredEntry findVersion(Key key, long version) {
         Agent agent = key.agent();
@@ -126,7 +126,7 @@ public final class StateView {
         }
     }
 
-    /** Whether the key had a version which retention has let go, or which has gone with its timeline. */
+    /** Returns whether a version was removed by retention or deleted with its timeline. */
     public boolean isErased(Key key, long version) {
         if (!Timelines.isThere(store, key.agent().timeline(), key.agent().namespace())) {
             return true;
@@ -136,7 +136,7 @@ public final class StateView {
         }
     }
 
-    /** Versions of a key count by one from 1, so one below the newest has been there. */
+    /** Versions are consecutive from 1, so any version below the newest must have existed. */
     private boolean isBelowNewest(Key key, long version) {
         try (LineVersions versions = versions(key.agent())) {
             KeyHead newest = versions.newestHead(KeyCodec.ofKey(key));
@@ -149,9 +149,9 @@ public final class StateView {
     }
 
     /**
-     * What the versions of a key made of it, from version {@code newest} downwards, tombstones included; ends after
-     * {@code itemsMax} of them or the one with which their values pass {@code bytesMax}, and above those that retention has
-     * let go.
+     * Returns the versions of a key from {@code newest} downward, tombstones included. Stops after {@code itemsMax}
+     * versions, after the version with which the values exceed {@code bytesMax}, or where retention has removed older
+     * ones.
      */
     public List<StoredEntry> versions(Key key, long newest, int itemsMax, long bytesMax) {
         List<StoredEntry> found = new ArrayList<>();
@@ -178,7 +178,7 @@ public final class StateView {
                 || KeyCodec.versionOfVersion(next.key()) == listed.getLast().version() - 1;
     }
 
-    /** The agent's entries that hold a value, in byte order of the UTF-8 key unless the request has another order. */
+    /** Lists the agent's entries that have a value, in UTF-8 byte order of the key unless the request sets another. */
     public ListPage<NamedEntry> scan(Agent agent, PageRequest request) {
         Lineage lineage = lineage(agent);
         ListPage<NamedEntry> page = request.order() == PageRequest.Order.NEWEST
@@ -200,7 +200,7 @@ public final class StateView {
         }
     }
 
-    /** The names of the agent's keys that hold a value, in byte order. */
+    /** Lists the names of the agent's keys that have a value, in byte order. */
     public ListPage<String> keys(Agent agent, PageRequest request) {
         try (LineVersions versions = versions(agent)) {
             ListPage<String> page = pageOfKeys(agent, lineage(agent), request, (name, key) -> {
@@ -212,7 +212,7 @@ public final class StateView {
         }
     }
 
-    /** Agents of the namespace that have ever been written to, in byte order. */
+    /** Lists the namespace's agents that have ever been written to, in byte order. */
     public ListPage<String> agents(TimelineId timeline, String namespace, PageRequest request) {
         Lineage lineage = Timelines.lineage(store, timeline, namespace);
         byte[] parent = KeyCodec.ofNamespace(timeline, namespace);
@@ -221,17 +221,17 @@ public final class StateView {
         return page;
     }
 
-    /** Namespaces that have ever been written to, in byte order. */
+    /** Lists the namespaces that have ever been written to, in byte order. */
     public ListPage<String> namespaces(TimelineId timeline, PageRequest request) {
         byte[] parent = KeyCodec.ofTimeline(timeline);
         return page(Table.NAMESPACES, parent, Lineage.MAIN, request, (name, key) -> new Sized<>(name, 0));
     }
 
-    /** An item of a page and the bytes it adds to its name's. */
+    /** A page item and its size in bytes, excluding the name. */
     private record Sized<T>(T item, long bytes) {}
 
     private interface ItemOf<T> {
-        /** What a name stands for in this view, with the key of its row; null = nothing. */
+        /** Returns the item for a name and its row key; null if this view has none. */
         @Nullable
         Sized<T> read(String name, byte[] key);
     }

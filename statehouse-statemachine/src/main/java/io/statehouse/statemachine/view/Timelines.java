@@ -13,17 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The timelines that there are beside main. */
+/** Looks up the timelines other than main. */
 public final class Timelines {
     private Timelines() {}
 
-    /** The timeline of a number; null when there is none, or it was deleted. */
+    /** Returns the timeline with a number; null if it never existed or was deleted. */
     public static @Nullable LivingTimeline find(Rows rows, TimelineId timeline) {
         byte[] row = rows.get(Table.META, TimelineCodec.key(timeline));
         return row == null ? null : TimelineCodec.decode(timeline, row);
     }
 
-    /** The timeline of a name; null when the namespace has none. */
+    /** Returns the namespace's timeline with a name; null if there is none. */
     public static @Nullable LivingTimeline find(Rows rows, String namespace, String name) {
         byte[] number = rows.get(Table.META, TimelineCodec.nameKey(namespace, name));
         return number == null ? null : find(rows, KeyCodec.timelineOf(number));
@@ -35,7 +35,7 @@ public final class Timelines {
         return row == null ? 0 : TimelineCodec.decodeCount(row).last();
     }
 
-    /** Whether a namespace has a timeline. */
+    /** Returns whether the namespace has the timeline. */
     public static boolean isThere(Rows rows, TimelineId timeline, String namespace) {
         if (timeline.equals(TimelineId.MAIN)) {
             return true;
@@ -44,7 +44,7 @@ public final class Timelines {
         return found != null && found.namespace().equals(namespace);
     }
 
-    /** Where a namespace has the keys of a timeline; a {@link NoTimelineException} when it does not have the timeline. */
+    /** Returns a timeline's lineage. Throws a {@link NoTimelineException} if the namespace has no such timeline. */
     public static Lineage lineage(Rows rows, TimelineId timeline, String namespace) {
         if (timeline.equals(TimelineId.MAIN)) {
             return Lineage.MAIN;
@@ -56,26 +56,29 @@ public final class Timelines {
         return found.lineage();
     }
 
-    /** Throws a {@link NoTimelineException} when a namespace does not have a timeline. To be asked after reading: it may go meanwhile. */
+    /**
+     * Throws a {@link NoTimelineException} if the namespace has no such timeline. Call it after reading, because the
+     * timeline may be deleted concurrently.
+     */
     static void require(Rows rows, TimelineId timeline, String namespace) {
         if (!isThere(rows, timeline, namespace)) {
             throw new NoTimelineException(timeline, namespace);
         }
     }
 
-    /** Those of all namespaces, in the order in which they were made. */
+    /** Returns the timelines of all namespaces in creation order. */
     public static List<LivingTimeline> all(Rows rows) {
         return rows.all(Table.META, TimelineCodec.living()).stream()
                 .map(row -> TimelineCodec.decode(TimelineCodec.timelineOf(row.key()), row.value()))
                 .toList();
     }
 
-    /** The timelines of a namespace by name. */
+    /** Returns the timelines of a namespace in name order. */
     public static List<LivingTimeline> all(Rows rows, String namespace) {
         List<LivingTimeline> all = new ArrayList<>();
         for (Row name : rows.all(Table.META, TimelineCodec.names(namespace))) {
             LivingTimeline found = find(rows, KeyCodec.timelineOf(name.value()));
-            // A reader may come while it is deleted.
+            // The timeline may have been deleted concurrently.
             if (found != null) {
                 all.add(found);
             }
