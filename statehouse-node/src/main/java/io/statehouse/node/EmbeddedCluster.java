@@ -26,7 +26,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** The number of nodes. */
     public static final int SIZE = 3;
 
-    /** A port that was free may be taken by another process before it is listened on; then others are tried. */
+    /** Another process can take a free port before a node binds it; the start is then retried on other ports. */
     private static final int ATTEMPTS_MAX = 3;
 
     private final Path directory;
@@ -71,7 +71,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    /** A new cluster is formed by members that have all agreed to it. */
+    /** Starts the nodes concurrently, because bootstrapping a cluster needs the agreement of all members. */
     private void startTogether() {
         try {
             CompletableFuture.allOf(IntStream.rangeClosed(1, SIZE)
@@ -133,7 +133,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         return found[0];
     }
 
-    /** The node that says that it leads; 0 where none does. */
+    /** Returns the number of the node that reports itself as leader, or 0 if there is none. */
     private int leaderNow() {
         return IntStream.rangeClosed(1, SIZE)
                 .filter(node -> {

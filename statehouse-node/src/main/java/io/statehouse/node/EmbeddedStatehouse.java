@@ -83,7 +83,11 @@ public final class EmbeddedStatehouse implements AutoCloseable {
         return new EmbeddedStatehouse(node);
     }
 
-    /** @param otherwise what is the matter if it does not come true */
+    /**
+     * Polls until the condition holds.
+     *
+     * @param otherwise the error message on timeout
+     */
     static void await(String otherwise, BooleanSupplier condition) {
         long end = System.nanoTime() + READY_MAX.toNanos();
         while (!condition.getAsBoolean()) {
@@ -94,7 +98,7 @@ public final class EmbeddedStatehouse implements AutoCloseable {
         }
     }
 
-    /** Another process may take one before this one does; then the start fails, and says so. */
+    /** Returns ports that are free now. If another process takes one first, the start fails with an error. */
     static List<Integer> freePorts(int count) {
         List<ServerSocket> held = new ArrayList<>();
         try {

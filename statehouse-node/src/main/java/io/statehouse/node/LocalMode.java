@@ -177,7 +177,7 @@ final class LocalMode {
                 }
                 local.node().close();
                 if (ports.areFree()) {
-                    // It is the directory that is in use, by a node outside local mode.
+                    // The ports are free, so the directory is in use by a node outside local mode.
                     throw e;
                 }
                 LoggerFactory.getLogger(LocalMode.class).info("trying other ports: {}", e.getMessage());
@@ -225,7 +225,7 @@ final class LocalMode {
         }
     }
 
-    /** From here on, any exit of the JVM stops the node in order. */
+    /** Announces the node and registers a hook that shuts it down cleanly when the JVM exits. */
     private Users publish(LocalDirectory directory, LocalNode local, String token, boolean stopsWhenUnused)
             throws IOException {
         var users = new Users(newSecret(), newSecret(), stopsWhenUnused);
@@ -249,7 +249,7 @@ final class LocalMode {
         }
     }
 
-    /** The examples are client programs, so they run in a process of their own. The script names it. */
+    /** Runs the example agents in a separate process, since they are clients. The start script sets the command. */
     private static void loadDemo(LocalNode local) throws IOException, InterruptedException {
         var examples = new ProcessBuilder(System.getProperty("statehouse.demo", "statehouse-demo"))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -26,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The process statehoused: reads its configuration, runs one node until it is told to stop, and ends with a code that says why. */
+/**
+ * The entry point of statehoused: reads the configuration, runs one node until it is stopped, and exits with a code
+ * that identifies the reason.
+ */
 public final class NodeMain {
-    /** A restart would fail the same way until an operator changes something; the systemd unit names the same codes. */
+    /** Failures that recur on restart until an operator intervenes. The systemd unit lists the same codes. */
     private static final Set<ExitCode> FINAL = EnumSet.of(
             ExitCode.BAD_CONFIGURATION,
             ExitCode.IDENTITY_REFUSED,
@@ -76,7 +79,7 @@ public final class NodeMain {
     ExitCode run(String[] arguments, Map<String, String> environment) {
         BuildInfo build = BuildInfo.read();
         try {
-            // The command of the clients' launchers. It is not for people, and skips the parser to start sooner.
+            // Internal command for the clients' launchers. It bypasses the parser to start faster.
             if (arguments.length == 2 && arguments[0].equals("local") && arguments[1].startsWith("/")) {
                 return runLocally(() -> new LocalMode(environment, build).serveOnDemand(Path.of(arguments[1])));
             }
@@ -100,7 +103,7 @@ public final class NodeMain {
         return code;
     }
 
-    /** In one line, whatever the caller has typed. */
+    /** Prints an error on a single line, even if it quotes input with line breaks. */
     private void complain(@Nullable String text) {
         err.println("statehoused: " + Printable.of(String.valueOf(text)));
     }
@@ -110,7 +113,7 @@ public final class NodeMain {
         return written(ExitCode.OK);
     }
 
-    /** What was asked for and could not be written is no success, unless its reader has all that it wanted, as after "| head". */
+    /** Turns success into failure if stdout could not be written, unless the reader closed the pipe, as head does. */
     private ExitCode written(ExitCode code) {
         if (code == ExitCode.OK && out.checkError() && !isReaderGone()) {
             complain("cannot write to stdout");
@@ -119,8 +122,8 @@ public final class NodeMain {
         return code;
     }
 
-    /** A pipe fails for no other reason. */
-    @SuppressWarnings("ReferenceEquality") // This very stream is meant.
+    /** Returns whether stdout is a pipe, in which case a write error means that the reader has exited. */
+    @SuppressWarnings("ReferenceEquality") // Identity comparison is intended.
     private boolean isReaderGone() {
         try {
             return out == System.out
@@ -151,7 +154,7 @@ public final class NodeMain {
         return serve(config, build);
     }
 
-    /** What only an operator can mend would be started again and again by those who asked for this. */
+    /** With refusal.wait, blocks after a failure that only an operator can fix, to prevent a restart loop. */
     private ExitCode awaitStop(Settings settings, ExitCode code) {
         if (!FINAL.contains(code) || !settings.isOn(Setting.REFUSAL_WAIT)) {
             return code;
@@ -221,14 +224,17 @@ public final class NodeMain {
                 try {
                     System.in.transferTo(OutputStream.nullOutputStream());
                 } catch (IOException e) {
-                    // A broken pipe means the same as its end.
+                    // Treat a broken pipe as end of input.
                 }
                 Halt.ofRefusedStart(ExitCode.OK);
             });
         }
     }
 
-    /** Netty, and Ratis's copy of it, take the stack of one buffer in 128 to tell where one was lost; this node holds none of them. */
+    /**
+     * Disables leak detection in Netty and in Ratis's shaded copy. It records a stack trace for one buffer in 128, and
+     * the node's own code holds no such buffers.
+     */
     private static void trustNetworkBuffers() {
         for (String netty : List.of("io.netty.", "org.apache.ratis.thirdparty.io.netty.")) {
             String level = netty + "leakDetection.level";

@@ -5,9 +5,9 @@ import io.statehouse.node.limit.FairExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The threads of a node that work for callers. */
+/** The thread pools that serve a node's callers. */
 final class NodeThreads {
-    /** What one caller gets of those of calls. */
+    /** Minimum number of call threads that one caller may use. */
     private static final int CALLER_MIN = 4;
 
     private static final int CALLER_PER_PROCESSOR = 2;
@@ -39,17 +39,17 @@ final class NodeThreads {
         return calls;
     }
 
-    /** They run watches and replays. */
+    /** Returns the executor for watches and replays. */
     FairExecutor feeds() {
         return feeds;
     }
 
-    /** They run what has to wait. */
+    /** Returns the executor for blocking tasks. */
     WaiterThreads waiters() {
         return waiters;
     }
 
-    /** Takes no more work; what waits is interrupted. */
+    /** Stops accepting tasks and interrupts the blocking ones. */
     void shutdown() {
         waiterPool.shutdownNow();
         callPool.shutdown();

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.statehouse.proto.text.Printable;
 
-/** A log message in which text of callers cannot break the line or steer a terminal. */
+/** Escapes log messages so that caller-supplied text cannot inject line breaks or terminal control sequences. */
 public final class PrintableMessage extends ClassicConverter {
     @Override
     public String convert(ILoggingEvent event) {

@@ -71,14 +71,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node, put together: every long-lived object is made here, in start order, and closed in reverse.
+ * Assembles a node: creates its long-lived components in start order and closes them in reverse.
  *
- * <p>Start: HTTP, for probes, then log and gRPC. Stop: leadership handed over, calls under way finished, log closed.
+ * <p>HTTP starts first, for health probes, followed by the log and gRPC. On shutdown the node transfers leadership,
+ * drains in-flight calls and closes the log.
  */
 public final class StatehouseNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatehouseNode.class);
     private static final Duration TICK = Duration.ofMillis(200);
-    /** Room for what an answer says besides its items. */
+    /** Space reserved in a response for the fields other than its items. */
     private static final int RESPONSE_HEADER_BYTES = 64 << 10;
 
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
@@ -100,7 +101,7 @@ public final class StatehouseNode implements AutoCloseable {
     private final HttpServer http;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** Puts a node together over a log that has not been started; the node owns it from now on. */
+    /** Assembles a node and takes ownership of the log, which must not have been started. */
     public StatehouseNode(NodeConfig config, ReplicatedLog log, BuildInfo build) {
         this(config, log, build, new NodeMetrics());
     }
@@ -206,7 +207,7 @@ public final class StatehouseNode implements AutoCloseable {
                 new MergeService(state, core, limits.core()));
     }
 
-    /** The node that a configuration describes; it does not run yet. */
+    /** Creates a node from the configuration without starting it. */
     public static StatehouseNode of(NodeConfig config, BuildInfo build) {
         NodeMetrics metrics = new NodeMetrics();
         return new StatehouseNode(config, openLog(config, metrics), build, metrics);
@@ -248,7 +249,7 @@ public final class StatehouseNode implements AutoCloseable {
                 config.featureLevelMax());
     }
 
-    /** Runs the node; returns when it serves, which is not yet when it has a leader. */
+    /** Starts the node and returns once it accepts requests, possibly before a leader is elected. */
     public void start() throws Exception {
         config.warnings().forEach(LOG::warn);
         config.awaitName(config.httpAddress());
@@ -269,7 +270,7 @@ public final class StatehouseNode implements AutoCloseable {
                 config.isInMemory() ? "memory" : config.dataDirectory());
     }
 
-    /** Serves clients in this JVM without a socket, too. */
+    /** Also serves clients in this JVM over the in-process transport. */
     void startInProcess() throws IOException {
         grpc.startInProcess(config.apiAddress());
     }
@@ -281,7 +282,7 @@ public final class StatehouseNode implements AutoCloseable {
             FaultLog.ofProcess().flush();
             grpc.tick();
         } catch (RuntimeException e) {
-            // A timer that throws is never called again.
+            // An uncaught exception would cancel the periodic task.
             LOG.error("a periodic task failed; it will be retried", e);
         }
     }
@@ -298,7 +299,7 @@ public final class StatehouseNode implements AutoCloseable {
         return log.cluster();
     }
 
-    /** Whether it can serve all that its release knows. */
+    /** Returns whether the node is ready and the cluster has reached the node's highest feature level. */
     public boolean isReady() {
         return health.notReady() == null && hasAllFeatures();
     }
@@ -338,7 +339,7 @@ public final class StatehouseNode implements AutoCloseable {
         LOG.info("node stopped node={}", config.self().id());
     }
 
-    /** What fails at the end must not keep the rest from ending. */
+    /** Runs a shutdown step and logs any failure, so that the remaining steps still run. */
     private void step(String part, Runnable ending) {
         try {
             ending.run();
@@ -356,7 +357,7 @@ public final class StatehouseNode implements AutoCloseable {
         }
     }
 
-    /** Before calls are refused, so that clients find the new leader while this node still answers. */
+    /** Transfers leadership before calls are rejected, so that clients can learn the new leader from this node. */
     private void handOverLeadership() {
         ClusterView cluster = log.cluster();
         if (cluster.role() != ClusterView.Role.LEADER || cluster.voters().size() < 2) {

@@ -1,4 +1,4 @@
-/** The daemon statehoused: everything long-lived is made here, in start order, and closed in reverse. */
+/** The statehoused daemon, which creates the long-lived components in start order and closes them in reverse. */
 @NullMarked
 package io.statehouse.node;
 

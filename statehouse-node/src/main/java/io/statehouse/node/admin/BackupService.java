@@ -14,9 +14,9 @@ import io.statehouse.statemachine.Role;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes copies of this node's own state for operators, while the node goes on. */
+/** Takes online backups of this node's state. */
 public final class BackupService {
-    /** Each reads the whole state, and keeps files on the disk that the store would like to drop. */
+    /** A backup reads the whole state and pins files that the store would otherwise delete. */
     private static final int AT_ONCE_MAX = 1;
 
     private final StateService state;
@@ -31,7 +31,7 @@ public final class BackupService {
         this.policy = node.policy();
     }
 
-    /** A copy that holds every commit acknowledged before this call. Close it. */
+    /** Starts a backup that includes every commit acknowledged before this call. The caller must close it. */
     public CompletableFuture<Backup> begin(CallContext caller) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         int count = running.incrementAndGet();
@@ -58,12 +58,12 @@ public final class BackupService {
         }
     }
 
-    /** All of the state is read while the copy is made: too long for a thread that others wait for. */
+    /** Uses a dedicated thread, because copying reads the whole state and would block a shared thread for too long. */
     private static void onThreadOfItsOwn(Runnable act) {
         Thread.ofPlatform().name("statehouse-backup").daemon().start(act);
     }
 
-    /** A backup on its way, for one thread at a time. */
+    /** A backup in progress. Not thread-safe. */
     public final class Backup implements AutoCloseable {
         private final ClusterView cluster;
         private final StateCopy copy;

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as an operator asks about it. */
+/** Serves operator requests for cluster status, leadership and membership. */
 public final class ClusterService {
     private final ReplicatedLog log;
     private final AccessPolicy policy;
@@ -50,11 +50,11 @@ public final class ClusterService {
     }
 
     /**
-     * A node as it is at the moment.
+     * The current status of a node.
      *
-     * @param whyNotReady null when it can serve
-     * @param settings the text of every setting by its name, secrets masked
-     * @param certificateEnds when each certificate in use ceases to be valid; null = it cannot be read
+     * @param whyNotReady null if the node is ready
+     * @param settings the value of each setting by name, with secrets masked
+     * @param certificateEnds the expiry of each certificate in use; null for one that cannot be read
      */
     public record Examined(
             ClusterView cluster,
@@ -83,7 +83,7 @@ public final class ClusterService {
                 config.security().certificateEnds());
     }
 
-    /** What the cluster uses of what releases have added, as far as this node has applied it. */
+    /** Returns the cluster's feature level, as applied on this node. */
     public int featureLevel() {
         return log.query(StateMachine::featureLevel);
     }
@@ -92,7 +92,7 @@ public final class ClusterService {
         return config.featureLevelMax();
     }
 
-    /** Where HTTP of this node listens, as it was set. */
+    /** Returns this node's configured HTTP address. */
     public String httpAddress() {
         return String.valueOf(config.shown().get("http.addr"));
     }
@@ -101,7 +101,7 @@ public final class ClusterService {
         return log.leadership().self().id();
     }
 
-    /** Has this node force its state to its disk and purge its Raft log. */
+    /** Flushes this node's state to disk and purges its Raft log. */
     public CompletableFuture<SnapshotTaken> takeSnapshot(CallContext caller) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         return log.takeSnapshot();
@@ -112,7 +112,7 @@ public final class ClusterService {
         return log.cluster();
     }
 
-    /** Hands leadership to a member, any other one if the id is empty; completes with the new leader's id. */
+    /** Transfers leadership to a member, or to any other if the id is empty. Completes with the new leader's id. */
     public CompletableFuture<String> transferLeadership(CallContext caller, String memberId) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         List<Member> voters = log.cluster().voters();
@@ -125,7 +125,7 @@ public final class ClusterService {
                         written -> log.transferLeadership(memberId.isEmpty() ? null : memberId), caller.threads());
     }
 
-    /** Sets log time back to the members' clocks; completes with how far it was ahead. */
+    /** Resets log time to the members' clocks. Completes with the amount by which it was ahead. */
     public CompletableFuture<Duration> resetLogTime(CallContext caller) {
         policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
         return log.resetLogTime();
@@ -137,7 +137,7 @@ public final class ClusterService {
                 .thenComposeAsync(written -> log.change(change), caller.threads());
     }
 
-    /** The end of a change, or that it goes on when the caller's time is over before. */
+    /** Waits for a change until the caller's deadline. On timeout the call fails, but the change continues. */
     public <T> CompletableFuture<T> inTime(CallContext caller, CompletableFuture<T> change) {
         return change.copy()
                 .orTimeout(caller.timeLeft().toMillis(), TimeUnit.MILLISECONDS)

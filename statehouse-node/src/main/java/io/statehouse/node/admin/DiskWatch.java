@@ -18,19 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the disk on a thread of its own, which a slow disk may stop: a node that leads with a full one hands leadership on,
- * and one without room to go on ends while it still can do so in order.
+ * Monitors free disk space on a dedicated thread, since a slow disk can block the check. A leader with a nearly full
+ * disk transfers leadership, and a node that is out of space halts while it can still do so safely.
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** If the others are as full, leadership would only wander: each time it waits twice as long. */
+    /** Initial backoff between transfers. It doubles, since leadership would bounce if all disks are full. */
     private static final Duration HAND_OVER_PAUSE_MIN = Duration.ofSeconds(5);
 
     private static final Duration HAND_OVER_PAUSE_MAX = Duration.ofMinutes(5);
 
-    /** A node that was just started has better things to write. */
+    /** Delays the ballast file so that it does not compete with the writes of a starting node. */
     private static final Duration BALLAST_AFTER = Duration.ofMinutes(1);
 
     private final DiskGauge gauge;
@@ -41,16 +41,16 @@ public final class DiskWatch implements AutoCloseable {
     private final long beganNanos;
     private final ScheduledExecutorService thread;
 
-    /** Only the thread uses what follows. */
+    /** This field and the following ones are confined to the monitor thread. */
     private Duration pause = HAND_OVER_PAUSE_MIN;
 
     private long nextHandOverNanos;
     private boolean hasBallast;
 
     /**
-     * A watch of one gauge; it does nothing before {@link #start}.
+     * Creates a monitor that is idle until {@link #start}.
      *
-     * @param directory the data directory; null = everything is kept in memory
+     * @param directory the data directory, or null for an in-memory node
      */
     public DiskWatch(DiskGauge gauge, ReplicatedLog log, @Nullable Path directory, Halt halt, LongSupplier nanoTime) {
         this.gauge = gauge;
@@ -72,7 +72,7 @@ public final class DiskWatch implements AutoCloseable {
         try {
             check();
         } catch (RuntimeException e) {
-            // A timer that throws is never called again.
+            // An uncaught exception would cancel the periodic task.
             LOG.error("a periodic check of the disk failed", e);
         }
     }
@@ -95,7 +95,7 @@ public final class DiskWatch implements AutoCloseable {
         }
     }
 
-    /** At once when it becomes full or begins to lead, and again while it goes on leading with a full disk. */
+    /** Transfers leadership as soon as this node leads with a full disk, and retries with backoff. */
     private void handOverIfLeading() {
         var cluster = log.cluster();
         if (!cluster.isReady() || cluster.voters().size() < 2 || nanoTime.getAsLong() - nextHandOverNanos < 0) {
@@ -120,7 +120,7 @@ public final class DiskWatch implements AutoCloseable {
                 || space.freeBytes() < space.reserveBytes() + 2 * Ballast.BYTES) {
             return;
         }
-        // Once for each life of the process, or it would be there again before its space was used.
+        // Only once per process; otherwise a deleted ballast file would be recreated before its space was used.
         hasBallast = true;
         try {
             if (!Ballast.isThere(directory)) {

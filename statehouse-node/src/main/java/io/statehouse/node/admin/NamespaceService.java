@@ -21,7 +21,7 @@ import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
 import java.util.concurrent.CompletableFuture;
 
-/** How much a namespace may hold: of its own past, and of what all share. */
+/** Manages the retention policies and quotas of namespaces. */
 public final class NamespaceService {
     private final StateService state;
     private final ReplicatedLog log;
@@ -35,7 +35,7 @@ public final class NamespaceService {
         this.guard = node.guard();
     }
 
-    /** What a namespace keeps as of the last commit that the answering node has applied. */
+    /** A namespace's retention state as of the last commit applied on this node. */
     public record Kept(Retained retained, CommitTs at) {}
 
     public CompletableFuture<Kept> retention(CallContext caller, String namespace, ReadPoint.Freshness freshness) {
@@ -55,7 +55,7 @@ public final class NamespaceService {
                 caller, namespace, ReadPoint.NOW, past -> past.machine().usage(namespace));
     }
 
-    /** Puts a policy in force, once however often it is sent under its id. A refusal fails the future. */
+    /** Sets a retention policy. Idempotent per transaction id; a rejection fails the future. */
     public CompletableFuture<Void> set(CallContext caller, SetRetention set) {
         policy.require(caller, Role.OPERATOR, set.namespace());
         guard.check(set);
@@ -67,7 +67,7 @@ public final class NamespaceService {
         return propose(caller, subject, new SetRetention(id, set.namespace(), set.policy()));
     }
 
-    /** The same of a quota. */
+    /** Sets a quota. Idempotent per transaction id; a rejection fails the future. */
     public CompletableFuture<Void> set(CallContext caller, SetQuota set) {
         policy.require(caller, Role.ADMIN, Grant.EVERYWHERE);
         guard.check(set.txnId());

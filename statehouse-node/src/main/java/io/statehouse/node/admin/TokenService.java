@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Creates, lists and revokes tokens. A caller manages only tokens of namespaces in which it is admin. */
 public final class TokenService {
-    /** A SHA-256 in hex that matches no known secret: the ledger answers a retry, and nothing else happens. */
+    /** A hex SHA-256 that matches no known secret, so that a retry gets its recorded result and revokes nothing. */
     private static final String SECRET_OF_NONE = "0".repeat(64);
 
     private static final int FORGOTTEN_AT_ONCE = 100;
@@ -41,10 +41,10 @@ public final class TokenService {
         this.policy = node.policy();
     }
 
-    /** Makes a token, once however often it is asked for under its id. A refusal fails the future. */
+    /** Creates a token. Idempotent per transaction id; a rejection fails the future. */
     public CompletableFuture<Void> create(CallContext caller, CreateToken create) {
         policy.require(caller, Role.ADMIN, null);
-        // There may be room that this node has not heard of.
+        // Catch up first: revocations that this node has not yet applied may have freed capacity.
         return state.fresh(caller, ReadPoint.NOW).thenCompose(ignored -> createNow(caller, create));
     }
 
@@ -65,7 +65,7 @@ public final class TokenService {
         return room.thenCompose(free -> propose(caller, Subject.made(create.token()), owned));
     }
 
-    /** As many as one caller may have while others need the rest, if it does not speak for all. */
+    /** Limits a caller to its fair share of the cluster's tokens, unless it is an admin of all namespaces. */
     private void requireRoom(CallContext caller, List<AccessToken> active) {
         if (policy.permits(caller, Role.ADMIN, Grant.EVERYWHERE)) {
             return;
@@ -98,7 +98,7 @@ public final class TokenService {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Forgets the token that has the name now, and no later one. A refusal fails the future. */
+    /** Revokes the token that currently has the name, never a later one. A rejection fails the future. */
     public CompletableFuture<Void> revoke(CallContext caller, RevokeToken revoke) {
         policy.require(caller, Role.ADMIN, null);
         return state.fresh(caller, ReadPoint.NOW).thenCompose(ignored -> {
@@ -106,7 +106,8 @@ public final class TokenService {
                     .orElse(null);
             TxnId id = state.owners().administered(caller, revoke.txnId());
             boolean isNamed = log.query(StateMachine::featureLevel) >= FeatureLevel.NAMED_REVOCATIONS;
-            // Asked after the token: an earlier try under this id may have taken it away, and with it the right to.
+            // Check the id after reading the token: an earlier attempt may have revoked the token, whose grants are
+            // needed to authorize the request.
             if (isNamed && isUsed(id)) {
                 RevokeToken again = new RevokeToken(id, revoke.name(), SECRET_OF_NONE);
                 return propose(caller, Subject.revoked(revoke.name(), null), again);
@@ -133,12 +134,12 @@ public final class TokenService {
                 });
     }
 
-    /** The time by which tokens expire. */
+    /** Returns the log time, against which token expiry is checked. */
     public long logMillis() {
         return log.logTime().millis();
     }
 
-    /** The tokens that the caller could revoke. */
+    /** Lists the tokens that the caller may revoke. */
     public CompletableFuture<List<AccessToken>> list(CallContext caller) {
         policy.require(caller, Role.ADMIN, null);
         return state.fresh(caller, ReadPoint.NOW).thenApply(ignored -> {

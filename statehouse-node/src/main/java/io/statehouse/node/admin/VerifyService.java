@@ -12,12 +12,12 @@ import io.statehouse.statemachine.Role;
 import io.statehouse.statemachine.proof.Verification;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Proves this node's own store against its journal, while the node goes on. */
+/** Verifies this node's store against its journal while the node is running. */
 public final class VerifyService {
-    /** Each reads the whole store and keeps one moment of it on disk. */
+    /** A verification reads the whole store and pins a snapshot of it on disk. */
     private static final int AT_ONCE_MAX = 2;
 
-    /** Operations or versions per step: short enough for a thread that others wait for. */
+    /** Operations or versions per step; few enough not to block a shared thread. */
     private static final int ROWS_PER_STEP = 512;
 
     private final ReplicatedLog log;
@@ -30,7 +30,7 @@ public final class VerifyService {
         this.policy = node.policy();
     }
 
-    /** Begins to prove everything from a commit on, as of now. Close it. */
+    /** Starts verifying from the given commit up to the latest one. The caller must close the result. */
     public Run begin(CallContext caller, CommitTs from) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         int count = running.incrementAndGet();
@@ -52,7 +52,7 @@ public final class VerifyService {
         }
     }
 
-    /** A proof on its way, for one thread at a time. */
+    /** A verification in progress. Not thread-safe. */
     public final class Run implements AutoCloseable {
         private final Verification verification;
         private boolean isClosed;
@@ -61,13 +61,13 @@ public final class VerifyService {
             this.verification = verification;
         }
 
-        /** Goes on for a bounded number of rows; with a verdict in it there is nothing more to do. */
+        /** Verifies a bounded number of rows. The verification is finished when the result has a verdict. */
         public Verification.Progress step() {
             try {
-                // Asked of the log, like any question: the store is not closed before it is answered.
+                // Run as a log query, which keeps the store open until the step ends.
                 return log.query(ignored -> verification.next(ROWS_PER_STEP));
             } catch (IllegalStateException e) {
-                // A snapshot was installed, or the node stops: what was being proved is no more.
+                // A snapshot was installed or the node is stopping, so the store under verification is gone.
                 throw Refusals.notReady("the store was replaced while it was verified");
             }
         }

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who a caller is and whether it may do something; every call asks it first.
+ * Authenticates and authorizes callers; every call is checked here first.
  *
- * <p>Which role a call needs stands beside it in the contract: {@code option (access)}.
+ * <p>The contract declares the role that each method requires with {@code option (access)}.
  */
 public interface AccessPolicy {
     /** Every caller has every role. */
@@ -36,15 +36,15 @@ public interface AccessPolicy {
     };
 
     /**
-     * A call that arrives.
+     * An incoming call.
      *
-     * @param rpc the full name of its method
-     * @param authorization the header of that name; null = there is none
-     * @param peer where it comes from
-     * @param trace what it is called in the logs
+     * @param rpc the full method name
+     * @param authorization the authorization header, or null if absent
+     * @param peer the remote address
+     * @param trace identifies the call in logs
      */
     record Arrival(String rpc, @Nullable String authorization, String peer, Trace trace) {
-        /** Without the header, which is a secret. */
+        /** Omits the authorization header, which is a secret. */
         @Override
         public String toString() {
             return rpc + " from " + peer;
@@ -52,49 +52,50 @@ public interface AccessPolicy {
     }
 
     /**
-     * What a request is about, as far as it is written down when it is denied.
+     * The request details that are logged when access is denied.
      *
-     * @param txnId the id it came under; null = none
-     * @param key what it would have changed or read; null = none, or not one alone
+     * @param txnId the request's transaction id, or null
+     * @param key the key that it would have read or written; null unless there is exactly one
      */
     record About(@Nullable TxnId txnId, @Nullable Key key) {
-        /** Not known yet. */
+        /** No details are known yet. */
         public static final About NOTHING = new About(null, null);
     }
 
-    /** Returns who calls, or throws a {@link ServiceException} that says what is missing. */
+    /** Authenticates the caller, or throws a {@link ServiceException} that says what is missing. */
     Authority admit(Arrival arrival);
 
-    /** Whom a call will be charged to if it is admitted; asked before, to know whose turn it is. */
+    /** Returns the account that the call will be charged to. Called before admission, for fair scheduling. */
     default String account(Arrival arrival) {
         return admit(arrival).account();
     }
 
     /**
-     * Whether a caller has a role in a namespace.
+     * Returns whether the caller has the role in the namespace.
      *
-     * @param namespace {@code *} = in all of them; null = in some, and what it then sees is looked at by itself
+     * @param namespace {@code *} for all namespaces; null for at least one, in which case the results must be checked
+     *     separately
      */
     boolean permits(CallContext caller, Role role, @Nullable String namespace);
 
-    /** The data directory is this node's: what is written down may be kept there. Before this every call is refused. */
+    /** Opens the audit log once this node owns the data directory. Until then every call is rejected. */
     default void start() throws IOException {}
 
-    /** Writes down what was held back of what was denied; a timer calls it. */
+    /** Writes deferred records of denied calls. Called periodically. */
     default void flush() {}
 
-    /** Nothing more is written down on the disk. */
+    /** Stops writing the audit log to disk. */
     default void stop() {}
 
-    /** Returns when it is so, or throws a {@link ServiceException} that says what is missing. */
+    /** Throws a {@link ServiceException} that names the missing role unless the caller has it. */
     default void require(CallContext caller, Role role, @Nullable String namespace) {
         require(caller, role, namespace, About.NOTHING);
     }
 
-    /** The same of a request that is known by then. */
+    /** Requires a role, and logs the given request details if access is denied. */
     void require(CallContext caller, Role role, @Nullable String namespace, About about);
 
-    /** Whether callers must show a token. */
+    /** Returns whether callers must present a token. */
     default boolean requiresTokens() {
         return false;
     }
@@ -104,25 +105,29 @@ public interface AccessPolicy {
         return null;
     }
 
-    /** Where a caller has a role; {@code *} = in all namespaces. */
+    /** Returns the namespaces in which the caller has the role; {@code *} means all. */
     default SortedSet<String> namespaces(CallContext caller, Role role) {
         return new TreeSet<>(Set.of(Grant.EVERYWHERE));
     }
 
-    /** Whether a call is written down before it is done. */
+    /** Returns whether calls to the method are recorded in the audit log before they run. */
     default boolean isAudited(String rpc) {
         return false;
     }
 
-    /** Completes when it is written down that such a call was let in; fails with a {@link ServiceException} when that cannot be. */
+    /**
+     * Records the admission of an audited call. Completes when the record is written, or fails with a {@link
+     * ServiceException}.
+     */
     default CompletableFuture<Void> admitted(CallContext caller) {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * The same of what is administered by it.
+     * Records what an administrative call changes. Completes when the record is written, or fails with a {@link
+     * ServiceException}.
      *
-     * @param id under which it is done; null = under none
+     * @param id the call's transaction id, or null
      */
     default CompletableFuture<Void> administered(CallContext caller, @Nullable TxnId id, Subject subject) {
         return CompletableFuture.completedFuture(null);

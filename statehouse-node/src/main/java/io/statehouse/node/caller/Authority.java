@@ -1,11 +1,11 @@
 package io.statehouse.node.caller;
 
 /**
- * The authenticated caller and the call that it came by.
+ * The authenticated caller and its incoming call.
  *
- * @param name of the token; empty = an anonymous caller
- * @param secretSha256 of the token that was shown: another one may have its name later
- * @param shown the token itself, to be shown to the node that a call is sent on to
+ * @param name the token's name; empty for an anonymous caller
+ * @param secretSha256 the hash of the presented token, since another token may later reuse the name
+ * @param shown the token itself, which is presented again when the call is forwarded
  */
 public record Authority(String name, String secretSha256, String shown, AccessPolicy.Arrival arrival) {
     /** The account that the call is charged to: the token, or the connection where there is none. */
@@ -13,7 +13,7 @@ public record Authority(String name, String secretSha256, String shown, AccessPo
         return name.isEmpty() ? "connection " + arrival.peer() : "token " + name;
     }
 
-    /** Never the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return (name.isEmpty() ? "nobody" : name) + " by " + arrival;

@@ -8,26 +8,29 @@ import java.util.concurrent.Executor;
  * The caller of a request, and its deadline.
  *
  * @param deadlineNanos in terms of {@link System#nanoTime}
- * @param threads work for the caller when it is the caller's turn
+ * @param threads runs tasks for this caller, scheduled fairly among callers
  */
 public record CallContext(Authority authority, Hop hop, long deadlineNanos, HangUp hangUp, Executor threads) {
-    /** One who waits until the deadline. */
+    /** Creates a context for a caller that never cancels. */
     public CallContext(Authority authority, Hop hop, long deadlineNanos, Executor threads) {
         this(authority, hop, deadlineNanos, () -> false, threads);
     }
 
-    /** One for whom nothing is done but in the thread that asks. */
+    /** Creates a context whose tasks run on the submitting thread. */
     public CallContext(Authority authority, Hop hop, long deadlineNanos) {
         this(authority, hop, deadlineNanos, Runnable::run);
     }
 
-    /** Tells whether a caller has ended the call. */
+    /** Reports whether the caller has canceled the call. */
     @FunctionalInterface
     public interface HangUp {
-        /** Any thread may ask. */
+        /** Returns whether the call was canceled. Thread-safe. */
         boolean isSo();
 
-        /** Runs a short action when the caller hangs up, unless the result is closed before; never where the transport does not report it. */
+        /**
+         * Registers a short action to run on cancellation, until the result is closed. The action never runs if the
+         * transport does not report cancellation.
+         */
         default Listening then(Runnable action) {
             return () -> {};
         }
@@ -40,41 +43,41 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
         void close();
     }
 
-    /** How far a call may still travel. */
+    /** The origin of a call, which determines whether it may be forwarded. */
     public enum Hop {
         /** From a client that knows this node only. */
         FREE,
-        /** From a client that follows the leader by itself and wants to be told who it is. */
+        /** From a client that tracks the leader itself and expects a redirect. */
         LEADER_AWARE,
-        /** From another node, because the transaction it is about lives here; the leader may still be asked. */
+        /** Forwarded here because this node holds the staged transaction; may still be forwarded to the leader. */
         AT_HOME,
-        /** From another node, because this one led: it ends here. */
+        /** Forwarded here because this node was the leader; never forwarded again. */
         AT_LEADER,
         /** Like {@link #AT_LEADER}, with this node's forwarding key: a member's agent layer computed the commit. */
         METHOD_AT_LEADER
     }
 
-    /** Whether this node may ask the leader on the caller's behalf. */
+    /** Returns whether this node may forward the call to the leader. */
     public boolean mayForward() {
         return hop == Hop.FREE || hop == Hop.AT_HOME;
     }
 
-    /** Whether this node may ask the home of a transaction on the caller's behalf. */
+    /** Returns whether this node may forward the call to the home node of a staged transaction. */
     public boolean mayGoHome() {
         return hop == Hop.FREE || hop == Hop.LEADER_AWARE;
     }
 
-    /** Whether another node speaks for the caller and counts the call. */
+    /** Returns whether another node forwarded the call to the leader; that node accounts for the call. */
     public boolean isAtLeader() {
         return hop == Hop.AT_LEADER || hop == Hop.METHOD_AT_LEADER;
     }
 
-    /** Whether the caller has ended the call, so that nothing more should be tried for it. */
+    /** Returns whether the caller has canceled, in which case no further attempt should be made. */
     public boolean hasHungUp() {
         return hangUp.isSo();
     }
 
-    /** Refuses to work for a caller who has gone, or who must have given up while the call waited for its turn. */
+    /** Throws if the call was canceled or its deadline passed while it was queued. */
     public void requireWaiting() {
         if (hasHungUp() || isLate()) {
             throw Refusals.notReady("the call timed out or was cancelled before this node started it");
@@ -85,7 +88,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
         return deadlineNanos - System.nanoTime() <= 0;
     }
 
-    /** What is left of the deadline; at least a millisecond, so that a late call fails where it waits. */
+    /** Returns the time until the deadline, at least 1 ms so that a late call fails at its next wait. */
     public Duration timeLeft() {
         Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
         return left.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : left;

@@ -2,7 +2,10 @@ package io.statehouse.node.caller;
 
 import io.statehouse.node.reserved.ReservedAgents;
 
-/** Who chose the operations of a transaction. This decides which {@link ReservedAgents reserved agents} it may change. */
+/**
+ * The source of a transaction's operations, which determines the {@link ReservedAgents reserved agents} that it may
+ * change.
+ */
 public enum CommitSource {
     /** The client named the keys: a commit, a staged transaction, a revert, an import, or the MCP tool {@code remember}. */
     CLIENT,

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the access of a caller that reads events page by page; it may change between two pages.
+ * Checks the access of a caller that reads events page by page; its access may change between pages.
  *
- * @param namespace what is looked at; {@code *} = all of them
+ * @param namespace the namespace being read, or {@code *} for all
  */
 public record EventAccess(AccessPolicy policy, CallContext caller, String namespace) {
     public static final EventAccess OF_ALL = new EventAccess(
@@ -23,12 +23,12 @@ public record EventAccess(AccessPolicy policy, CallContext caller, String namesp
                     Long.MAX_VALUE),
             Grant.EVERYWHERE);
 
-    /** Throws when the caller may not look any more. */
+    /** Throws if the caller no longer has read access. */
     public void require() {
         policy.require(caller, Role.READER, namespace);
     }
 
-    /** An event without the versions it had read in namespaces that the caller may not look at. */
+    /** Returns the event without the read-set entries in namespaces that the caller may not read. */
     public CommittedTransaction shown(CommittedTransaction event) {
         if (event.readSet().isEmpty()) {
             return event;
@@ -41,7 +41,7 @@ public record EventAccess(AccessPolicy policy, CallContext caller, String namesp
                         event.commitTs(), event.wallMillis(), event.txnId(), event.events(), seen, event.origin());
     }
 
-    /** An event of any namespaces as a replay of each of them shows it to the caller; null when none does. */
+    /** Returns the parts of an event that the caller could see by replaying its namespaces, or null if none. */
     public @Nullable CommittedTransaction found(CommittedTransaction event) {
         if (policy.permits(caller, Role.READER, Grant.EVERYWHERE)) {
             return event;

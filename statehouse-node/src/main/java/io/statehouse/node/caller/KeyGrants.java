@@ -6,14 +6,14 @@ import io.statehouse.statemachine.TxnId;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What a caller may do with the keys of one transaction; asks once for each namespace, of which there is mostly one. */
+/** Authorizes the keys of one transaction, checking each namespace only once. */
 public final class KeyGrants {
     private final AccessPolicy policy;
     private final CallContext caller;
     private final Role role;
     private final TxnId id;
 
-    /** Without a hash set where there is one namespace: this is done for each commit. */
+    /** Avoids a hash set in the common case of a single namespace, since this runs for every commit. */
     private Set<String> granted = Set.of();
 
     public KeyGrants(AccessPolicy policy, CallContext caller, Role role, TxnId id) {

@@ -10,22 +10,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an administrative call changes, for the audit: {@code name=value} parts with a space between them. Names, grants and
- * limits, never a secret.
+ * The audit description of what an administrative call changes, as space-separated {@code name=value} parts. It
+ * contains names, grants and limits, but never a secret.
  */
 public record Subject(String text) {
     private static final int SHOWN_FIRST = '!';
     private static final int SHOWN_LAST = '~';
 
-    /** Separates grants, ends a text, begins an escape. */
+    /** The grant separator, the closing quote and the escape character. */
     private static final String ESCAPED = ",\"\\";
 
-    /** The first part. */
+    /** Creates a subject with one part. */
     public static Subject of(String name, String value) {
         return new Subject(name + "=" + word(value));
     }
 
-    /** The same with one more part. */
+    /** Returns this subject with one more numeric part. */
     public Subject and(String name, long value) {
         return new Subject(text + " " + name + "=" + value);
     }
@@ -35,13 +35,13 @@ public record Subject(String text) {
         return new Subject(text + " " + name + "=" + word(value));
     }
 
-    /** A token that is made. */
+    /** Describes the creation of a token. */
     public static Subject made(AccessToken token) {
         String expires = token.expiresMillis() == 0 ? "never" : Instant.ofEpochMilli(token.expiresMillis()) + "";
         return new Subject("token=" + word(token.name()) + " grants=" + grants(token.grants()) + " expires=" + expires);
     }
 
-    /** A token that is revoked, with what it was good for; null = none has the name. */
+    /** Describes a revocation, including the token's grants. The token is null if none has the name. */
     public static Subject revoked(String name, @Nullable AccessToken token) {
         return new Subject(
                 "token=" + word(name) + " revoked_grants=" + (token == null ? "none" : grants(token.grants())));
@@ -64,7 +64,7 @@ public record Subject(String text) {
                 });
     }
 
-    /** The member that is to lead; empty = any other. */
+    /** Describes a leadership transfer; an empty id means any other member. */
     public static Subject leader(String memberId) {
         return of("leader", memberId.isEmpty() ? "any" : memberId);
     }
@@ -75,7 +75,7 @@ public record Subject(String text) {
                 .collect(Collectors.joining(","));
     }
 
-    /** A namespace may hold anything, and must stay one word that can be told from any other. */
+    /** Escapes arbitrary text, such as a namespace, into a single unambiguous word. */
     private static String word(String text) {
         StringBuilder word = new StringBuilder(text.length());
         for (int index = 0; index < text.length(); index++) {

@@ -4,15 +4,15 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is called in the logs of every node it comes to: the trace of W3C's {@code traceparent} header.
+ * The W3C {@code traceparent} context, which identifies a request in the logs of every node that handles it.
  *
- * @param high the first half of the trace's id
- * @param low the second half
- * @param span who asked within the trace
- * @param isSampled whether the caller keeps the trace
+ * @param high the upper 64 bits of the trace id
+ * @param low the lower 64 bits of the trace id
+ * @param span the id of the requesting span
+ * @param isSampled whether the caller records the trace
  */
 public record Trace(long high, long low, long span, boolean isSampled) {
-    /** Of work that no caller has requested. */
+    /** The trace of work that no caller requested. */
     public static final Trace NONE = new Trace(0, 0, 0, false);
 
     private static final int LENGTH = 55;
@@ -22,7 +22,7 @@ public record Trace(long high, long low, long span, boolean isSampled) {
     private static final int FLAGS = SPAN + HALF + 1;
     private static final HexFormat HEX = HexFormat.of();
 
-    /** Reads the header; null when there is none, or none that can be understood. */
+    /** Parses the header; returns null if it is absent or malformed. */
     public static @Nullable Trace parse(@Nullable String traceparent) {
         if (traceparent == null
                 || traceparent.length() < LENGTH
@@ -54,7 +54,7 @@ public record Trace(long high, long low, long span, boolean isSampled) {
         return HEX.toHexDigits(span);
     }
 
-    /** As a header of the calls that are made for this one. */
+    /** Returns the header value for downstream calls. */
     public String traceparent() {
         return "00-" + id() + "-" + spanId() + (isSampled ? "-01" : "-00");
     }

@@ -3,7 +3,7 @@ package io.statehouse.node.config;
 import io.statehouse.proto.address.HostPort;
 import java.util.regex.Pattern;
 
-/** Reads the addresses of a configuration; what is wrong with one is told with the setting's name. */
+/** Parses configured addresses and reports errors with the name of the setting. */
 public final class Addresses {
     private static final Pattern PORT_ALONE = Pattern.compile("\\*?:[0-9]+");
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9.:%-]+");
@@ -30,7 +30,7 @@ public final class Addresses {
         }
     }
 
-    /** That of a member, which others must be able to call: gRPC and Ratis take no host name with a {@code _}. */
+    /** Parses an address that other members connect to. gRPC and Ratis reject host names containing {@code _}. */
     public static HostPort ofMember(String name, String text) {
         HostPort address = parse(name, text);
         if (!HOST_NAME.matcher(address.host()).matches()) {

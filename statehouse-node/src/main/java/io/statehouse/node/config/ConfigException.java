@@ -1,6 +1,6 @@
 package io.statehouse.node.config;
 
-/** The configuration says something a node cannot be; it must not start. */
+/** Thrown when the configuration is invalid, so that the node must not start. */
 public final class ConfigException extends RuntimeException {
     public ConfigException(String message) {
         super(message);

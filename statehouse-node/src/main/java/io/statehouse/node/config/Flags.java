@@ -15,7 +15,10 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of statehoused: a flag for each {@link Setting}, {@code dev}, {@code config print}, and the work of {@link OfflineFlags}. */
+/**
+ * Parses the command line of statehoused: a flag for each {@link Setting}, {@code dev}, {@code config print}, and the
+ * commands of {@link OfflineFlags}.
+ */
 public final class Flags {
     private static final String NAME = "statehoused";
     private static final String CONFIG = "--config";
@@ -27,7 +30,7 @@ public final class Flags {
 
     private static final List<Setting> ALL = List.of(Setting.values());
 
-    /** What work on a directory has to know of a node. */
+    /** The settings that offline commands accept. */
     private static final List<Setting> PLACE = List.of(Setting.DATA_DIR, Setting.NODE_ID);
 
     private final CommandLine commandLine;
@@ -109,7 +112,7 @@ public final class Flags {
         return spec;
     }
 
-    /** What a command line asks for. */
+    /** The action that a command line requests. */
     public sealed interface Action {
         record Run(Settings settings) implements Action {}
 
@@ -118,14 +121,14 @@ public final class Flags {
 
         record PrintConfig(Settings settings) implements Action {}
 
-        /** Work on a data directory that no node uses. */
+        /** An offline command on the data directory of a stopped node. */
         record Offline(OfflineCommand action) implements Action {}
 
-        /** Text that answers the command line by itself. */
+        /** Text to print before exiting, such as the help or the version. */
         record Print(String text) implements Action {}
     }
 
-    /** Reads a command line; a {@link ConfigException} says what cannot be understood. */
+    /** Parses a command line, or throws a {@link ConfigException} if it is invalid. */
     public Action parse(String[] arguments, Map<String, String> environment) {
         ParseResult result;
         try {
@@ -166,7 +169,7 @@ public final class Flags {
         return new Action.Dev(directory.toAbsolutePath().normalize(), flags(List.of(dev)), dev.hasMatchedOption(DEMO));
     }
 
-    /** The program and the commands named behind it. Each may have flags; of one that is there twice the last counts. */
+    /** Returns the program and its subcommands. Each may have flags; if several set the same one, the last wins. */
     private static List<ParseResult> commands(ParseResult program) {
         List<ParseResult> commands = new ArrayList<>(List.of(program));
         for (ParseResult last = program; last.hasSubcommand(); ) {

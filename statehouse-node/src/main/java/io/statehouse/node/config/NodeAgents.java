@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** How the agent layer is served; {@link Setting} says what each part means. */
+/** The configuration of the agent layer; {@link Setting} describes each field. */
 public record NodeAgents(
         boolean isStrict,
         List<String> hosts,
@@ -13,7 +13,7 @@ public record NodeAgents(
         boolean hasMcp,
         boolean isDashboardReadOnly,
         NodeReducers reducers) {
-    /** Of a node whose HTTP port only this machine reaches. */
+    /** The value of http.mcp that enables MCP only if HTTP listens on loopback. */
     private static final String LOCAL = "local";
 
     public NodeAgents {
@@ -44,7 +44,7 @@ public record NodeAgents(
                 .toList();
     }
 
-    /** Entries of a list that match no host. */
+    /** Returns a warning for each invalid host or origin. */
     static List<String> warnings(Settings settings) {
         List<String> warnings = new ArrayList<>();
         for (String part : BrowserNames.parts(settings.text(Setting.HTTP_HOSTS))) {

@@ -21,15 +21,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The validated configuration of one node; {@link Setting} says what the rest means.
+ * The validated configuration of one node; {@link Setting} describes the remaining fields.
  *
- * @param members all members of the cluster, this node included
- * @param firstStart what an empty data directory may become
- * @param apiAddress where the gRPC API listens; what others are told is in {@code self}
- * @param advertisedAddresses host:port by the name of a node, where clients reach it elsewhere than the members do
- * @param spans where the spans of calls are sent; null = nowhere
- * @param warnings what an operator should hear once at start
- * @param shown the text of every setting by its name, secrets masked
+ * @param members all members of the cluster, including this node
+ * @param firstStart how to initialize an empty data directory
+ * @param apiAddress the gRPC listen address; the address that other members use is in {@code self}
+ * @param advertisedAddresses host:port by node id, for nodes that clients and members reach at different addresses
+ * @param spans the span export target, or null if spans are not exported
+ * @param warnings messages to log once at startup
+ * @param shown the value of each setting by name, with secrets masked
  */
 public record NodeConfig(
         Member self,
@@ -62,7 +62,7 @@ public record NodeConfig(
     private static final String FOUND_BY_OTHERS =
             "give each member an address that the others can reach, and use the same list on every member";
 
-    /** How log lines look. */
+    /** The format of log lines. */
     public enum LogFormat {
         TEXT,
         JSON
@@ -84,7 +84,7 @@ public record NodeConfig(
         }
     }
 
-    /** Where the audit is kept; null where nothing is on a disk. */
+    /** Returns the location of the audit log, or null for an in-memory node. */
     public @Nullable AuditPlace audit() {
         return isInMemory
                 ? null
@@ -95,7 +95,10 @@ public record NodeConfig(
                         limits.auditFilesMax());
     }
 
-    /** Waits until the name of an own address resolves. A node alone is a process that was just typed, and so may the name be. */
+    /**
+     * Waits until one of this node's own host names resolves. An in-memory node does not wait: it is usually started by
+     * hand, so the name may be a typo.
+     */
     public void awaitName(HostPort own) {
         if (!isInMemory) {
             HostNames.await(own);
@@ -158,7 +161,7 @@ public record NodeConfig(
             Member member = member(settings, part.strip());
             for (String unique : List.of(member.id(), member.raftAddress(), member.apiAddress())) {
                 if (!seen.add(unique)) {
-                    // A name of a member has no colon.
+                    // Member ids contain no colon, so a value with one is an address.
                     boolean isOfEach =
                             unique.indexOf(':') >= 0 && HostPort.parse(unique).isOfOwnMachine();
                     throw new ConfigException(settings.name(Setting.MEMBERS) + " names " + unique + " twice"
@@ -235,7 +238,7 @@ public record NodeConfig(
         return id;
     }
 
-    /** Where both are on, the node joins: so it can never found a second cluster beside the one it was meant for. */
+    /** Join overrides init, so that a node never bootstraps a second cluster instead of joining the intended one. */
     private static FirstStart firstStart(Settings settings) {
         FirstStart alone = settings.isOn(Setting.INIT) ? FirstStart.FOUND : FirstStart.REFUSED;
         return settings.isOn(Setting.JOIN) ? FirstStart.JOIN : alone;
@@ -271,8 +274,8 @@ public record NodeConfig(
     }
 
     /**
-     * Members that only their own machine finds, though others are elsewhere. The first leader tells all members where each of
-     * them is, and who calls 0.0.0.0 or localhost calls itself.
+     * Warns about members with machine-local addresses in a cluster that spans machines. The first leader distributes
+     * all addresses, and a node that connects to 0.0.0.0 or localhost reaches itself.
      */
     private static List<String> notFoundByOthers(Settings settings, List<Member> members) {
         long machines = members.stream()
@@ -291,7 +294,10 @@ public record NodeConfig(
                 .toList();
     }
 
-    /** Such a node is ready, and once it leads, every write through another member fails. */
+    /**
+     * Warns if the listen address differs from the one in members. Such a node reports ready, but once it leads, every
+     * write through another member fails.
+     */
     private static List<String> notCalledWhereItListens(Settings settings, List<Member> members, Member self) {
         if (members.size() < 2 || settings.isDefault(Setting.ADDR)) {
             return List.of();

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Every bound of a node in one place; {@link Setting} says what each means.
+ * The limits of a node; {@link Setting} describes each field.
  *
- * @param core bounds on a single transaction; never above what every replica accepts
+ * @param core the limits of a single transaction, never higher than those that every replica enforces
  */
 public record NodeLimits(
         Limits core,
@@ -25,14 +25,13 @@ public record NodeLimits(
         long diskReserveBytes,
         long auditFileBytesMax,
         int auditFilesMax) {
-    /** Any stored value must fit a message as JSON text, or it could be written and not be read. */
+    /** Every stored value must fit in a response as JSON text, or it could be written but not read. */
     private static final int RESPONSE_BYTES_LEAST = Limits.DEFAULT.valueBytesMax() + (128 << 10);
 
     private static final long AUDIT_FILE_BYTES_LEAST = 64 << 10;
     private static final long AUDIT_FILE_BYTES_MOST = 1L << 30;
     private static final int AUDIT_FILES_MOST = 1_000;
 
-    /** What holds when nothing is configured. */
     public static final NodeLimits DEFAULT = from(Settings.resolve(Map.of(), Map.of(), null));
 
     static NodeLimits from(Settings settings) {
@@ -54,7 +53,7 @@ public record NodeLimits(
                 count(settings, Setting.AUDIT_FILES_MAX, AUDIT_FILES_MOST));
     }
 
-    /** A node may be stricter than the cluster, never laxer: apply would refuse what the edge let through. */
+    /** A node may only lower the cluster's limits; otherwise apply would reject requests that the node accepted. */
     private static Limits coreLimits(Settings settings) {
         Limits most = Limits.DEFAULT;
         return new Limits(

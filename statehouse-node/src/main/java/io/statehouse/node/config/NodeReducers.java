@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The operator's own reducers of event sessions.
+ * The configuration of operator-supplied reducers for event sessions.
  *
- * @param jars that hold them, in the order of their names
+ * @param jars the jars that contain the reducers, sorted by name
  */
 public record NodeReducers(List<Path> jars, Duration timeMax, int snapshotEvents) {
     private static final int JARS_MAX = 16;

@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node protects its ports.
+ * The TLS and authentication settings of a node.
  *
- * @param api the certificates of the API and HTTP; null = no TLS there
+ * @param api the TLS files for the API and HTTP ports, or null for plaintext
  * @param wantsClientCertificate whether callers of the API and HTTP must present a certificate
- * @param raft the certificates between members; null = no TLS there
- * @param tokens null = callers need to show none
+ * @param raft the TLS files for traffic between members, or null for plaintext
+ * @param tokens null if authentication is disabled
  */
 public record NodeSecurity(
         @Nullable TlsFiles api,
@@ -27,13 +27,13 @@ public record NodeSecurity(
     private static final int BOOTSTRAP_CHARACTERS_MIN = 32;
 
     /**
-     * Callers must present a token.
+     * The settings of token authentication.
      *
-     * @param bootstrap a secret that may make and revoke tokens; empty = there is none
-     * @param owner the admin token of a node in local mode, which is not stored in the cluster; empty = there is none
+     * @param bootstrap a secret that can create and revoke tokens; empty if none
+     * @param owner the admin token of a node in local mode, which is not stored in the cluster; empty if none
      */
     public record Tokens(String bootstrap, String owner) {
-        /** Never the secret. */
+        /** Omits the secrets. */
         @Override
         public String toString() {
             return bootstrap.isEmpty() ? "tokens" : "tokens, and a bootstrap secret";
@@ -81,7 +81,7 @@ public record NodeSecurity(
         return new Tokens(bootstrap, "");
     }
 
-    /** Told and not refused: a node that has run with such a secret must start, and other tokens work. */
+    /** A malformed secret only causes a warning: a node that has run with it must restart, and other tokens work. */
     static List<String> warnings(Settings settings) {
         boolean isSent = settings.text(Setting.AUTH_BOOTSTRAP).chars().allMatch(c -> c > ' ' && c <= '~');
         return isSent
@@ -91,7 +91,7 @@ public record NodeSecurity(
                         + " its own line");
     }
 
-    /** One of the three alone protects nothing, and would look as if it did. */
+    /** Rejects incomplete TLS settings, which would look secure but leave the port in plaintext. */
     private static @Nullable TlsFiles files(Settings settings, Setting certificate, Setting key, Setting authorities) {
         boolean hasAll = isSet(settings, certificate) && isSet(settings, key);
         if (!hasAll) {
@@ -109,7 +109,7 @@ public record NodeSecurity(
                 isSet(settings, authorities) ? settings.path(authorities) : null);
     }
 
-    /** A shell from which clients call a cluster with TLS has the same variable. */
+    /** Returns a hint for the CA variable, which clients also read and which may have been set for them. */
     private static String ifMeantForClients(Settings settings, Setting given) {
         return given == Setting.TLS_CA && settings.name(given).contains(given.env())
                 ? "; clients read " + given.env() + ", too: unset it here if it was meant for them"
@@ -120,7 +120,7 @@ public record NodeSecurity(
         return !settings.text(setting).isEmpty();
     }
 
-    /** When the certificates in use cease to be valid, by the setting that names them; null = their files cannot be used. */
+    /** Returns the expiry of each certificate by setting name; null for one whose files are unusable. */
     public Map<String, @Nullable Instant> certificateEnds() {
         Map<String, @Nullable Instant> ends = new TreeMap<>();
         if (api != null) {
@@ -136,7 +136,7 @@ public record NodeSecurity(
         try {
             return files.validUntil();
         } catch (IOException | GeneralSecurityException e) {
-            // A node goes on with what it read before, and says why in its log.
+            // The node keeps using the previously loaded certificate and logs the reason.
             return null;
         }
     }

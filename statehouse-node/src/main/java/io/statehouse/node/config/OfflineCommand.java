@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An offline command of {@code statehoused}. */
 public sealed interface OfflineCommand {
-    /** Makes an empty directory into one of a founding member that begins with a backup. */
+    /** Restores a backup into the empty data directory of a founding member. */
     record Restore(
             Path backup,
             Path dataDirectory,
@@ -14,19 +14,19 @@ public sealed interface OfflineCommand {
             RestorePoint point,
             @Nullable Path erasures) implements OfflineCommand {}
 
-    /** Derives the state of a directory anew from its events, and compares. */
+    /** Rebuilds the state from its events and compares it with the stored state. */
     record Rebuild(Path dataDirectory) implements OfflineCommand {}
 
-    /** Makes a backup of what a survivor holds, its log included. */
+    /** Writes a backup from a surviving node's state and Raft log. */
     record Salvage(Path backup, Path dataDirectory) implements OfflineCommand {}
 
-    /** Takes a torn record off the end of a log. */
+    /** Truncates a torn record at the end of the Raft log. */
     record RepairLog(Path dataDirectory) implements OfflineCommand {}
 
     /**
-     * Proves the lines of an audit.
+     * Verifies the hash chain of an audit log.
      *
-     * @param chain that must be among them; null = any will do
+     * @param chain a hash that the log must contain, or null
      */
     record VerifyAudit(Path audit, @Nullable String chain) implements OfflineCommand {}
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of the work that is done while no node runs. */
+/** Defines and parses the offline subcommands of statehoused. */
 final class OfflineFlags {
     private static final String RESTORE = "restore";
     private static final String REBUILD = "rebuild";
@@ -30,7 +30,11 @@ final class OfflineFlags {
 
     private OfflineFlags() {}
 
-    /** @param usual makes a command with the flags that all have */
+    /**
+     * Adds the offline subcommands.
+     *
+     * @param usual creates a command with the common flags
+     */
     static void addTo(CommandSpec main, Supplier<CommandSpec> usual) {
         main.addSubcommand(RESTORE, restore(usual.get()));
         main.addSubcommand(

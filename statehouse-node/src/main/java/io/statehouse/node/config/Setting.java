@@ -12,7 +12,10 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every name a node can be configured by: {@code data.dir} in a file, STATEHOUSE_DATA_DIR, {@code --data-dir}. */
+/**
+ * The settings of a node, each with three names, such as {@code data.dir} in a file, STATEHOUSE_DATA_DIR and {@code
+ * --data-dir}.
+ */
 public enum Setting {
     NODE_ID("node.id", Kind.TEXT, "n1", "Name of this node in the cluster."),
     MEMBERS(
@@ -247,7 +250,7 @@ public enum Setting {
     private static final String ENV_PREFIX = "STATEHOUSE_";
     private static final String LISTEN_ADDR_KEY = "listen.addr";
 
-    /** What text a setting takes, and whether it may be shown. */
+    /** The type of a setting's value. Secrets are masked in output. */
     enum Kind {
         TEXT,
         NUMBER,
@@ -267,7 +270,7 @@ public enum Setting {
         this.meaning = meaning;
     }
 
-    /** A time as people write it. */
+    /** Formats a duration with its unit, such as 2s or 150ms. */
     private static String written(Duration time) {
         return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
     }
@@ -301,7 +304,7 @@ public enum Setting {
         return kind == Kind.SECRET;
     }
 
-    /** What a text means as the number of this setting; a time or a size may be written with its unit. Empty when it is none. */
+    /** Parses a numeric value; durations and sizes may have a unit. Returns empty if the text is invalid. */
     OptionalLong numberIn(String text) {
         if (key.endsWith(".ms")) {
             return Amounts.duration(text, "ms").stream()
@@ -318,12 +321,12 @@ public enum Setting {
         return kind == Kind.NUMBER;
     }
 
-    /** All file names of the setting, the first one preferred. */
+    /** Returns the setting's names in a configuration file, preferred name first. */
     List<String> keys() {
         return this == ADDR ? List.of(key, LISTEN_ADDR_KEY) : List.of(key);
     }
 
-    /** All environment names of the setting, the first one preferred. */
+    /** Returns the setting's environment variable names, preferred name first. */
     List<String> envs() {
         return keys().stream().map(Setting::env).toList();
     }

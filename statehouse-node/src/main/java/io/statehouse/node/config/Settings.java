@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The text of every setting with where it came from: a flag before the environment, that before the file, that before the default. */
+/** The value and source of every setting, in order of precedence: flag, environment, file, default. */
 public final class Settings {
-    /** Names that belong to clients and scripts and are none of the node's business. */
+    /** Variables that clients and scripts use, which are not reported as unknown settings. */
     private static final Set<String> FOREIGN_ENVS = Set.of(
             "STATEHOUSE_URL",
             "STATEHOUSE_NAMESPACE",
@@ -59,10 +59,10 @@ public final class Settings {
 
     private static final Pattern COMMENT = Pattern.compile("\\s#");
 
-    /** What stands before the name of a setting in the environment, or on the command line. */
+    /** The prefix of a setting's name in the environment or on the command line. */
     private static final Pattern OTHER_FORM = Pattern.compile("^(statehouse_|--)");
 
-    /** What Kubernetes says in the variables that it sets for each Service: STATEHOUSE_TLS_PORT for one called statehouse-tls. */
+    /** Matches the values that Kubernetes injects per Service, such as STATEHOUSE_TLS_PORT for statehouse-tls. */
     private static final Pattern OF_SERVICE = Pattern.compile("(tcp|udp|sctp)://");
 
     private static final int TYPO_DISTANCE_MAX = 2;
@@ -78,10 +78,10 @@ public final class Settings {
         this.warnings = warnings;
     }
 
-    /** A text and where it was given. */
+    /** A value and its source. */
     private record Given(String text, String origin) {}
 
-    /** Lays flags over the environment over the file over the defaults. */
+    /** Merges flags, environment, file and defaults, in that order of precedence. */
     public static Settings resolve(Map<Setting, String> flags, Map<String, String> environment, @Nullable Path file) {
         Map<Setting, Given> values = new EnumMap<>(Setting.class);
         for (Setting setting : Setting.values()) {
@@ -105,7 +105,7 @@ public final class Settings {
         return settings;
     }
 
-    /** As {@code --auth "$AUTH"} with an unset variable, or {@code auth} alone in a file. */
+    /** Warns about blank switches, as from {@code --auth "$AUTH"} with an unset variable or a bare {@code auth}. */
     private List<String> blankSwitches() {
         return values.keySet().stream()
                 .filter(setting -> setting.isSwitch() && text(setting).isEmpty())
@@ -140,13 +140,13 @@ public final class Settings {
                 throw new ConfigException("unknown setting " + key + " in " + file + "; did you mean "
                         + Spelling.nearest(inFormOfFile(key), Setting.allKeys()) + "?");
             }
-            // By the alphabet the preferred name of a setting that has two comes first.
+            // If a setting has two names, the preferred one sorts first.
             values.putIfAbsent(setting, given(setting, properties.getProperty(key), "file " + file));
         }
         return values;
     }
 
-    /** A file of variables, such as the one for systemd, is easily taken for one of settings. */
+    /** Converts a variable or flag name to a file key. Environment files are easily confused with settings files. */
     private static String inFormOfFile(String name) {
         return OTHER_FORM
                 .matcher(name.toLowerCase(Locale.ROOT))
@@ -155,7 +155,7 @@ public final class Settings {
                 .replace('-', '.');
     }
 
-    /** A path with a comment behind it would name another place, so that a comment has a line of its own. */
+    /** Rejects a trailing comment, which would become part of the value and, for example, change a path. */
     private static Given given(Setting setting, String text, String origin) {
         String value = Quotes.without(text);
         if (!setting.isSecret() && COMMENT.matcher(value).find()) {
@@ -179,8 +179,8 @@ public final class Settings {
     }
 
     /**
-     * Orchestrators set a variable to the empty text where it has no value. That must not undo what a file says, such as that
-     * callers need tokens.
+     * Warns about blank variables, which are ignored. Orchestrators set missing values to the empty string, and that
+     * must not override the file, for example by disabling authentication.
      */
     private static List<String> blankEnvs(Map<String, String> environment, Setting setting, Given instead) {
         return setting.envs().stream()
@@ -190,7 +190,7 @@ public final class Settings {
                 .toList();
     }
 
-    /** A near miss is refused; other strange names are only told, because orchestrators inject names like STATEHOUSE_PORT. */
+    /** Rejects likely typos. Other unknown names only warn, since orchestrators inject names like STATEHOUSE_PORT. */
     private static List<String> unknownEnvs(Map<String, String> environment) {
         Set<String> known = Setting.allEnvs().collect(Collectors.toSet());
         List<String> unknown = environment.keySet().stream()
@@ -218,7 +218,7 @@ public final class Settings {
         return given(setting).text();
     }
 
-    /** A blank one would be wherever the process was started. */
+    /** Returns a directory setting. Rejects a blank value, which would mean the working directory. */
     Path directory(Setting setting) {
         if (text(setting).isEmpty()) {
             throw new ConfigException(name(setting) + " is blank; specify a directory, such as ./data");
@@ -274,12 +274,12 @@ public final class Settings {
         return setting.key() + " (" + given(setting).origin() + ")";
     }
 
-    /** What an operator should hear once at start. */
+    /** Returns the warnings to log once at startup. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
 
-    /** One line per setting: name, text (secrets masked) and origin. */
+    /** Returns one line per setting: name, value (secrets masked) and source. */
     public List<String> describe() {
         Map<String, String> lines = new TreeMap<>();
         values.forEach((setting, given) ->
@@ -287,14 +287,14 @@ public final class Settings {
         return List.copyOf(lines.values());
     }
 
-    /** The text of every setting by its name, secrets masked. */
+    /** Returns the value of each setting by name, with secrets masked. */
     Map<String, String> shown() {
         Map<String, String> texts = new TreeMap<>();
         values.forEach((setting, given) -> texts.put(setting.key(), shown(setting, given)));
         return texts;
     }
 
-    /** Numbers without their units, so that nodes that mean the same say the same. */
+    /** Shows numbers without units, so that equal values compare equal across nodes. */
     private String shown(Setting setting, Given given) {
         if (setting.isNumber()) {
             var number = numberOf(setting);

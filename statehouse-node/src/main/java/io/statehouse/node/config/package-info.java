@@ -1,4 +1,4 @@
-/** How a node is told what to be: flags, environment, file and defaults, with one precedence. */
+/** Node configuration from flags, environment, file and defaults, in that order of precedence. */
 @NullMarked
 package io.statehouse.node.config;
 

@@ -4,7 +4,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Permits that each caller has for itself, so many at once; of callers that use none nothing is kept. */
+/** Per-caller semaphores that limit concurrency and are discarded when unused. */
 public final class CallerPermits {
     private final int callerMax;
     private final ConcurrentHashMap<String, Own> callers = new ConcurrentHashMap<>();
@@ -15,7 +15,7 @@ public final class CallerPermits {
 
     private record Own(Semaphore permits, int users) {}
 
-    /** The permits of a caller, who must {@link #leave} when it needs them no more. */
+    /** Returns the caller's semaphore. Each call must be paired with {@link #leave}. */
     Semaphore enter(String caller) {
         return callers.compute(
                         caller,
@@ -25,7 +25,7 @@ public final class CallerPermits {
                 .permits;
     }
 
-    /** Waits for a permit of a caller, which must be {@link #release released}; false when there was none in time. */
+    /** Acquires one of the caller's permits, which must be {@link #release released}. Returns false on timeout. */
     public boolean tryAcquire(String caller, long nanos) throws InterruptedException {
         Semaphore own = enter(caller);
         boolean isAcquired = false;
@@ -47,7 +47,7 @@ public final class CallerPermits {
         leave(caller);
     }
 
-    /** The end of an {@link #enter}. */
+    /** Drops the reference taken by {@link #enter}. */
     void leave(String caller) {
         callers.computeIfPresent(caller, (same, own) -> own.users == 1 ? null : new Own(own.permits, own.users - 1));
     }

@@ -42,14 +42,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, decides, and commits on the condition that what was read still holds: how everything above the core changes state.
+ * Runs the optimistic read-decide-commit loops through which the layers above the core change state.
  *
- * <p>A decision whose condition no longer holds is taken anew, under an id of its own that is derived from the caller's. A
- * repetition under the same id walks the same row of ids, so it finds the one that was committed and answers what that did.
- * These calls wait, and are made by virtual threads.
+ * <p>Each commit is conditional on what was read. After a conflict the decision is made again under a new id derived
+ * from the caller's. A client retry with the same id follows the same sequence of ids, finds the committed one and
+ * returns its result. These calls block and run on virtual threads.
  */
 public final class Decisions {
-    /** How often a decision is taken anew before its caller hears of the conflict. */
+    /** Maximum attempts before a conflict is returned to the caller. */
     public static final int TRIES_MAX = 64;
 
     private static final String PARAMS_LABEL = "statehouse.params";
@@ -65,12 +65,12 @@ public final class Decisions {
     }
 
     /**
-     * Whose decision it is.
+     * The request that a decision serves.
      *
-     * @param timeline what is read and written lies here, but for what {@link SharedAgents} hold
-     * @param namespace that has the timeline
-     * @param txnId the same again for a repetition
-     * @param contents what was asked, by which a repetition is told from another call under the same id
+     * @param timeline the timeline of all reads and writes, except those of {@link SharedAgents}
+     * @param namespace the namespace of the timeline
+     * @param txnId the transaction id, which a retry reuses
+     * @param contents distinguishes a retry from a different request with the same id
      * @param source who chooses the keys that are written
      */
     public record Asked(
@@ -124,15 +124,15 @@ public final class Decisions {
     public record Contents(
             String method, String params, @Nullable String session) {}
 
-    /** What a look at the state comes to. */
+    /** The result of deciding on the current state. */
     public sealed interface Step<T> {
-        /** Nothing is to be changed. */
+        /** A response that needs no commit. */
         record Answered<T>(T answer) implements Step<T> {}
 
         /**
-         * This, if the conditions hold. The first operation makes what is answered.
+         * A conditional commit. The response is derived from its first operation.
          *
-         * @param readSet what it was decided by, for those who ask later
+         * @param readSet the reads that the decision was based on, recorded for provenance
          */
         record Proposed<T>(List<KeyOperation> operations, List<CommitCondition> conditions, List<RecordedRead> readSet)
                 implements Step<T> {
@@ -149,11 +149,11 @@ public final class Decisions {
     }
 
     /**
-     * What was committed.
+     * The result of a commit.
      *
-     * @param versions that the operations made
-     * @param value that the first operation put; null = it put none
-     * @param erased why the value is not known any more; null = it is
+     * @param versions the versions that the operations created
+     * @param value the value that the first operation put, or null if it put none
+     * @param erased the reason why the value is no longer available, or null if it is available
      */
     public record Done(
             CommitTs commitTs,
@@ -165,7 +165,7 @@ public final class Decisions {
             versions = List.copyOf(versions);
         }
 
-        /** That the first operation put, null = it put none; one that retention has let go is refused as compacted. */
+        /** Returns the value that the first operation put, or null. Fails as compacted if it is no longer retained. */
         @Override
         public @Nullable JsonBytes value() {
             if (erased != null) {
@@ -176,25 +176,25 @@ public final class Decisions {
     }
 
     /**
-     * How to decide, and what to answer when it is done.
+     * The functions that decide on a commit and build its response.
      *
-     * @param repeated the answer to a repetition, by what was done then and by the present
+     * @param repeated builds the response to a retry from the original commit and the current state
      */
     public record Decision<T>(
             Function<StateView, Step<T>> decide, Function<Done, T> answer, BiFunction<Done, StateView, T> repeated) {}
 
-    /** What all members of the cluster know. */
+    /** Returns the feature level that all members support. */
     public int featureLevel() {
         return state.featureLevel();
     }
 
-    /** The timeline that is asked about, which is not main. Fails where the namespace does not have it. */
+    /** Looks up a timeline other than main by id. Fails if the namespace does not have it. */
     public CompletableFuture<LivingTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
         return state.look(
                 caller, namespace, ReadPoint.ANY, past -> past.machine().timeline(timeline, namespace));
     }
 
-    /** The timeline of a name, which is not main. */
+    /** Looks up a timeline other than main by name. */
     public TimelineId timeline(CallContext caller, String namespace, String name) {
         LivingTimeline found = await(
                 caller,
@@ -203,28 +203,28 @@ public final class Decisions {
         return found.timeline();
     }
 
-    /** Answers a question about a moment. */
+    /** Runs a query at the read point and waits for the result. */
     public <T> T read(Asked asked, ReadPoint point, Function<StateView, T> question) {
         return await(asked.caller(), begin(asked, point, question), false);
     }
 
-    /** The same without waiting. */
+    /** Starts a query at the read point without blocking. */
     public <T> CompletableFuture<T> begin(Asked asked, ReadPoint point, Function<StateView, T> question) {
         return state.readAtOnce(asked.caller(), asked.namespace(), point, question);
     }
 
     /**
-     * What was found.
+     * The result of a conditional read.
      *
-     * @param answer null = the one that is known is still true
-     * @param at the present it is true of
+     * @param answer the new result, or null if the known one is still current
+     * @param at the commit at which the result is valid
      */
     public record News<T>(@Nullable T answer, CommitTs at) {}
 
     /**
-     * Answers a question about an agent's present, unless nothing was written to it since the answer that is known.
+     * Queries an agent's current state, unless the agent is unchanged since the known result.
      *
-     * @param since as of which commit it is known; null = it is not
+     * @param since the commit of the known result, or null if there is none
      */
     public <T> CompletableFuture<News<T>> news(
             Asked asked, Agent agent, @Nullable CommitTs since, Function<StateView, T> question) {
@@ -235,22 +235,22 @@ public final class Decisions {
         });
     }
 
-    /** How the text of a key's value begins. */
+    /** Returns the first bytes of a value's JSON text. */
     public byte[] start(Key key, JsonBytes value, int bytesMax) {
         return starts.of(key.agent().namespace(), value, bytesMax);
     }
 
-    /** Waits until a key has no value on this node, or for a while: the state must be looked at again. */
+    /** Waits until the key has no value on this node, or until the timeout. The caller must then read again. */
     public void awaitRemoval(Asked asked, Key key, Duration most) {
         removals.await(asked.caller(), key, most);
     }
 
-    /** Decides and commits; every outcome but an answer is a {@link ServiceException}. */
+    /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
     public <T> T commit(Asked asked, Decision<T> decision) {
         ServiceException last = null;
         int conflicts = 0;
         for (int tries = 0; tries < TRIES_MAX; tries++) {
-            // Clients know this row of ids: they end it when a call is in doubt.
+            // Clients rely on this sequence of ids: they terminate it when the outcome of a call is unknown.
             TxnId id = conflicts == 0 ? asked.txnId() : new TxnId(asked.txnId().value() + "#" + conflicts);
             Found<T> found = await(
                     asked.caller(),
@@ -277,8 +277,7 @@ public final class Decisions {
                         return decision.answer().apply(await(asked.caller(), begin(asked, id, proposed), true));
                     } catch (ServiceException e) {
                         last = requireConflict(Refusals.naming(id, e));
-                        // An id that is in use is looked up again: an earlier try of this call has come through
-                        // meanwhile.
+                        // If the id is already in use, look it up again: an earlier attempt has completed meanwhile.
                         conflicts += e.kind() == ErrorKind.CONFLICT ? 1 : 0;
                     }
                 }
@@ -287,7 +286,7 @@ public final class Decisions {
         throw last == null ? Refusals.notReady("no decision was made") : last;
     }
 
-    /** What there is under an id, or what is to be done under it. */
+    /** The recorded outcome of an id, or the step to take if the id is unused. */
     private sealed interface Found<T> {
         record Known<T>(T answer) implements Found<T> {}
 
@@ -319,9 +318,9 @@ public final class Decisions {
         return new Found.Conflicted<>(requireConflict(state.told(asked.caller(), id, Refusals.of(id, fate))));
     }
 
-    /** What a commit wrote first in the namespace, if this very call made it; another caller may use the same id. */
+    /** Returns the commit's first event in the namespace. Fails if a different request committed under this id. */
     private static KeyEvent firstOwn(PastViews past, Asked asked, Reply.Committed committed) {
-        // The whole journal has no floor, below which a repetition would not be known.
+        // Read the unscoped journal: it has no retention floor, so old retries are still recognized.
         CommittedTransaction whole =
                 past.machine().journal().record(committed.commitTs()).commit();
         // An erasure removes the hash of the parameters.
@@ -339,8 +338,8 @@ public final class Decisions {
     }
 
     /**
-     * Commits without a look at the state: for what depends on conditions alone. A repetition is known by its id and its
-     * contents, so these must be the same again.
+     * Commits without reading first, for changes that depend only on their conditions. A retry is recognized by its id
+     * and contents, so both must be identical.
      */
     public CompletableFuture<Done> beginBlind(
             Asked asked, List<KeyOperation> operations, List<CommitCondition> conditions) {
@@ -358,7 +357,7 @@ public final class Decisions {
                         new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null));
     }
 
-    /** Of all refusals these alone are a reason to look again. */
+    /** Rethrows the error unless it is a conflict or a reused id, the only errors that are retried. */
     private static ServiceException requireConflict(ServiceException refusal) {
         if (refusal.kind() != ErrorKind.CONFLICT && refusal.kind() != ErrorKind.TXN_ID_REUSED) {
             throw refusal;
@@ -366,8 +365,8 @@ public final class Decisions {
         return refusal;
     }
 
-    /** Waits as long as the caller does; every other outcome is a {@link ServiceException}. */
-    @SuppressWarnings("try") // only its end matters
+    /** Waits for the future until the caller's deadline. All failures are thrown as {@link ServiceException}. */
+    @SuppressWarnings("try") // the resource is only closed
     public static <T> T await(CallContext caller, CompletableFuture<T> future, boolean mayBeApplied) {
         try (var idle = WaiterThreads.idle()) {
             return future.get(caller.timeLeft().toNanos(), TimeUnit.NANOSECONDS);

@@ -24,16 +24,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Tells callers when a key has lost its value on this node, because it was deleted or has expired.
+ * Notifies waiting calls when a key is deleted or expires on this node.
  *
- * <p>For each caller a task of its own looks after commits, once at each key however many of its calls wait for it. It rests for longer
- * than it looks, so the waits of a caller take at most a part of one thread and delay no other caller.
+ * <p>One task per caller polls after commits and reads each key once, however many calls wait for it. The task pauses
+ * for longer than it polls, so a caller's waits use only a fraction of one thread and do not delay other callers.
  */
 public final class KeyRemovals {
-    /** In one question to the state, which must be short. */
+    /** Maximum keys per state query, since queries must be short. */
     private static final int KEYS_AT_ONCE = 256;
 
-    /** How many times as long as the last look the next one is put off. */
+    /** The pause between polls, as a multiple of the last poll's duration. */
     private static final int REST_TIMES = 9;
 
     private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
@@ -44,17 +44,21 @@ public final class KeyRemovals {
     private final ReplicatedLog log;
     private final Function<String, Executor> threads;
 
-    /** Those whose task looks. */
+    /** The callers that have an active polling task. */
     private final ConcurrentHashMap<String, Waits> callers = new ConcurrentHashMap<>();
 
-    /** @param threads run the looks of a caller */
+    /**
+     * Creates a notifier.
+     *
+     * @param threads returns the executor for a caller's polls
+     */
     public KeyRemovals(ReplicatedLog log, Function<String, Executor> threads) {
         this.log = log;
         this.threads = threads;
     }
 
-    /** Waits until a key has no value on this node, or for a while; not for a caller who has gone. */
-    @SuppressWarnings("try") // only their ends matter
+    /** Waits until the key has no value on this node, the timeout elapses or the caller cancels. */
+    @SuppressWarnings("try") // the resources are only closed
     void await(CallContext caller, Key key, Duration most) {
         CompletableFuture<Void> removal = await(caller.authority().account(), key, caller.threads());
         try (var idle = WaiterThreads.idle();
@@ -73,16 +77,16 @@ public final class KeyRemovals {
     }
 
     /**
-     * Completes when the key has no value on this node; cancelling it frees the wait.
+     * Returns a future that completes when the key has no value on this node. Canceling it removes the wait.
      *
-     * @param first runs the first look, at this key alone
+     * @param first runs the initial check of this key
      */
     CompletableFuture<Void> await(String caller, Key key, Executor first) {
         Wait wait = new Wait(key, new CompletableFuture<>());
         Waits own = callers.compute(caller, (same, known) -> (known == null ? new Waits(same) : known).with(wait));
         var unused = wait.end().whenComplete((done, failure) -> own.remove(wait));
         own.begin();
-        // The looks after commits may have passed the one that took the value away.
+        // Check once now: the polling task may already have passed the commit that removed the value.
         CompletableFuture<Void> poll = CompletableFuture.runAsync(() -> own.completeIfGone(List.of(key)), first);
         unused = poll.whenComplete((done, failure) -> {
             if (failure != null) {
@@ -99,11 +103,11 @@ public final class KeyRemovals {
 
     private record Wait(Key key, CompletableFuture<Void> end) {}
 
-    /** What one caller waits for. */
+    /** The pending waits of one caller. */
     private final class Waits {
         private final String caller;
 
-        /** Guarded by this, as all below. */
+        /** This field and the next are guarded by this. */
         private final Map<Key, Set<Wait>> byKey = new HashMap<>();
 
         private boolean isPolling;
@@ -156,7 +160,7 @@ public final class KeyRemovals {
             return List.copyOf(byKey.keySet());
         }
 
-        /** Without waits there are no looks until the caller waits again. */
+        /** Deregisters the caller if it has no waits, which stops polling until it waits again. */
         private boolean isOver() {
             return callers.computeIfPresent(caller, (same, own) -> own.keys().isEmpty() ? null : own) == null;
         }
@@ -183,9 +187,9 @@ public final class KeyRemovals {
             return List.copyOf(byKey.getOrDefault(key, Set.of()));
         }
 
-        /** The state cannot be asked any more. Waiting calls fail with the reason. */
+        /** Fails all pending waits because the state can no longer be queried. */
         private void fail(Throwable failure) {
-            // A call that begins to wait later is not among these, and tries again.
+            // Deregister first, so that a later wait starts a new polling task.
             callers.remove(caller, this);
             List<Wait> failed = new ArrayList<>();
             synchronized (this) {

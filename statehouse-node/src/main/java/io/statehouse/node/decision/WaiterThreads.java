@@ -5,8 +5,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that may wait: one for each call, however many there are. All of them work on a few processors, which a thread leaves only
- * when it waits; so of each caller no more work at once than leave a processor to others.
+ * Runs each blocking call on its own virtual thread. Virtual threads share a few processors and yield only when they
+ * block, so each caller's running tasks are limited to leave a processor for other callers.
  */
 public final class WaiterThreads implements Executor {
     private static final ThreadLocal<@Nullable Semaphore> WORKING = new ThreadLocal<>();
@@ -14,24 +14,28 @@ public final class WaiterThreads implements Executor {
     private final Executor threads;
     private final CallerPermits callers;
 
-    /** @param threads makes a virtual thread for each task */
+    /**
+     * Creates the executor.
+     *
+     * @param threads starts a virtual thread for each task
+     */
     public WaiterThreads(Executor threads, int processors) {
         this.threads = threads;
         this.callers = new CallerPermits(Math.max(1, processors - Math.ceilDiv(processors, 4)));
     }
 
-    /** For short tasks, and before it is known who calls. */
+    /** Runs a task without a permit: for short tasks, and before the caller is identified. */
     @Override
     public void execute(Runnable task) {
         threads.execute(task);
     }
 
-    /** What a caller's tasks are given to. */
+    /** Returns the executor for a caller's tasks. */
     public Executor of(String caller) {
         return task -> threads.execute(() -> work(caller, task));
     }
 
-    /** Does a caller's work in this thread, which is one of these, when it is the caller's turn. */
+    /** Runs the task under one of the caller's permits on the current thread, which must be a waiter thread. */
     public void work(String caller, Runnable task) {
         Semaphore working = callers.enter(caller);
         working.acquireUninterruptibly();
@@ -45,7 +49,7 @@ public final class WaiterThreads implements Executor {
         }
     }
 
-    /** Frees the permit of this thread while it waits, until the result is closed. */
+    /** Releases this thread's permit for a blocking wait. Closing the result reacquires it. */
     public static Idle idle() {
         Semaphore working = WORKING.get();
         if (working != null) {
@@ -58,7 +62,7 @@ public final class WaiterThreads implements Executor {
         };
     }
 
-    /** A wait under way. */
+    /** A wait in progress; closing it reacquires the permit. */
     @FunctionalInterface
     public interface Idle extends AutoCloseable {
         @Override

@@ -5,7 +5,7 @@ import io.statehouse.statemachine.Limits;
 import java.time.Duration;
 import java.util.Map;
 
-/** The refusals of callers that hold more than their share of a limit. */
+/** Creates the errors for callers that exceed their fair share of a limit. */
 public final class CallerRefusals {
     private CallerRefusals() {}
 
@@ -36,7 +36,7 @@ public final class CallerRefusals {
                 Refusals.limit("tokensMax", max, own));
     }
 
-    /** A call whose request came, and waited for its turn as long as a call may take. */
+    /** Returns the error for a call that stayed in the queue for the whole call timeout. */
     public static ServiceException notBegun(Duration waited) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
@@ -54,7 +54,7 @@ public final class CallerRefusals {
                 Refusals.reached(Limits.UPLOADED_PARTS, max, own));
     }
 
-    /** A call whose request did not come takes no room from others. */
+    /** Returns the error for a call that is dropped to free its slot because its request never arrived. */
     public static ServiceException noRequest(String reason) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,

@@ -1,50 +1,50 @@
 package io.statehouse.node.error;
 
-/** Why a call failed, in terms that every transport translates. */
+/** The transport-independent reason why a call failed. */
 public enum ErrorKind {
     /** The request is malformed or breaks a rule. */
     INVALID_REQUEST,
-    /** A bound on a single request was passed. */
+    /** The request exceeds a per-request limit. */
     LIMIT_EXCEEDED,
-    /** The node has as much under way as it may have; later it may have less. */
+    /** The node is at capacity; a later retry may succeed. */
     OVERLOADED,
     TXN_NOT_FOUND,
     TXN_EXPIRED,
     TXN_ALREADY_COMMITTED,
     TXN_ABORTED,
     TXN_ID_REUSED,
-    /** The id was made longer ago than ids are remembered. */
+    /** The transaction id is older than the retention period for ids. */
     TXN_ID_EXPIRED,
     /** The staged transaction's home node is gone; nothing was and nothing will be applied. */
     TXN_LOST,
     CONFLICT,
-    /** An edit did not fit the value that it found. */
+    /** An edit cannot be applied to the current value. */
     NOT_APPLICABLE,
-    /** A large value lacks a part, which may be sent again. */
+    /** Parts of a large value are missing and can be uploaded again. */
     PARTS_MISSING,
     NOT_FOUND,
-    /** A rule of the agent layer. */
+    /** The request violates a rule of the agent layer. */
     RULE_BROKEN,
-    /** The lease is no longer the caller's, or the approval cannot be used. */
+    /** The caller has lost the lease, or the approval cannot be used. */
     FENCED,
     VERSION_NOT_FOUND,
-    /** The asked point lies below what is kept. */
+    /** The requested point in history is no longer retained. */
     COMPACTED,
-    /** The asked point has not happened. */
+    /** The requested point is in the future. */
     FUTURE_POINT,
-    /** The members cannot be changed as asked. */
+    /** The membership change was rejected. */
     CHANGE_REFUSED,
-    /** No token, or one that is not known. */
+    /** The token is missing or unknown. */
     UNAUTHENTICATED,
     PERMISSION_DENIED,
     NOT_LEADER,
-    /** No leader, or not caught up; nothing was applied. A change of members may go on all the same, as its text says. */
+    /** No leader, or not caught up; nothing was applied. A membership change may still complete (see the message). */
     NOT_READY,
-    /** The call was sent and its effect is not known. */
+    /** The request was sent, but it is unknown whether it was applied. */
     OUTCOME_UNKNOWN,
     STORAGE_ERROR,
     STORAGE_FULL,
-    /** The namespace may not take more of what all share. */
+    /** The namespace has reached its quota. */
     QUOTA_EXCEEDED,
     INTERNAL_ERROR
 }

@@ -6,14 +6,17 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Writes down the faults of this node: in a minute each kind once with its stack, some more times in a line, so that each caller finds its
- * own, and then how many more there were. Callers can repeat what causes one as often as they like, and the log may lie on the disk of the data.
+ * Logs internal faults with rate limiting, because callers can trigger them repeatedly and the log may share the data
+ * disk.
+ *
+ * <p>Each minute, a kind of fault is logged once with its stack trace, then a limited number of times as one line, so
+ * that callers can find their own, and finally as a count of the suppressed occurrences.
  */
 public final class FaultLog {
-    /** So many kinds are told apart; further ones are one kind. */
+    /** Maximum distinct kinds tracked; any further kinds are grouped as one. */
     static final int KINDS_MAX = 256;
 
-    /** So many of a kind are written in a minute without a stack. */
+    /** Maximum one-line repeats logged per kind and minute. */
     static final int REPEATED_MAX = 20;
 
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -31,10 +34,10 @@ public final class FaultLog {
     }
 
     /**
-     * What was written of a kind.
+     * The logging state of one kind of fault.
      *
-     * @param sinceNanos when it was written with its stack
-     * @param repeated how often it came since
+     * @param sinceNanos when it was logged with its stack trace
+     * @param repeated the number of occurrences since then
      */
     private record Known(Logger log, long sinceNanos, long repeated) {
         private boolean isOver(long now) {
@@ -48,7 +51,7 @@ public final class FaultLog {
         }
     }
 
-    /** Writes a fault down, unless many like it were just written. */
+    /** Logs a fault unless its kind has reached the rate limit. */
     public void write(Logger log, String what, Throwable cause) {
         StackTraceElement[] stack = cause.getStackTrace();
         String kind = cause.getClass().getName() + (stack.length == 0 ? "" : " at " + stack[0]);
@@ -56,7 +59,7 @@ public final class FaultLog {
         kinds.compute(kinds.size() < KINDS_MAX || kinds.containsKey(kind) ? kind : "", (same, known) -> {
             if (known != null && !known.isOver(now)) {
                 if (known.repeated < REPEATED_MAX) {
-                    // What was said ends with the trace, by which a line is found.
+                    // Keep the message last: it ends with the trace id, by which the line is found.
                     log.error("again=\"{}\" {}", kind, what);
                 }
                 return new Known(log, known.sinceNanos, known.repeated + 1);
@@ -69,7 +72,7 @@ public final class FaultLog {
         });
     }
 
-    /** Says how many were not written, when their minute is over; a timer calls it. */
+    /** Logs the suppressed count of each kind whose interval has ended. Called periodically. */
     public void flush() {
         long now = nanoTime.getAsLong();
         for (String kind : kinds.keySet()) {

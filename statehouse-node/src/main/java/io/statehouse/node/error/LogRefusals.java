@@ -4,7 +4,7 @@ import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import java.util.Map;
 
-/** What the failures of the replicated log say to callers. */
+/** Translates failures of the replicated log into errors for callers. */
 public final class LogRefusals {
     public static final String QUEUE_LIMIT = "queueBytesMax";
 
@@ -27,7 +27,7 @@ public final class LogRefusals {
         };
     }
 
-    /** Programs that wait for a node to start know one reason to do so. */
+    /** Reports a suspect address as UNREACHABLE, the only reason on which programs wait for a node to start. */
     private static Map<String, String> details(LogException.Reason reason) {
         return reason == LogException.Reason.SUSPECT_ADDRESS
                 ? Map.of("reason", LogException.Reason.UNREACHABLE.name(), "suspect", "true")
