@@ -5,9 +5,9 @@ import io.statehouse.node.EmbeddedStatehouse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that run for tests: one that keeps everything in memory, or three that replicate to each other.
+ * The nodes that run for tests: one in-memory node or a three-node cluster.
  *
- * @param three null = there is one
+ * @param three the cluster; null for a single node
  */
 record Nodes(String addresses, Runnable stop, @Nullable EmbeddedCluster three) {
     static Nodes start(int count) {

@@ -24,12 +24,12 @@ import org.junit.platform.commons.support.AnnotationSupport;
  */
 public final class StatehouseExtension
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
-    /** Where tests run, the first call has to load all classes of a node while others take the processors. */
+    /** Generous because the first call loads all of a node's classes, often on a machine with busy CPUs. */
     private static final Duration CALL_MAX = Duration.ofMinutes(1);
 
     private final int fixedCount;
 
-    /** Classes and tests under way, a nested class within its outer one; the nodes live until all are over. */
+    /** The number of running classes and tests, nested ones included. The nodes stop when it reaches zero. */
     private int users;
 
     private @Nullable Nodes nodes;
@@ -68,7 +68,7 @@ public final class StatehouseExtension
     }
 
     private synchronized void begin(ExtensionContext context) {
-        // JUnit ends what has failed to begin, too.
+        // Counted first, because JUnit runs the after callbacks even if this one fails.
         users++;
         if (nodes == null) {
             nodes = Nodes.start(fixedCount == 0 ? annotatedCount(context) : fixedCount);
@@ -79,7 +79,7 @@ public final class StatehouseExtension
 
     private static int annotatedCount(ExtensionContext context) {
         for (Class<?> type = context.getRequiredTestClass(); type != null; type = type.getEnclosingClass()) {
-            // It may stand on an annotation of the user's own.
+            // Also finds it as a meta-annotation on a user's own annotation.
             Optional<StatehouseTest> annotation = AnnotationSupport.findAnnotation(type, StatehouseTest.class);
             if (annotation.isPresent()) {
                 return annotation.get().nodes();
@@ -165,7 +165,7 @@ public final class StatehouseExtension
         return context.getTestMethod().isPresent() ? client.inNamespace(namespace(context)) : client;
     }
 
-    /** The same for all that belongs to one test, and another for every repetition of it. */
+    /** Returns a namespace that all callbacks of one test share. Each repetition of the test gets its own. */
     private static String namespace(ExtensionContext context) {
         return "test-" + UUID.nameUUIDFromBytes(context.getUniqueId().getBytes(StandardCharsets.UTF_8));
     }

@@ -56,13 +56,13 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
         return Json.parse(ChatMessageSerializer.messageToJson(message));
     }
 
-    /** What names the request: each call of an AI service has an id of its own. Otherwise only the memory has one. */
+    /** Returns the request's identity: the AI service's invocation ID if there is one, or else the memory ID. */
     private static Object request(String id) {
         try {
             UUID invocation = CurrentInvocation.invocationId();
             return invocation == null ? id : invocation;
         } catch (LinkageError e) {
-            // Older versions of LangChain4j do not tell it.
+            // Older versions of LangChain4j do not expose the invocation ID.
             return id;
         }
     }
@@ -84,8 +84,8 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
         conversations.delete(id, request(id));
     }
 
-    // AI services that return a future or a stream call these. The caller's thread does the work, for what it reads it
-    // writes there.
+    // AI services that return a future or a stream call these. They run on the caller's thread, because a save is
+    // validated against the same thread's last read.
 
     @Override
     public CompletableFuture<List<ChatMessage>> getMessagesAsync(Object memoryId) {

@@ -12,18 +12,18 @@ import org.bsc.langgraph4j.checkpoint.Checkpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint as it is stored: with its small values, and with the numbers of the items that the larger ones and the elements of longer
- * lists are. So a step that adds a message to a thousand writes one.
+ * The stored form of a checkpoint. Small values are inline; larger values and the elements of long lists are stored as
+ * items and referenced by number, so appending one message to a thousand writes only that message.
  */
 record CheckpointRecord(Map<String, @Nullable Object> fields) {
     private static final String STATE = "state";
     private static final String ITEM = "@item";
     private static final String ITEMS = "@items";
 
-    /** Characters of JSON up to which a value stands in the record. */
+    /** The maximum length of an inline value, in characters of JSON. */
     private static final int SMALL = 256;
 
-    /** Characters that the elements of a list must have on average; for shorter ones the numbers would cost more than they save. */
+    /** The minimum average element length for splitting a list. Below it, the references cost more than they save. */
     private static final int ELEMENT_LEAST = 64;
 
     static CheckpointRecord read(Json json) {
@@ -66,7 +66,7 @@ record CheckpointRecord(Map<String, @Nullable Object> fields) {
         return (Map<?, ?>) Objects.requireNonNull(fields.get(STATE));
     }
 
-    /** The numbers of its items. */
+    /** Returns the numbers of the items that this checkpoint references. */
     List<Long> items() {
         List<Long> all = new ArrayList<>();
         for (Object value : state().values()) {

@@ -19,9 +19,12 @@ import java.util.Optional;
 import org.bsc.langgraph4j.checkpoint.Checkpoint;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the checkpoints of a thread, which is a part of an agent: a head, numbered checkpoints, and numbered items that they share. */
+/**
+ * Reads the checkpoints of a graph thread. A thread occupies some of an agent's keys: a head, numbered checkpoints, and
+ * the numbered items that they share.
+ */
 record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
-    /** What all keys of a thread begin with; no other key of an agent does. */
+    /** The prefix of all of a thread's keys; no other key of the agent has it. */
     static final String ALL = "graph/";
 
     private static final String HEAD = ALL + "head";
@@ -30,14 +33,14 @@ record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
     private static final int KEYS_MAX = 1_000;
 
     /**
-     * What a run knows of its thread.
+     * A run's view of its graph thread.
      *
-     * @param moment the commit that changed the head last: the same for all who read until the next change
+     * @param moment the commit that last changed the head; equal for all readers until the next change
      * @param checkpoints the number of the newest checkpoint
-     * @param items the highest number that an item was ever given
-     * @param marks the marks of the items of the checkpoint that it goes on from
-     * @param next the node that stores its next checkpoint; null = any, for it has only read the thread
-     * @param isLeft whether its Java thread has turned to another run since
+     * @param items the highest item number assigned so far
+     * @param marks the fingerprints of the items in the checkpoint that the run continues from
+     * @param next the node that will store the run's next checkpoint; null = any, because the run has only read
+     * @param isLeft whether the run's Java thread has since started another run
      */
     record Known(
             long moment,
@@ -50,16 +53,16 @@ record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
             return next == null;
         }
 
-        /** The same of a run that is mostly over, so what may be large is let go. */
+        /** Marks the run as left and drops its fingerprints, which may be large, since it has probably finished. */
         Known left() {
             return new Known(moment, checkpoints, items, Map.of(), next, true);
         }
     }
 
     /**
-     * A checkpoint, if there is one, and what is known with it.
+     * The result of a checkpoint lookup, with the view of the thread at that time.
      *
-     * @param number its number; 0 = there is none
+     * @param number the checkpoint's number; 0 = not found
      */
     record Found(Known known, long number, @Nullable Checkpoint checkpoint) {}
 
@@ -83,7 +86,7 @@ record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
         return Long.parseLong(entry.key().substring(entry.key().lastIndexOf('/') + 1));
     }
 
-    /** The checkpoint with this id, or the newest. */
+    /** Finds the checkpoint with an ID, or the newest one if no ID is given. */
     Found find(Optional<String> id) {
         Range range =
                 Range.of(agent).prefix(CHECKPOINTS).order(Range.Order.LAST_KEY).limit(1);
@@ -131,7 +134,7 @@ record SavedThread(StatehouseClient client, StateCodec codec, String agent) {
         return (Long) Objects.requireNonNull(head.get(name));
     }
 
-    /** All checkpoints, the newest first. */
+    /** Returns all checkpoints, newest first. */
     List<Checkpoint> all() {
         Map<Long, CheckpointRecord> records = new LinkedHashMap<>();
         Map<Long, Json> items = new LinkedHashMap<>();

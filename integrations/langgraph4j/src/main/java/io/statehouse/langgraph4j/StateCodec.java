@@ -14,11 +14,11 @@ import org.bsc.langgraph4j.serializer.StateSerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a state as JSON and back: plain ones so that people can read them in the store, all others as the serializer of the
- * graph writes them, in base64.
+ * Converts state values to JSON and back. Plain values stay human-readable in the store; all others are written by the
+ * graph's serializer and encoded in base64.
  */
 record StateCodec(StateSerializer<?> serializer) {
-    /** Every other whole number is an Integer. */
+    /** Tags a Long; untagged integers decode as Integer. */
     private static final String LONG = "@long";
 
     private static final String SERIALIZED = "@serialized";
@@ -33,7 +33,7 @@ record StateCodec(StateSerializer<?> serializer) {
             return Map.of(LONG, value);
         }
         if (value instanceof Double number && Double.isFinite(number)) {
-            // With these digits it is the same text when it is read and written again.
+            // BigDecimal keeps the digits stable across a read and a rewrite.
             return new BigDecimal(number.toString());
         }
         if (value instanceof List<?> elements) {
@@ -42,7 +42,7 @@ record StateCodec(StateSerializer<?> serializer) {
             return encoded;
         }
         if (value instanceof Map<?, ?> map && map.keySet().stream().allMatch(StateCodec::isPlainName)) {
-            // Sorted, for a value that was read and is written again is known by its text.
+            // Sorted, because an unchanged value is recognized by its text.
             Map<String, @Nullable Object> encoded = new TreeMap<>();
             map.forEach((name, field) -> encoded.put((String) name, encode(field)));
             return encoded;
@@ -50,7 +50,9 @@ record StateCodec(StateSerializer<?> serializer) {
         return Map.of(SERIALIZED, Base64.getEncoder().encodeToString(serialize(value)));
     }
 
-    /** JSON has no form for half of an emoji, such as a text ends with that was shortened. */
+    /**
+     * Excludes strings with an unpaired surrogate, such as text truncated inside an emoji; UTF-8 cannot encode them.
+     */
     private static boolean isPlainText(Object value) {
         return value instanceof String text
                 && StandardCharsets.UTF_8.newEncoder().canEncode(text);
@@ -71,7 +73,7 @@ record StateCodec(StateSerializer<?> serializer) {
         }
     }
 
-    /** What {@link #encode} was given, of what {@code Json.toJava} made of it. */
+    /** Reverses {@link #encode}, given the result of {@code Json.toJava}. */
     @Nullable
     Object decode(@Nullable Object json) {
         if (json instanceof Long number) {

@@ -64,13 +64,13 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
     public Optional<Checkpoint> get(RunnableConfig config) {
         Found found = thread(config).find(config.checkPointId());
         String threadId = threadId(config);
-        // A run is not refused for what its own node does with its thread.
+        // A run must not be rejected because one of its own nodes accessed the graph thread.
         boolean isOfNode = isWithinNode();
         runs.forget(
                 threadId,
                 run -> isOwn(run, threadId) && (isOfNode || run.known().isRead()));
-        // A graph keeps the Java thread that runs it, so what that ran before is over, or is a stream that is read on
-        // later.
+        // A running graph occupies its Java thread, so this thread's earlier runs have either finished or are streams
+        // that will be resumed later.
         runs.change(threadId, run -> isOwn(run, threadId), Known::left);
         runs.begin(threadId, threadId, found.known());
         return Optional.ofNullable(found.checkpoint());
@@ -80,7 +80,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         return run.isNamed(threadId) && run.isOnThisThread();
     }
 
-    /** Whether a node of a graph has called, and not the one who runs the graph. */
+    /** Returns whether the call comes from inside a graph node rather than from the code that invokes the graph. */
     private static boolean isWithinNode() {
         String generators = CompiledGraph.class.getName() + "$";
         return StackWalker.getInstance()
@@ -116,7 +116,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
 
     private Known start(RunnableConfig config, Checkpoint checkpoint) {
         String threadId = threadId(config);
-        // A graph that begins anew each time does not look first, and what an earlier run has written is nothing to it.
+        // A graph that always starts fresh does not read first, and earlier runs' writes do not affect it.
         Run<Known> read = own(threadId, run -> run.known().isRead());
         if (read != null) {
             runs.end(threadId, read);
@@ -129,7 +129,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
             if (found.checkpoint() != null) {
                 throw ThreadTakenOverException.by(threadId, false);
             }
-            // What it had read was released, so there is nothing that it could miss.
+            // The thread was released after the read, so starting over loses no update.
             return start(config, checkpoint);
         }
     }
@@ -150,7 +150,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         if (run == null) {
             runs.begin(threadId, threadId, written);
         } else if (checkpoint.getNextNodeId().equals(GraphDefinition.END)) {
-            // It writes no more.
+            // This was the run's last checkpoint.
             runs.end(threadId, run);
         } else {
             runs.goOn(threadId, run, written);
@@ -158,8 +158,8 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
     }
 
     /**
-     * The run that stores a checkpoint of this node; null if none is known. Of streams that one Java thread reads in turn it may
-     * be one that was left, where the newest goes on with another node.
+     * Returns the run that is storing a checkpoint for this node; null if none is known. When one Java thread reads
+     * several streams alternately, this may be a left run, if the newest run expects a different node.
      */
     private @Nullable Run<Known> runAt(String threadId, String node) {
         Run<Known> newest = own(threadId, any -> true);
@@ -174,7 +174,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         return others.isEmpty() ? newest : others.get(0);
     }
 
-    /** The run that calls now, of those that it may be; null if none of them is known. */
+    /** Returns the calling run among those that match {@code mayBe}; null if none is known. */
     private @Nullable Run<Known> own(String threadId, Predicate<Run<Known>> mayBe) {
         List<Run<Known>> possible =
                 runs.find(threadId, run -> run.isNamed(threadId) && !run.known().isLeft() && mayBe.test(run));
@@ -189,7 +189,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
         return thread(config).find(Optional.empty());
     }
 
-    /** What is there instead of what a run knew; any other refusal is the caller's. */
+    /** Returns the thread's current state after a conflict, and rethrows any other refusal. */
     private Found foundInsteadOf(RunnableConfig config, StatehouseException.Refused refusal) {
         if (refusal.code() != RefusalCode.CONFLICT) {
             throw refusal;

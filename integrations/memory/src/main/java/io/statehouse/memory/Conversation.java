@@ -10,19 +10,19 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A conversation as it was at one moment.
+ * A snapshot of a conversation.
  *
  * @param moment the commit_ts of the state that was read
- * @param changed the commit that changed it last; 0 = there is no such conversation
- * @param last the highest number that a message was ever given
- * @param order the numbers of its messages; what a refused request has taken back is none
- * @param items the messages that are stored, by their numbers; some of them may not be in the order any more, or not yet
+ * @param changed the commit that last changed it; 0 = the conversation does not exist
+ * @param last the highest message number assigned so far
+ * @param order the numbers of its messages, excluding those that a rejected request rolled back
+ * @param items the stored messages by number; some may be no longer, or not yet, in {@code order}
  */
 record Conversation(long moment, long changed, long last, List<Long> order, Map<Long, Json> items) {
-    /** The list whose items are the messages; no other key of an agent begins so. */
+    /** The key prefix of the messages; no other key of the agent has it. */
     static final String ITEMS = "chat/message";
 
-    /** The key that names the messages in their order. */
+    /** The key that lists the message numbers in order. */
     static final String ORDER = "chat/messages";
 
     static Conversation of(Listing<Entry> entries) {
@@ -35,7 +35,7 @@ record Conversation(long moment, long changed, long last, List<Long> order, Map<
                 Map<String, ?> record = entry.require().toMap();
                 changed = entry.commitTs();
                 last = (Long) Objects.requireNonNull(record.get("last"));
-                // The messages stand before it.
+                // The message keys sort before this key, so they have all been read.
                 order = Items.numbers((List<?>) Objects.requireNonNull(record.get("items"))).stream()
                         .filter(items::containsKey)
                         .toList();
@@ -51,9 +51,9 @@ record Conversation(long moment, long changed, long last, List<Long> order, Map<
     }
 
     /**
-     * What the next list of messages is written from. It is without their texts, since a thread may keep it for long.
+     * The state needed for the next save. It omits the message texts, because a thread may hold it for a long time.
      *
-     * @param numbers what gives the next messages their numbers, once
+     * @param numbers assigns numbers to the next list of messages; single use
      */
     record Outline(long moment, long changed, List<Long> order, Items numbers) {}
 
@@ -61,13 +61,13 @@ record Conversation(long moment, long changed, long last, List<Long> order, Map<
         Map<Long, Json> left = new LinkedHashMap<>(items);
         left.keySet().removeAll(Set.copyOf(order));
         Map<Long, String> marks = new LinkedHashMap<>();
-        // What is not in the order stands before it, so that nothing that follows a message is taken from there.
+        // Unreferenced items come first, so that none is reused after a message of the current list.
         left.forEach((number, message) -> marks.put(number, Items.mark(message)));
         order.forEach(number -> marks.put(number, Items.mark(Objects.requireNonNull(items.get(number)))));
         return new Outline(moment, changed, order, new Items(last, marks));
     }
 
-    /** Its messages in their order. */
+    /** Returns the messages in order. */
     List<Json> messages() {
         return order.stream().map(items::get).toList();
     }

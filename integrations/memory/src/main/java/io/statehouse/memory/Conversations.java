@@ -44,13 +44,13 @@ public final class Conversations {
     }
 
     /**
-     * A question without an answer.
+     * An unanswered question.
      *
-     * @param moment the commit that stored what is the newest of it
-     * @param stored the numbers of its messages, with the commits that stored them
+     * @param moment the commit that last updated it
+     * @param stored the numbers of its messages, mapped to the commits that stored them
      */
     private record Question(long moment, Map<Long, Long> stored) {
-        /** Where its messages begin in a conversation; behind the end if none of them is there. */
+        /** Returns the index of the question's first message in a conversation; the list's size if it has none. */
         int begin(List<Long> order) {
             int begin = 0;
             while (begin < order.size() && !stored.containsKey(order.get(begin))) {
@@ -59,7 +59,7 @@ public final class Conversations {
             return begin;
         }
 
-        /** It, after a commit that stored some more of its messages. */
+        /** Returns this question with the messages that a commit added to it. */
         Question with(long commit, Stream<Long> messages) {
             Map<Long, Long> all = new LinkedHashMap<>(stored);
             messages.forEach(number -> all.put(number, commit));
@@ -71,7 +71,7 @@ public final class Conversations {
 
     private final StatehouseClient client;
 
-    // What has been read of one client means nothing to another.
+    // Not static, because a read through one client does not apply to another.
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Reading> lastRead = new ThreadLocal<>();
 
@@ -142,7 +142,7 @@ public final class Conversations {
     public void save(String id, Object request, List<Json> messages, Step step) {
         Outline before = takeRead(id);
         List<Long> order = before.numbers().name(messages);
-        // What only changes earlier messages, or adds one before them, belongs to no question.
+        // A save that only changes earlier messages, or inserts one before them, is not part of a question.
         boolean isSaid = step != Step.INSTRUCTS && !order.isEmpty() && newest(order) != newest(before.order());
         Run<Question> run = isSaid && step != Step.ASKS ? asked(id, request) : null;
         if (run != null && run.known().moment() != before.changed()) {
@@ -153,7 +153,7 @@ public final class Conversations {
             resumeAfterChange(id, request, before, order, moment);
         } else if (step != Step.ANSWERS) {
             Question question = run == null ? new Question(moment, Map.of()) : run.known();
-            // Earlier messages may have been written anew with it, in the form of a newer framework.
+            // The save may also have rewritten earlier messages in a newer framework version's format.
             int begin = Math.min(question.begin(order), order.size() - 1);
             note(id, request, run, question.with(moment, added(before, order, begin)));
         } else if (run != null) {
@@ -165,21 +165,24 @@ public final class Conversations {
         return order.stream().skip(begin).filter(before.numbers().added()::containsKey);
     }
 
-    /** Lets a request that has changed other messages answer its question still, if that is there and nobody else has written. */
+    /**
+     * Lets a request that changed other messages still answer its question, provided that the question is still present
+     * and nobody else has written.
+     */
     private void resumeAfterChange(String id, Object request, Outline before, List<Long> order, long moment) {
         for (Run<Question> run : possible(id, request)) {
             Question question = run.known();
             int begin = question.begin(order);
             boolean isOwn = !run.isRefused() && (!run.isShared() || run.isOnThisThread());
             if (isOwn && question.moment() == before.changed() && begin < order.size()) {
-                // By a String it may be another request, whose messages are not taken back with this question.
+                // A String may name another request, whose messages must not be rolled back with this question.
                 Stream<Long> own = run.isShared() ? Stream.of() : added(before, order, begin);
                 questions.goOn(id, run, question.with(moment, own));
             }
         }
     }
 
-    /** The number of the last message; 0 = there is none. */
+    /** Returns the number of the last message; 0 if there is none. */
     private static long newest(List<Long> order) {
         return order.isEmpty() ? 0 : order.get(order.size() - 1);
     }
@@ -192,14 +195,14 @@ public final class Conversations {
         }
     }
 
-    /** What a request may have asked. */
+    /** Returns the open questions that may belong to a request. */
     private List<Run<Question>> possible(String id, Object request) {
         List<Run<Question>> named = questions.find(id, run -> run.isNamed(request));
-        // A framework may make the String anew for each call.
+        // A framework may create a new String instance for each call.
         return named.isEmpty() && request instanceof String ? questions.find(id, Run::isShared) : named;
     }
 
-    /** What a request has asked that goes on now; null if this process knows of no question. */
+    /** Returns the open question that a request is continuing; null if this process knows of none. */
     private @Nullable Run<Question> asked(String id, Object request) {
         List<Run<Question>> possible = possible(id, request);
         if (possible.size() > 1 || possible.stream().anyMatch(Run::isRefused)) {
@@ -210,7 +213,7 @@ public final class Conversations {
         return possible.isEmpty() ? null : possible.get(0);
     }
 
-    /** The conversation as this thread has read it just before, which is told once; or as it is now. */
+    /** Returns and clears this thread's last read of the conversation, or reads the current state if there is none. */
     private Outline takeRead(String id) {
         Reading reading = lastRead.get();
         lastRead.remove();
@@ -229,7 +232,7 @@ public final class Conversations {
             throw takenOver(id, run, look(id).changed() == 0);
         } catch (StatehouseException.OutcomeUnknown e) {
             if (run != null) {
-                // The question may have its answer now, and is not taken back any more.
+                // The answer may have been stored, so the question must no longer be rolled back.
                 questions.goOn(id, run, new Question(run.known().moment(), Map.of()));
             }
             throw e;
@@ -242,7 +245,7 @@ public final class Conversations {
         items.added().forEach((number, message) -> values.put(item(agent, number), message));
         Json reserved = Conversation.record(before.order(), items.last());
         return new GuardedCommits(client, order(agent)).put(values, reserved, before.moment(), changes -> {
-            // What is left of many goes with the next commits.
+            // Unused items that do not fit in this commit are deleted by later saves.
             items.unnamed().stream()
                     .limit(Math.max(GuardedCommits.OPERATIONS_MAX - values.size(), 0))
                     .forEach(number -> changes.delete(item(agent, number)));
@@ -258,19 +261,19 @@ public final class Conversations {
         return ConversationTakenOverException.by(id, isDeleted);
     }
 
-    /** Deletes a question that gets no answer: it would be there twice when it is sent again. */
+    /** Deletes a question that will not be answered, so that a retry does not duplicate it. */
     private void takeBack(String id, Question question) {
         question.stored().forEach((number, moment) -> {
             StateKey message = item(AgentNames.of(id), number);
             try {
-                // The order stays as it is, so that who has taken over is not disturbed.
+                // Leaves the order key unchanged, so that the request that took over sees no conflict.
                 GuardedCommits.once(
                         client, Commit.builder().delete(message).require(Condition.unchangedSince(message, moment)));
             } catch (StatehouseException.Refused e) {
                 if (e.code() != RefusalCode.CONFLICT) {
                     throw e;
                 }
-                // Another has deleted it.
+                // Another request has already deleted it.
             }
         });
     }

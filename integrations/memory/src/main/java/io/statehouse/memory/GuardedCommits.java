@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 public record GuardedCommits(StatehouseClient client, StateKey guard) {
     static final int OPERATIONS_MAX = 900;
 
-    /** Of the values that are committed at once; in bytes they may be up to four times as many, which is what a node takes. */
+    /** Limits the value characters per commit. In UTF-8 they take at most four bytes each, which a node accepts. */
     private static final int CHARACTERS_MAX = 1_000_000;
 
     /**
@@ -71,7 +71,7 @@ public record GuardedCommits(StatehouseClient client, StateKey guard) {
         return piece;
     }
 
-    /** Commits; where the outcome is not known, asks for it by sending the same again under the same id. */
+    /** Commits the changes. If the outcome is unknown, retries once with the same transaction ID to learn it. */
     static CommitResult once(StatehouseClient client, Commit.Builder changes) {
         Commit commit = changes.id(client.newTransactionId()).build();
         try {
@@ -87,10 +87,10 @@ public record GuardedCommits(StatehouseClient client, StateKey guard) {
             return client.commit(commit);
         } catch (StatehouseException e) {
             if (e instanceof StatehouseException.Refused refusal && refusal.code() == RefusalCode.CONFLICT) {
-                // The cluster has decided so under this id, for the first time too.
+                // The cluster decides once per ID, so the conflict applies to the first attempt too.
                 throw refusal;
             }
-            // That it was not applied now does not tell what became of it before.
+            // A failed retry says nothing about the outcome of the first attempt.
             unknown.addSuppressed(e);
             throw unknown;
         }

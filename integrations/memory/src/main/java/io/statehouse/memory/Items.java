@@ -87,7 +87,7 @@ public final class Items {
         return numbers;
     }
 
-    /** The number of such a value that is stored behind a place; 0 = there is none. */
+    /** Takes a stored item with this fingerprint positioned after {@code before}, and returns its number; 0 if none. */
     private long takeStored(String mark, int before) {
         Deque<Long> alike = stored.getOrDefault(mark, new ArrayDeque<>());
         long number = alike.stream()

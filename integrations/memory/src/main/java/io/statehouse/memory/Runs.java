@@ -25,7 +25,7 @@ public final class Runs<T> {
     private static final int IDS_MAX = 10_000;
     private static final int RUNS_MAX = 100;
 
-    /** How long clients of models wait for an answer, unless they are told otherwise: who has said nothing for longer has failed. */
+    /** The default timeout of model clients. A request that is inactive for longer is assumed to have failed. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
     /**
@@ -45,7 +45,7 @@ public final class Runs<T> {
          *
          * @param other the name to compare
          */
-        // Requests may well have equal Strings of their own.
+        // Different requests may have equal but distinct Strings.
         @SuppressWarnings("ReferenceEquality")
         public boolean isNamed(Object other) {
             return name == other || (!isShared() && name.equals(other));
@@ -104,7 +104,7 @@ public final class Runs<T> {
      * @param known the request's state
      */
     public synchronized void begin(String id, Object name, T known) {
-        // A page that shows a conversation may read it every second, and what is known of it may be large.
+        // Shares equal states, which may be large: a page that shows a conversation may read it every second.
         T shared = byId.getOrDefault(id, List.of()).stream()
                 .map(Run::known)
                 .filter(known::equals)
@@ -120,14 +120,14 @@ public final class Runs<T> {
         if (runs.size() > RUNS_MAX) {
             runs.remove(leastMissed(runs));
         }
-        // Those of which nothing was heard for longest come first.
+        // Reinserting keeps the least recently active ID first, for eviction.
         byId.put(id, runs);
         if (byId.size() > IDS_MAX) {
             byId.remove(byId.keySet().iterator().next());
         }
     }
 
-    /** The first that has written nothing; before all others one whose Java thread has begun another since. */
+    /** Chooses the run to evict: the first idle one, preferably one whose Java thread has since begun another. */
     private Run<T> leastMissed(List<Run<T>> runs) {
         Map<Long, Long> newest = new HashMap<>();
         runs.forEach(run -> newest.merge(run.thread(), run.number(), Long::max));
@@ -197,7 +197,7 @@ public final class Runs<T> {
                 .toList();
         if (!left.isEmpty()) {
             end(id, left.get(left.size() - 1));
-            // They keep their places, which are in the order in which they were heard.
+            // Replaces in place, to keep the runs ordered by last activity.
             byId.getOrDefault(id, new ArrayList<>()).replaceAll(run -> left.contains(run) ? run.refused() : run);
         }
     }
