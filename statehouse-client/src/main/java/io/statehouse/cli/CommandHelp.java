@@ -9,13 +9,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ScopeType;
 
-/** The help of one command: its own options. Those that every command takes stand in the help of statehousectl itself. */
+/** Builds the help of one command, without the global options, which the help of statehousectl itself lists. */
 final class CommandHelp {
     private static final String OTHERS = "Options of every command, such as --address and --json: statehousectl --help";
 
     private CommandHelp() {}
 
-    /** For a process that prints it and ends: what is left out is hidden from then on, and taken as before. */
+    /**
+     * Returns the help, and permanently hides the command's inherited options, which are still accepted. Intended for a
+     * process that prints the help and exits.
+     */
     static Help of(CommandSpec command, ColorScheme colors) {
         List<OptionSpec> others =
                 command.options().stream().filter(OptionSpec::inherited).toList();

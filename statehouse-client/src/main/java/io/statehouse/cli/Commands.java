@@ -111,14 +111,14 @@ public final class Commands {
         return ALL.keySet();
     }
 
-    /** Every command. */
+    /** Returns a command line with all commands. */
     static CommandLine all(CommandContext session) {
         return of(session, List.copyOf(ALL.keySet()));
     }
 
     /**
-     * The commands that these arguments can mean: picocli reads a command's annotations when it is added, and reading
-     * all of them takes longer than a call to the server.
+     * Returns a command line with only the commands that the arguments may refer to. picocli reads a command's
+     * annotations when it is added, and reading all of them takes longer than a call to the server.
      */
     static CommandLine meantBy(CommandContext session, String... args) {
         List<String> words = Arrays.asList(args);

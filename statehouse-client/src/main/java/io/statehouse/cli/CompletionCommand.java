@@ -30,7 +30,7 @@ final class CompletionCommand extends CliCommand {
 
     @Override
     public void run() {
-        // zsh reads bash's completion: the script switches that on there.
+        // The script enables zsh's bash compatibility, so it works in both shells.
         String script = AutoComplete.bash("statehousectl", spec.root().commandLine());
         script.lines().forEach(session.output()::rawLine);
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Turns off what only pays in a long-running process, and what would clutter stderr. */
+/** Disables features that benefit only long-running processes, and logging that would clutter stderr. */
 final class Startup {
     /** The prefix of the network library's settings inside gRPC's shaded copy. */
     private static final String NETTY = "io.grpc.netty.shaded.io.netty.";
@@ -13,16 +13,15 @@ final class Startup {
 
     static void prepare(boolean isDebugging, String... args) {
         if (!isDebugging) {
-            // A command says in one line why it failed; what the network library logs is for those who look for a
-            // fault.
+            // A command reports its failure in one line; the network library's log is only useful for debugging.
             Logger.getLogger("").setLevel(Level.OFF);
         }
-        // Flight recorder events of the allocator, which load a part of the JDK.
+        // The allocator's flight recorder events load additional JDK classes.
         setUnlessSet(NETTY + "jfr.enabled", "false");
-        // It takes the stack of one buffer in 128, to tell where one was lost; nothing here holds buffers of its own.
+        // Leak detection records a stack trace for one buffer in 128, and this program manages no buffers itself.
         setUnlessSet(NETTY + "leakDetection.level", "disabled");
         if (!Arrays.asList(args).contains("bench")) {
-            // The native transport is unpacked to a temporary file first.
+            // The native transport would have to be extracted to a temporary file first.
             setUnlessSet(NETTY + "transport.noNative", "true");
         }
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command line of Statehouse: parses, runs one command, and says in one line why if there is no answer. */
+/** Entry point of statehousectl: parses the arguments, runs one command, and reports any failure in one line. */
 public final class Statehousectl {
     private static final int TYPO_DISTANCE_MAX = 2;
 
@@ -40,7 +40,7 @@ public final class Statehousectl {
             String[] typed = TypedText.arguments(args);
             var environment = CommandEnvironment.ofProcess();
             Startup.prepare(environment.isDebugging(), typed);
-            // Ctrl-C ends the JVM with 130; what was printed by then belongs to the user.
+            // Ctrl-C exits the JVM with code 130; flush the buffered output first.
             Runtime.getRuntime().addShutdownHook(new Thread(environment.out()::flush, "statehousectl-flush"));
             return run(environment, typed);
         } catch (IllegalArgumentException e) {
@@ -54,7 +54,7 @@ public final class Statehousectl {
             int code = commandLine(session, environment, args).execute(args);
             session.output().flush();
             IOException unwritten = environment.out().failure();
-            // As after "| head": the reader has all that it wanted.
+            // A closed pipe, as with "| head", is not an error.
             if (unwritten == null || environment.out().isReaderGone()) {
                 return CommandExit.of(code);
             }
@@ -131,7 +131,7 @@ public final class Statehousectl {
         }
         var spec = e.getCommandLine().getCommandSpec();
         String word = unmatched.getUnmatched().get(0);
-        // Editors make one long dash of two.
+        // Editors replace "--" with an en or em dash.
         String option = word.replaceFirst("^[\u2013\u2014]-?", "--");
         if (option.startsWith("-")) {
             return "unknown option " + word
@@ -140,7 +140,7 @@ public final class Statehousectl {
         if (spec.subcommands().isEmpty()) {
             return String.valueOf(e.getMessage());
         }
-        // Of the commands only those are loaded that the arguments may mean.
+        // The root holds only the commands that the arguments name, so take suggestions from the full list.
         boolean isRoot = spec.parent() == null;
         return "unknown command " + word
                 + meant(word, isRoot ? Commands.names() : spec.subcommands().keySet());

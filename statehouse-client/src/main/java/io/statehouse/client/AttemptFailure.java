@@ -11,29 +11,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies a failed try: the only place where a gRPC status is read.
+ * Classifies a failed attempt. This is the only place that interprets a gRPC status.
  *
- * @param kind what it says about this try and the transaction
- * @param code why it was refused, where it was
+ * @param kind the consequence for this attempt and its transaction
+ * @param code the reason for the refusal, if the attempt was refused
  */
 record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, String> details, Status.Code status) {
-    /** From "the last word" to "no idea". */
+    /** Kinds of failure, ordered from a final outcome to an unknown one. */
     enum Kind {
-        /** The replicated state has decided this transaction id: it holds for every try of it. */
+        /** The replicated state has recorded an outcome for this transaction id, which applies to all attempts. */
         DECIDED,
-        /** This try was refused and so would be the next; earlier tries may have fared better. */
+        /** The attempt was refused and a retry would be too, but an earlier attempt may have been applied. */
         REFUSED,
-        /** This try was certainly not applied; another member leads. */
+        /** Not applied: another member is the leader. */
         NOT_LEADER,
-        /** This try was certainly not applied; the node knows no leader or is not yet caught up. */
+        /** Not applied: the node knows no leader or has not caught up yet. */
         NOT_READY,
-        /** This try was certainly not applied; the node asks to be left alone for a while. */
+        /** Not applied: the node asks the client to back off. */
         OVERLOADED,
-        /** This try never left this process. */
+        /** Not applied: the request never left this process. */
         NOT_SENT,
-        /** This try was certainly not applied; the node and this client are set up for different connections. */
+        /** Not applied: the connection settings of the client and the node do not match. */
         MISCONNECTED,
-        /** This try may have been applied. */
+        /** The attempt may have been applied. */
         IN_DOUBT
     }
 
@@ -60,14 +60,14 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
                 sent ? Kind.IN_DOUBT : Kind.NOT_SENT, RefusalCode.OTHER, message, Map.of(), status.getCode());
     }
 
-    /** What an error says that came as a message of a call which goes on. */
+    /** Classifies an error that arrived as a message on a stream that stays open. */
     static AttemptFailure of(StatehouseError error) {
         return ofServer(Status.UNKNOWN, error);
     }
 
     /**
-     * What an end says of everything in a call that carries many requests, when it says that the call itself was not let in;
-     * null when it says anything else.
+     * Returns the failure for all requests of a multiplexed stream if the node rejected the stream itself, or null if
+     * the stream ended for another reason.
      */
     static @Nullable AttemptFailure ofRejectedCall(Status status, @Nullable Metadata trailers) {
         StatehouseError error = errorIn(trailers);
@@ -80,7 +80,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         return isStranger || verdict.kind() == Kind.OVERLOADED ? verdict : null;
     }
 
-    /** A try that was not answered in time. */
+    /** Returns the failure of an attempt that timed out. */
     static AttemptFailure unanswered(Duration time) {
         return new AttemptFailure(
                 Kind.IN_DOUBT,
@@ -103,7 +103,8 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
             case NOT_READY -> Kind.NOT_READY;
             case OVERLOADED -> Kind.OVERLOADED;
             case OUTCOME_UNKNOWN, STORAGE_ERROR, INTERNAL_ERROR, UNKNOWN, UNRECOGNIZED -> Kind.IN_DOUBT;
-            // Parts may come after the refusal, and an earlier try after them: no replica keeps that some were missing.
+            // PARTS_MISSING is not final: replicas do not record it, so the parts and then a delayed earlier attempt
+            // may still arrive.
             case PARTS_MISSING,
                     INVALID_REQUEST,
                     TXN_NOT_FOUND,
@@ -160,9 +161,8 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         };
     }
 
-    // A status without our error comes from the transport, a proxy or an interceptor. Those listed here are given
-    // before
-    // a call reaches its handler; all others may come after it.
+    // A status without a StatehouseError comes from the transport, a proxy or an interceptor. The codes mapped to
+    // refusals occur before a call reaches its handler; the others may occur afterwards.
     private static @Nullable RefusalCode refusalOf(Status.Code code) {
         return switch (code) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> RefusalCode.INVALID_REQUEST;
@@ -187,13 +187,13 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            // Bytes that are no error of ours say nothing; the bare status is read instead.
+            // The details cannot be parsed, so fall back to the plain status.
             return null;
         }
         return null;
     }
 
-    /** The leader's address, where the server named one that can be read. */
+    /** Returns the leader's address, or null unless the server sent a valid one. */
     @Nullable
     NodeAddress hint() {
         String address = details.getOrDefault("leader_address", "");
@@ -208,8 +208,9 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
     }
 
     /**
-     * How long an overloaded server asks to be left alone, at most a second. A node that is merely not ready is asked again
-     * at the pace of the retry policy: it says the same for the whole of an election, and others may be ready before it.
+     * Returns the backoff that an overloaded server requested, capped at one second. The value sent by a node that is
+     * not ready is ignored in favor of the retry policy: it stays the same throughout an election, and other nodes may
+     * be ready sooner.
      */
     Duration retryAfter() {
         if (kind != Kind.OVERLOADED) {
@@ -223,7 +224,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         }
     }
 
-    /** Whether a node was there and understood: not when no connection was made, or when the two sides disagree about TLS. */
+    /** Returns false if no connection was made, or if the client and the node disagree about TLS. */
     boolean hasReachedANode() {
         return kind != Kind.NOT_SENT && kind != Kind.MISCONNECTED;
     }
@@ -240,7 +241,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         };
     }
 
-    /** A status as text; of a connection that could not be made, the cause. */
+    /** Describes a status, or its cause if the connection failed. */
     static String describe(Status status) {
         ConnectFailure failure = ConnectFailure.of(status, true);
         if (failure != null) {

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 
-/** One backup of one node's state. */
+/** Streams a backup of one node's state into a directory. */
 final class BackupCall {
-    /** So that the node sends while this side writes. */
+    /** Chunks requested in advance, so that the node can send while the client writes. */
     private static final int AHEAD = 4;
 
     private final CallSender caller;
@@ -26,7 +26,7 @@ final class BackupCall {
         try (var stream = new NodeStream<>(caller, endpoint, AdminServiceGrpc.getBackupMethod(), AHEAD);
                 var staging = BackupStaging.nextTo(directory)) {
             stream.start(BackupRequest.getDefaultInstance());
-            // The node reads all of its state first, which takes as long as it has bytes.
+            // The node reads its whole state before the first chunk, so this wait grows with the size of the state.
             long announced = begin(stream.take(this::requireResponse), staging);
             while (true) {
                 BackupChunk chunk = stream.take();
@@ -44,7 +44,7 @@ final class BackupCall {
         }
     }
 
-    /** Throws unless the node answers another call. */
+    /** Checks that the node is alive by requesting its status; throws if it does not respond. */
     private void requireResponse() {
         var unused = caller.await(caller.call(
                 ClusterServiceGrpc.getGetClusterStatusMethod(),

@@ -25,10 +25,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an arriving backup beside its target, and deletes it unless it was completed.
+ * Writes an incoming backup to a staging directory next to its target, and deletes it unless it is completed.
  *
- * <p>The sending node is not trusted: names are plain names or refused, a file is written once, and no more is taken
- * than was announced and fits.
+ * <p>The sending node is not trusted: file names must be plain, each file is written only once, and the total size must
+ * not exceed the announced size, which must fit on the disk.
  */
 final class BackupStaging implements AutoCloseable {
     private static final int FORMAT = 1;
@@ -52,7 +52,7 @@ final class BackupStaging implements AutoCloseable {
         this.staging = staging;
     }
 
-    /** A file of which not all has arrived. */
+    /** A file that is still being received. */
     private static final class Arrival {
         private final String name;
         private final FileChannel out;
@@ -73,7 +73,7 @@ final class BackupStaging implements AutoCloseable {
         }
     }
 
-    /** Makes room beside a directory that does not exist or is empty. */
+    /** Creates the staging directory for a target, which must be missing or empty. */
     static BackupStaging nextTo(Path directory) throws IOException {
         Path target = directory.toAbsolutePath().normalize();
         requireUnused(target, directory);
@@ -108,13 +108,13 @@ final class BackupStaging implements AutoCloseable {
         }
     }
 
-    /** What lies beside such a directory is on another disk, and cannot be moved into its place. */
+    /** Detects a mount point, which cannot be a target because its staging directory would be on another disk. */
     static boolean isMountPoint(Path directory) throws IOException {
         Path parent = directory.getParent();
         return parent != null && !Files.getFileStore(directory).equals(Files.getFileStore(parent));
     }
 
-    /** Hears how much will come, before the rest. */
+    /** Checks that the announced size fits on the disk. Must be called before any data is written. */
     void begin(long announced) throws IOException {
         long room = Files.getFileStore(staging).getUsableSpace() - FREE_BYTES_KEPT;
         if (announced < 0 || announced > room) {
@@ -149,7 +149,7 @@ final class BackupStaging implements AutoCloseable {
         return new Arrival(name, begin(staging.resolve(name)));
     }
 
-    /** A new file for the owner alone: it holds all that the cluster does. */
+    /** Creates a file that only its owner can access, because a backup contains all data of the cluster. */
     private static FileChannel begin(Path file) throws IOException {
         return FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file(file));
@@ -165,7 +165,10 @@ final class BackupStaging implements AutoCloseable {
         }
     }
 
-    /** Compares what arrived with what was sent, and makes it a backup: the list of checksums last, then the name. */
+    /**
+     * Verifies the received files against the manifest, writes the checksum list last, and then renames the staging
+     * directory to the target.
+     */
     Backup finish(BackupManifest manifest) throws IOException {
         finishFile();
         requireComplete(manifest);
@@ -244,12 +247,12 @@ final class BackupStaging implements AutoCloseable {
         }
     }
 
-    /** How many bytes have arrived. */
+    /** Returns the number of bytes received so far. */
     long bytes() {
         return bytes;
     }
 
-    /** Leaves nothing of a backup that came to no end. */
+    /** Deletes the staging directory if the backup was not finished. */
     @Override
     public void close() throws IOException {
         try (lock) {

@@ -16,17 +16,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests with the timeouts of the client's options, and waits for answers.
+ * Sends requests with the timeouts of the client's options, and waits for responses.
  *
- * @param timeline the number of the timeline that all requests are about; 0 = main
- * @param isAwaited whether only {@link #await} sees the futures of commits and gets, which spares waking a thread for callbacks
+ * @param timeline the number of the timeline that requests address; 0 for main
+ * @param isAwaited whether the futures of commits and gets are only passed to {@link #await}, so that no callback
+ *     thread has to be woken to complete them
  */
 record CallSender(Failover failover, ClientOptions options, int timeline, boolean isAwaited) {
     CallSender(Failover failover, ClientOptions options) {
         this(failover, options, 0, false);
     }
 
-    /** The same with other options, on the same timeline. */
+    /** Returns a copy with other options, on the same timeline. */
     CallSender with(ClientOptions changed) {
         if (timeline != 0 && !changed.namespace().equals(options.namespace())) {
             throw new IllegalStateException("a timeline belongs to one namespace; use a client on the main timeline");
@@ -34,7 +35,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return new CallSender(failover, changed, timeline, isAwaited);
     }
 
-    /** The same on another timeline; 0 = main. */
+    /** Returns a copy for another timeline; 0 is main. */
     CallSender onTimeline(int number) {
         return new CallSender(failover, options, number, isAwaited);
     }
@@ -43,29 +44,29 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return new CallSender(failover, options, timeline, true);
     }
 
-    /** A request as one about the timeline; refused where it cannot be. */
+    /** Sets the timeline in a request, or throws if the request supports only main. */
     <Q> Q placed(Q request) {
         return TimelineField.put(request, RunHooks.timeline(this));
     }
 
-    /** Asks something as fresh as {@code how} says: the leader where that saves a hop, anyone otherwise. */
+    /** Sends a read: to the likely leader if it is linearizable, which saves a hop, and to any node otherwise. */
     <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request, Read how) {
         return start(UnaryCall.of(method, placed(request), UnaryCall.Repeating.READ, routeOf(how)));
     }
 
-    /** Asks something of one endpoint, or of the likely leader. */
+    /** Sends a read-only request to the endpoint {@code only}, or to the likely leader if that is null. */
     <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, @Nullable NodeAddress only) {
         return start(UnaryCall.of(method, placed(request), UnaryCall.Repeating.READ, UnaryCall.Route.LIKELY_LEADER)
                 .onlyTo(only));
     }
 
-    /** Commits under a transaction id, with others that are under way where there are some. */
+    /** Commits under a transaction id, on a multiplexed stream if commits are frequent or concurrent. */
     CompletableFuture<CommitResponse> commit(CommitRequest request, String transactionId) {
         return start(keyed(StatehouseServiceGrpc.getCommitMethod(), request, transactionId)
                 .by(failover.commits(), isAwaited));
     }
 
-    /** Reads one key, with others that are under way where there are some. */
+    /** Reads one key. A linearizable read uses a multiplexed stream if reads are frequent or concurrent. */
     CompletableFuture<GetStateResponse> get(GetStateRequest request, Read how) {
         var call = UnaryCall.of(
                 StatehouseServiceGrpc.getGetStateMethod(), placed(request), UnaryCall.Repeating.READ, routeOf(how));
@@ -73,18 +74,18 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return start(mayGoTogether ? call.by(failover.reads(), isAwaited) : call);
     }
 
-    /** Changes something under a transaction id. */
+    /** Sends a write that the server deduplicates by its transaction id. */
     <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request, String transactionId) {
         return start(keyed(method, request, transactionId));
     }
 
-    /** As {@link #write}, of a call that the server holds back for so long while what it asks for is taken. */
+    /** Sends a {@link #write} that the server may block for up to {@code wait} until a resource is free. */
     <Q, R> CompletableFuture<R> writeWaiting(
             MethodDescriptor<Q, R> method, Q request, String transactionId, Duration wait) {
         return startWaiting(keyed(method, request, transactionId), wait);
     }
 
-    /** As {@link #write}, for a request that names parts, which the server checks first and may lack. */
+    /** Sends a {@link #write} that refers to parts, and uploads them if the server reports them missing. */
     <Q, R> CompletableFuture<R> writeMending(
             MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.Mending upload) {
         return startWaiting(keyed(method, request, transactionId).withUpload(upload), LargeValues.CHECKED_WITHIN);
@@ -93,7 +94,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     /** Commits a transaction that is uploaded as parts when the server reports them missing. */
     CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.Mending upload) {
         var call = keyed(LargeValueServiceGrpc.getCommitBulkMethod(), request, request.getTxnId());
-        // It may wait for other bulk commits, so one attempt gets all the time of the call.
+        // It may wait for other bulk commits, so a single attempt gets the whole call timeout.
         return startWaiting(call.withUpload(upload), options.callTimeout());
     }
 
@@ -108,7 +109,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return failover.start(call, options.callTimeout(), tryTimeout);
     }
 
-    /** Changes something that has no transaction id. */
+    /** Sends a write that has no transaction id. */
     <Q, R> CompletableFuture<R> change(MethodDescriptor<Q, R> method, Q request, boolean atMostOnce) {
         var repeating = atMostOnce ? UnaryCall.Repeating.ONCE : UnaryCall.Repeating.READ;
         return start(UnaryCall.of(method, placed(request), repeating, UnaryCall.Route.LEADER));
@@ -118,7 +119,10 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return failover.start(call, options.callTimeout(), options.tryTimeout());
     }
 
-    /** The answer in another form. Unlike {@code thenApply}: cancelling it ends the call, and failures stay unwrapped. */
+    /**
+     * Maps a response. Unlike with {@code thenApply}, canceling the result cancels the call, and failures are not
+     * wrapped.
+     */
     static <A, B> CompletableFuture<B> map(CompletableFuture<A> response, Function<A, B> form) {
         var mapped = new Mapped<B>(response);
         var unusedForm = response.whenComplete((value, failure) -> {
@@ -135,7 +139,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return mapped;
     }
 
-    /** As {@link #map}, for a conversion that makes further calls. */
+    /** Maps a response like {@link #map}, with a conversion that makes further calls. */
     static <A, B> CompletableFuture<B> compose(CompletableFuture<A> response, Function<A, CompletableFuture<B>> next) {
         var composed = new Mapped<B>(response);
         var unused = response.thenCompose(next).whenComplete((value, failure) -> {
@@ -149,7 +153,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return composed;
     }
 
-    /** Hands its own cancellation on. A callback would do so too, and cost every call a future. */
+    /** Propagates cancellation to the source future. A callback would allocate one more future per call. */
     private static final class Mapped<B> extends CompletableFuture<B> {
         private final CompletableFuture<?> origin;
 
@@ -171,12 +175,12 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return how.freshness() == Read.Freshness.LINEARIZABLE ? UnaryCall.Route.LIKELY_LEADER : UnaryCall.Route.ANYONE;
     }
 
-    /** Waits for an answer that changes nothing. */
+    /** Waits for the response to a read-only call. */
     <T> T await(CompletableFuture<T> response) {
         return await(response, null);
     }
 
-    /** Waits for an answer; an interrupted wait leaves a write in doubt. */
+    /** Waits for a response. An interrupt leaves the outcome of a write unknown. */
     <T> T await(CompletableFuture<T> response, @Nullable String transactionId) {
         try {
             return response.get();
@@ -192,7 +196,7 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         }
     }
 
-    // The stack of the caller is worth more than that of the thread which heard the answer; both are kept.
+    // The exception was created on another thread, so attach the caller's stack trace, which is more useful.
     private static RuntimeException rethrown(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

@@ -7,12 +7,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Runs callbacks: on the caller's threads, or on a pool of its own. */
+/** Runs callbacks on the application's executor or on an internal pool. */
 final class CallbackThreads implements Executor, AutoCloseable {
     private final Executor threads;
     private final @Nullable ExecutorService own;
 
-    /** With null, a pool of its own: a thread for each callback that is busy. */
+    /** Uses {@code callbacks}, or a cached thread pool if that is null. */
     CallbackThreads(@Nullable Executor callbacks) {
         ExecutorService pool = callbacks == null ? Executors.newCachedThreadPool(CallbackThreads::thread) : null;
         this.own = pool;
@@ -25,7 +25,10 @@ final class CallbackThreads implements Executor, AutoCloseable {
         return thread;
     }
 
-    /** While the client closes, or after the caller's threads have ended, the thread that brings the answer runs what follows. */
+    /**
+     * Runs the task on the current thread if the executor rejects it, which happens while the client closes or after
+     * the application has shut its executor down.
+     */
     @Override
     public void execute(Runnable work) {
         try {
@@ -35,7 +38,10 @@ final class CallbackThreads implements Executor, AutoCloseable {
         }
     }
 
-    /** The same for one call: what comes while the caller still makes it is heard by the caller, which spares waking another. */
+    /**
+     * Returns an executor that runs tasks inline when {@code caller} submits them, which saves a thread switch for a
+     * response that arrives while the call is still being sent.
+     */
     Executor besides(Thread caller) {
         return work -> {
             if (Thread.currentThread().equals(caller)) {
@@ -46,7 +52,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
         };
     }
 
-    /** After the connections have ended, and with them everything under way. */
+    /** Shuts down the internal pool. Close the connections first, so that no call is in flight. */
     @Override
     public void close() {
         if (own != null) {

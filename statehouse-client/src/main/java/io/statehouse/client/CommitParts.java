@@ -12,7 +12,7 @@ final class CommitParts {
     private final List<Operation> operations = new ArrayList<>();
     private final List<ReadRecord> readSet = new ArrayList<>();
 
-    /** The whole commit; null while more of it follows. */
+    /** Adds a part and returns the whole commit, or null if more parts follow. */
     @Nullable
     ReplayEvent take(ReplayEvent part) {
         if (part.getPartOf() == 0 && operations.isEmpty() && readSet.isEmpty()) {
@@ -33,7 +33,7 @@ final class CommitParts {
         return whole;
     }
 
-    /** Forgets a commit whose end did not come: the next stream begins with it again. */
+    /** Discards an incomplete commit; the next stream sends it again from the start. */
     void clear() {
         operations.clear();
         readSet.clear();

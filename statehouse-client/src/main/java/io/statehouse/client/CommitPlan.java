@@ -34,7 +34,7 @@ record CommitPlan(boolean isBulk, BitSet large) {
     /** A namespace may have 2,048 pending parts; the rest is for the transaction itself, which is stored twice. */
     private static final int BULK_PARTS_MAX = 1_600;
 
-    /** What the node adds to the size of a request for each operation, condition and read. */
+    /** Overhead that the node adds to the size of a request for each operation, condition and read. */
     private static final int FRAMING_BYTES = 64;
 
     // The node counts a value in parts as a header and one hash per part.
@@ -92,7 +92,7 @@ record CommitPlan(boolean isBulk, BitSet large) {
                 : operation.getPutIfAbsent().getJson();
     }
 
-    /** Throws the server's refusal before anything is sent. */
+    /** Enforces a limit before anything is sent, with the same refusal that the server would return. */
     static void requireAtMost(String limit, long max, long actual) {
         if (actual > max) {
             throw new StatehouseException.Refused(
@@ -119,8 +119,8 @@ record CommitPlan(boolean isBulk, BitSet large) {
 
     private record Split(BitSet large, long inlineBytes, long largeBytes, long parts) {
         /**
-         * Takes out all values that cannot be inline, and the largest ones above {@code least} until the rest fits {@code room}.
-         * Indexes that match {@code isLast} are taken only after all others.
+         * Selects the values to upload as parts: all that cannot be inline, then the largest ones above {@code least}
+         * until the rest fits {@code room}. Indexes that match {@code isLast} are selected only after all others.
          */
         static Split of(long[] sizes, long wholeBytes, long room, long least, IntPredicate isLast) {
             BitSet large = new BitSet();

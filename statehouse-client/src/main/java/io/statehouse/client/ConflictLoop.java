@@ -6,15 +6,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
- * Runs something until it meets no conflict, as long as a call may take.
+ * Retries an action on conflict, until the call timeout elapses.
  *
- * <p>Each conflict means that a competitor has won. The waits between runs are drawn from the whole range, so that the
- * others find time to finish, and stop growing early, so that who has lost often does not come back more seldom.
+ * <p>Each conflict means that a competing writer has succeeded. The backoff uses full jitter, so that competitors get
+ * time to finish, and is capped early, so that a caller that has lost often does not retry less often than the others.
  */
 final class ConflictLoop {
     /**
-     * A body that takes longer than a call may still be run this often; one that meets the same conflict so often with
-     * no write in between has a condition that does not become true.
+     * Minimum number of runs, even if they exceed the call timeout. Also the number of consecutive identical conflicts
+     * after which the loop gives up: nothing was written in between, so the condition will not become true.
      */
     private static final int RUNS_MIN = 10;
 

@@ -10,10 +10,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a connection failed, where gRPC says "io exception" and the like.
+ * Explains a connection failure that gRPC reports only as "io exception" or similar.
  *
- * @param text the cause and what to do
- * @param isMistake whether a node is there and the two are set up for different connections, so that waiting does not help
+ * @param text the cause and the remedy
+ * @param isMistake whether a node is listening but its connection settings do not match the client's, so that retrying
+ *     does not help
  */
 record ConnectFailure(String text, boolean isMistake) {
     private static final int CAUSES_MAX = 16;
@@ -27,17 +28,17 @@ record ConnectFailure(String text, boolean isMistake) {
             "the server does not speak gRPC; is this the HTTP port (http.addr), or another program's?";
 
     /**
-     * Null when the cause is another.
+     * Returns the explanation, or null if the status is not a recognized connection failure.
      *
-     * @param sent whether anything of the call was handed to the network: then the connection had stood
+     * @param sent whether any part of the call was handed to the network, which implies an established connection
      */
     static @Nullable ConnectFailure of(Status status, boolean sent) {
         Throwable failure = status.getCause();
         if (failure != null) {
             var fault = TlsFault.of(failure);
             if (fault.isPresent()) {
-                // A node that asks for a certificate says no after the first bytes were sent, and looks at none of
-                // them.
+                // A node that requires a client certificate rejects the connection after the first bytes were sent, but
+                // processes none of them.
                 boolean isOfCertificate = fault.get().kind() != TlsFault.Kind.NO_TLS;
                 return new ConnectFailure(fault.get().describe(NAMES), isOfCertificate || !sent);
             }

@@ -24,13 +24,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One connection per endpoint, opened at first use and kept. */
+/** Caches one connection per endpoint, opened on first use. */
 final class Connections implements AutoCloseable {
     private static final long CLOSE_SECONDS_MAX = 5;
 
     /**
-     * While a call waits, its node is pinged after so long a silence, and lost if that is not answered within the same time.
-     * Nodes of all releases close a connection that is pinged more often than every 5 seconds.
+     * Keepalive interval and timeout while a call is in flight. Nodes of all releases close a connection that is pinged
+     * more often than every 5 seconds.
      */
     private static final long PING_SECONDS = 20;
 
@@ -48,7 +48,7 @@ final class Connections implements AutoCloseable {
     /** A channel, and the state of the TLS files when it was built. */
     private record Opened(ManagedChannel channel, List<@Nullable FileStamp> tlsFiles) {}
 
-    /** With null, gRPC's own pool runs the callbacks: a thread for each that is busy. */
+    /** Runs callbacks on {@code callbacks}, or on gRPC's cached thread pool if that is null. */
     Connections(ClientOptions options, @Nullable Executor callbacks) {
         this.access = options.access();
         String token = access.token();
@@ -61,14 +61,15 @@ final class Connections implements AutoCloseable {
     }
 
     /**
-     * The connection to an endpoint, ready to be tried now.
+     * Returns the channel to an endpoint, ready for an immediate attempt.
      *
-     * <p>After a failed connect gRPC waits about a second before it connects again, and refuses calls meanwhile; a node
-     * that came back within that second would look dead. So a failed connection starts anew with the next try, and how
-     * often that happens is the retry policy's business alone.
+     * <p>After a failed connect, gRPC backs off for about a second and fails calls meanwhile, so a node that restarted
+     * in that time would appear to be down. A failed channel is therefore reset on each attempt, and only the retry
+     * policy controls how often the client reconnects.
      *
-     * @throws IllegalStateException if it cannot be opened now, such as while certificates are renewed
-     * @throws IllegalArgumentException if none was ever opened: then the options are wrong, and to try again does not help
+     * @throws IllegalStateException if the channel cannot be opened now, for example during a certificate renewal
+     * @throws IllegalArgumentException if opening fails and no channel was ever opened, which means that the options
+     *     are wrong and retrying does not help
      */
     ManagedChannel to(NodeAddress endpoint) {
         Opened opened = channels.computeIfAbsent(endpoint, this::open);
@@ -128,13 +129,13 @@ final class Connections implements AutoCloseable {
     private ManagedChannel build(NodeAddress endpoint) {
         ManagedChannelBuilder<?> channel = channel(endpoint)
                 .maxInboundMessageSize(responseBytesMax)
-                // Every try is ours: counted, reported, and sent with the transaction id of the first.
+                // The client retries by itself, so that each attempt is counted, reported, and keeps the transaction
+                // id.
                 .disableRetry()
-                // A host that vanishes without a word closes no connection, and a call may wait there for as long as it
-                // likes.
+                // Detects a host that disappears without closing the connection; a call could otherwise wait forever.
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
-                // Given null, gRPC takes its own.
+                // Null selects gRPC's default executor.
                 .executor(callbacks);
         if (bearer != null) {
             channel.intercept(bearer);
@@ -151,7 +152,7 @@ final class Connections implements AutoCloseable {
         };
     }
 
-    /** Sends a header with every call. */
+    /** Returns an interceptor that adds a header to every call. */
     static ClientInterceptor sending(Metadata.Key<String> name, String value) {
         Metadata headers = new Metadata();
         headers.put(name, value);
@@ -184,7 +185,7 @@ final class Connections implements AutoCloseable {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Ends running calls and waits until every connection is gone. */
+    /** Cancels running calls and waits for the connections to terminate. */
     @Override
     public void close() {
         closed = true;

@@ -8,23 +8,23 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one replay or watch, carried on from node to node, never more of them than were asked for.
+ * Streams the events of one replay or watch with flow control, and fails over between nodes.
  *
- * <p>A stream that breaks is followed by one from the last commit_ts seen, without the events of that commit which were
- * delivered already: no gap, no duplicate. The sink is called by one thread at a time, since the next stream is opened
- * only after the last one has ended.
+ * <p>A broken stream is resumed from the last commit_ts seen, skipping the events of that commit that were already
+ * delivered, so there are no gaps or duplicates. The sink is called by one thread at a time, because the next stream is
+ * opened only after the previous one has ended.
  */
 final class EventFeed<Q, R> {
-    /** How many events may be on their way; what a replay or watch holds in memory at most. */
+    /** Maximum number of events in flight, which bounds the memory of a replay or watch. */
     static final int WINDOW = 256;
 
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /** Takes the events of a stream, then its end or its failure; nothing after that. */
+    /** Receives the events of a stream, followed by at most one call to {@code end} or {@code fail}. */
     interface Sink {
         void event(Event event);
 
-        /** Everything up to this commit has been delivered or is not asked for. */
+        /** Reports that all matching events up to this commit have been delivered. */
         default void passed(long commitTs) {}
 
         void end();
@@ -65,7 +65,7 @@ final class EventFeed<Q, R> {
         check();
     }
 
-    /** Asks for more events. */
+    /** Requests more events. */
     synchronized void request(long events) {
         wanted = wanted + events < 0 ? Long.MAX_VALUE : wanted + events;
         if (isParked) {
@@ -75,7 +75,7 @@ final class EventFeed<Q, R> {
         pull();
     }
 
-    /** Stops; the sink hears nothing more, save an event that is being delivered. */
+    /** Stops the feed. The sink receives nothing more, except an event whose delivery has already started. */
     synchronized void cancel() {
         end(CallObserver.Outcome.OK, () -> {});
         if (stream != null) {
@@ -112,7 +112,7 @@ final class EventFeed<Q, R> {
     private synchronized void pull() {
         long more = Math.min(wanted - inFlight, WINDOW - inFlight);
         if (stream != null && !ended && more > 0) {
-            // Silence counts from the moment something was asked for.
+            // The idle timeout starts when events are requested, not while there is no demand.
             progressNanos = inFlight == 0 ? System.nanoTime() : progressNanos;
             inFlight += (int) more;
             stream.request((int) more);
@@ -141,7 +141,7 @@ final class EventFeed<Q, R> {
 
     private void closed(NodeAddress endpoint, AttemptFailure verdict) {
         if (hasEnded()) {
-            // The caller has stopped reading, which says nothing of the node.
+            // The caller canceled the stream, so do not count this as a failure of the node.
             return;
         }
         switch (verdict.kind()) {
@@ -174,7 +174,8 @@ final class EventFeed<Q, R> {
         }
     }
 
-    // No event is requested: the next stream waits for a request, or a slow reader would open one after another.
+    // Without demand, wait for the next request before reconnecting. Otherwise a slow reader would keep opening
+    // streams.
     private synchronized boolean isParkedNow() {
         isParked = wanted <= 0 && !failover.isClosed();
         return isParked;
@@ -184,7 +185,7 @@ final class EventFeed<Q, R> {
         return String.valueOf(position.method().getBareMethodName());
     }
 
-    // As for unary calls: every endpoint once without waiting, then longer and longer waits. Negative = time is up.
+    // Tries each endpoint once without delay, then backs off, like unary calls. A negative result means give up.
     private synchronized Duration nextWait(AttemptFailure verdict) {
         Duration requested = verdict.retryAfter();
         hasReachedANode |= verdict.hasReachedANode();
@@ -227,7 +228,7 @@ final class EventFeed<Q, R> {
         last.run();
     }
 
-    // Looks from time to time whether the node still speaks; a silent one is left, and the stream's end opens the next.
+    // Periodically cancels a stream that has been idle for too long; its onClose then opens the next one.
     private synchronized void check() {
         if (ended || failover.isClosed()) {
             return;
@@ -246,7 +247,7 @@ final class EventFeed<Q, R> {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** Hears one stream. */
+    /** Handles the messages and the end of one stream. */
     private final class Listener extends ClientCall.Listener<R> {
         private final NodeAddress endpoint;
         private final SendTracker sending = new SendTracker();

@@ -13,13 +13,14 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads that read and write the sockets of one client, and end with it.
+ * Network I/O threads that belong to one client and stop when it closes.
  *
- * <p>For processes that exit with their client: a JVM waits 300 ms for a thread that waits for a socket (HotSpot, {@code
- * VM_Exit::wait_for_threads_in_native_to_block}), and gRPC's shared ones do so for a second after the last channel is gone.
+ * <p>Intended for processes that exit with their client. On exit, the JVM waits 300 ms for threads that are blocked on
+ * a socket (HotSpot, {@code VM_Exit::wait_for_threads_in_native_to_block}), and gRPC's shared threads stay blocked for
+ * a second after the last channel has closed.
  */
 final class EventLoops {
-    /** A connection is served by one, and a process of this kind has few. */
+    /** Each connection uses one thread, and such processes have few connections. */
     private static final int THREADS_MAX = 2;
 
     private final boolean hasEpoll = Epoll.isAvailable();
@@ -34,12 +35,11 @@ final class EventLoops {
                 .channelType(hasEpoll ? EpollSocketChannel.class : NioSocketChannel.class);
     }
 
-    /** Asks them to end, when their connections are gone. */
+    /** Starts stopping the threads. Close their connections first. */
     void shutdown() {
         var unused = group.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
     }
 
-    /** Waits until they have. */
     void awaitTermination(long nanosMax) throws InterruptedException {
         boolean unused = group.awaitTermination(nanosMax, TimeUnit.NANOSECONDS);
     }

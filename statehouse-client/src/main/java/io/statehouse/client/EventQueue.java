@@ -5,25 +5,24 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Hands the events of a feed to the one thread that reads them, and asks for more while they are taken. */
+/** Passes the events of a feed to a single reader thread, and requests more as they are consumed. */
 final class EventQueue implements EventFeed.Sink, AutoCloseable {
     private static final int REFILL = EventFeed.WINDOW / 2;
 
-    /** An event, a commit that was passed, a failure, or with none of them the end. */
+    /** An event, a progress mark or a failure. A signal with none of these marks the end of the feed. */
     record Signal(
             @Nullable Event event, long passed, @Nullable StatehouseException failure) {}
 
     private static final Signal END = new Signal(null, -1, null);
 
-    // Events: never more than were asked for, which is WINDOW. Marks: one every few seconds, and only while events are
-    // wanted.
+    // Holds at most WINDOW events. Progress marks arrive every few seconds, and only while there is demand.
     private final BlockingQueue<Signal> arrived = new LinkedBlockingQueue<>();
     private final String name;
     private final EventFeed<?, ?> feed;
     private int taken;
     private volatile boolean closed;
 
-    /** Begins the feed, which callers know by the name. */
+    /** Starts the feed. {@code name} identifies it in error messages. */
     EventQueue(String name, CallSender caller, FeedPosition<?, ?> position) {
         this.name = name;
         this.feed = new EventFeed<>(caller, position, this);
@@ -37,7 +36,7 @@ final class EventQueue implements EventFeed.Sink, AutoCloseable {
         }
     }
 
-    /** Waits for what comes next; null = nothing came within the time. */
+    /** Waits for the next signal, and returns null on timeout. */
     @Nullable
     Signal poll(long nanos) {
         try {
@@ -50,7 +49,7 @@ final class EventQueue implements EventFeed.Sink, AutoCloseable {
         }
     }
 
-    /** The caller has got an event, which makes room for another. */
+    /** Records that the reader consumed an event, and requests more after every half window. */
     void taken() {
         if (++taken == REFILL) {
             taken = 0;
@@ -58,7 +57,7 @@ final class EventQueue implements EventFeed.Sink, AutoCloseable {
         }
     }
 
-    /** Stops the feed, and wakes the thread that waits. */
+    /** Stops the feed and wakes the waiting reader. */
     @Override
     public void close() {
         closed = true;
@@ -73,7 +72,7 @@ final class EventQueue implements EventFeed.Sink, AutoCloseable {
 
     @Override
     public void passed(long commitTs) {
-        // One unread progress mark is as good as many.
+        // Do not queue the same progress mark twice.
         Signal mark = new Signal(null, commitTs, null);
         if (!arrived.contains(mark)) {
             arrived.add(mark);

@@ -2,7 +2,7 @@ package io.statehouse.client;
 
 import java.util.concurrent.Flow;
 
-/** One subscriber's replay or watch: delivers as many events as it asked for. */
+/** Delivers a replay or watch to one subscriber, according to its demand. */
 final class EventSubscription implements Flow.Subscription, EventFeed.Sink {
     private final Flow.Subscriber<? super Event> subscriber;
     private final EventFeed<?, ?> feed;
@@ -37,7 +37,7 @@ final class EventSubscription implements Flow.Subscription, EventFeed.Sink {
         try {
             subscriber.onNext(event);
         } catch (RuntimeException e) {
-            // A subscriber that throws has cancelled; the failure is its thread's to report.
+            // An exception from the subscriber cancels the subscription, and is rethrown for the thread to report.
             feed.cancel();
             throw e;
         }

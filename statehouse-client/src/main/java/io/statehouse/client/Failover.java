@@ -19,11 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls to a node that can answer them: the leader, the member a hint names, the next endpoint.
+ * Routes calls to a node that can serve them: the leader, a member named by a hint, or the next endpoint.
  *
- * <p>What must hold: a call ends within its timeout; every try of a write carries the same transaction id; a write is
- * reported as not applied only if every one of its tries either was refused by the server in so many words or never
- * left this process.
+ * <p>Invariants: a call ends within its timeout; all attempts of a write carry the same transaction id; and a write is
+ * reported as not applied only if each attempt was explicitly refused by the server or never left this process.
  */
 final class Failover implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -45,7 +44,7 @@ final class Failover implements AutoCloseable {
 
     Failover(ClientOptions options, @Nullable Executor callbacks) {
         this.callbackThreads = new CallbackThreads(callbacks);
-        // gRPC would leave a call without an end that the caller's threads refuse.
+        // gRPC would never complete a call whose callback the application's executor rejects, so pass the wrapper.
         this.connections = new Connections(options, callbacks == null ? null : callbackThreads);
         this.isLocal = options.transport() == Transport.IN_PROCESS;
         this.mayCompleteInline = callbacks == null;
@@ -56,7 +55,7 @@ final class Failover implements AutoCloseable {
         this.observer = options.observer();
         Duration whileUnconnected = options.connectTimeout();
         this.connectTimeout = whileUnconnected == null ? FOREVER : whileUnconnected;
-        // A token goes in clear text to no address that the caller did not name.
+        // Never send a plaintext token to an address that the caller did not configure.
         boolean isTokenInClear =
                 options.access().token() != null && options.access().tls() == null;
         this.members = options.memberDiscovery() && !isLocal && !isTokenInClear ? new MemberDiscovery(this) : null;
@@ -68,7 +67,10 @@ final class Failover implements AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** Starts a call; the future ends with the answer or with a {@link StatehouseException}. Cancelling it ends it. */
+    /**
+     * Starts a call. The future completes with the response or a {@link StatehouseException}; canceling it cancels the
+     * call.
+     */
     <Q, R> CompletableFuture<R> start(UnaryCall<Q, R> call, Duration timeout, Duration tryTimeout) {
         requireOpen();
         var running = new RunningCall<>(this, call, timeout, tryTimeout);
@@ -81,8 +83,9 @@ final class Failover implements AutoCloseable {
     }
 
     /**
-     * Says which thread handles the answer of a try. A node in this JVM may answer before the try has been sent: then it is the thread that makes
-     * the call, if this is its first try and callbacks have no threads of the caller's choice.
+     * Selects the executor that handles the response to an in-process attempt. The node may respond before the send
+     * returns. In that case the calling thread handles the response, provided that this is the first attempt and the
+     * application has not supplied an executor.
      */
     CallOptions withListener(CallOptions options, boolean isFirstAttempt) {
         if (!isLocal) {
@@ -110,12 +113,12 @@ final class Failover implements AutoCloseable {
         return retry;
     }
 
-    /** How long a call goes on while no node accepts a connection. */
+    /** Returns how long a call is retried while no node accepts a connection. */
     Duration connectTimeout() {
         return connectTimeout;
     }
 
-    /** A call was answered by this endpoint. */
+    /** Records that an endpoint responded. */
     void onResponse(NodeAddress endpoint) {
         leader.onResponse(endpoint);
         if (members != null) {
@@ -131,7 +134,7 @@ final class Failover implements AutoCloseable {
         return retry.delay(round, ThreadLocalRandom.current());
     }
 
-    /** Runs {@code next} after {@code wait}, or when the client is closed: it must look which. */
+    /** Runs {@code next} after {@code wait}, or earlier if the client closes, which {@code next} must check. */
     void after(Duration wait, Runnable next) {
         var once = new Waiting(next);
         waiting.add(once);
@@ -142,7 +145,10 @@ final class Failover implements AutoCloseable {
         }
     }
 
-    /** As {@link #after}, on the threads for callbacks: {@code next} may end a call, and what hangs on that may block. */
+    /**
+     * Schedules like {@link #after}, but on the callback threads, because {@code next} may complete a call whose
+     * callbacks block.
+     */
     void retryAfter(Duration wait, Runnable next) {
         after(wait, () -> callbackThreads.execute(next));
     }
@@ -153,7 +159,7 @@ final class Failover implements AutoCloseable {
         }
     }
 
-    /** Something that waits, compared by identity. */
+    /** A scheduled task, compared by identity. */
     private static final class Waiting {
         private final Runnable next;
 
@@ -173,7 +179,7 @@ final class Failover implements AutoCloseable {
         }
     }
 
-    // A metrics hook that fails must be heard of, and must not decide how a commit ends.
+    // An exception from a metrics hook must be reported, but must not affect the outcome of a commit.
     private static void reportingFailures(Runnable hook) {
         try {
             hook.run();
@@ -189,13 +195,13 @@ final class Failover implements AutoCloseable {
         }
     }
 
-    /** Ends every running call and lets every thread and connection go. */
+    /** Cancels all running calls and releases the threads and connections. */
     @Override
     public void close() {
         closed = true;
         timer.shutdownNow();
         connections.close();
-        // Who waited for another try hears now that there will be none.
+        // Run pending retries now, so that they see that the client is closed and fail.
         List.copyOf(waiting).forEach(this::end);
         callbackThreads.close();
     }

@@ -3,9 +3,9 @@ package io.statehouse.client;
 import io.grpc.MethodDescriptor;
 import io.statehouse.proto.v1.ReplayEvent;
 
-/** How far a stream of events has come, and the request that goes on from there. Not for several threads at once. */
+/** Tracks the position of an event stream and builds the request that resumes it. Not thread-safe. */
 abstract class FeedPosition<Q, R> {
-    /** What one message means. */
+    /** The result of processing one message. */
     sealed interface Step {
         Step REPEATED = new Repeated();
 
@@ -14,49 +14,48 @@ abstract class FeedPosition<Q, R> {
         /** A new event. */
         record Deliver(ReplayEvent event) implements Step {}
 
-        /** No event: everything up to this commit has been delivered or is not asked for. */
+        /** A progress mark: all matching events up to this commit have been delivered. */
         record Passed(long commitTs) implements Step {}
 
-        /** It was taken before. */
+        /** A duplicate of an event that was already delivered. */
         record Repeated() implements Step {}
 
-        /** The rest of its commit follows. */
+        /** A part of a commit whose remaining parts follow. */
         record Unfinished() implements Step {}
     }
 
     private final CommitParts parts = new CommitParts();
 
-    /** The last commit that was delivered or passed, or that the stream begins after; -1 = there is none yet. */
+    /** The last commit that was delivered or passed, or after which the stream starts; -1 if there is none yet. */
     long lastCommitTs = -1;
 
     long delivered;
 
-    // Events of the last commit: one, or several of a node that does not say that more follows. The next stream begins
-    // with them again.
+    // Number of events delivered for the last commit: one, or several if the node does not mark split commits. A
+    // resumed stream sends them again.
     int ofLastCommit;
 
     private int toSkip;
 
-    /** The call that carries the stream. */
     abstract MethodDescriptor<Q, R> method();
 
-    /** Whether the server may end the stream; otherwise an end is a break. */
+    /** Returns whether the server may end the stream normally. If not, any end is treated as a failure. */
     abstract boolean mayEnd();
 
-    /** The request to send next. */
+    /** Returns the request for the next stream, and prepares to skip the events that it will repeat. */
     final Q next() {
         parts.clear();
         toSkip = ofLastCommit;
         return rest();
     }
 
-    /** The whole request at first, then one that begins with the last commit seen. */
+    /** Returns the original request at first, and later one that starts at the last commit seen. */
     abstract Q rest();
 
-    /** Takes a message. */
+    /** Processes a message from the stream. */
     abstract Step take(R message);
 
-    /** Takes an event, or a part of one. */
+    /** Processes an event or a part of one. */
     final Step takeEvent(ReplayEvent part) {
         ReplayEvent event = parts.take(part);
         if (event == null) {
@@ -65,7 +64,7 @@ abstract class FeedPosition<Q, R> {
         return advance(event) ? new Step.Deliver(event) : Step.REPEATED;
     }
 
-    /** Takes a whole event; false if it was taken before. */
+    /** Advances past a complete event; returns false if it is a duplicate. */
     final boolean advance(ReplayEvent event) {
         boolean isOfLastCommit = ofLastCommit > 0 && event.getCommitTs() == lastCommitTs;
         if (isOfLastCommit && toSkip > 0) {

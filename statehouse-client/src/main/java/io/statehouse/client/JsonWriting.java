@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Plain Java values to JSON text and back. */
+/** Converts plain Java values to JSON text and back. */
 final class JsonWriting {
     static final TypeAdapter<JsonElement> ELEMENTS = new Gson().getAdapter(JsonElement.class);
 
     static final int DEPTH_MAX = 255;
     private static final int TYPICAL_CHARS = 128;
 
-    /** JavaScript once ended lines at these two. */
+    /** Escaped because older JavaScript treats U+2028 and U+2029 as line terminators. */
     private static final char LINE_SEPARATOR = '\u2028';
 
     private static final char PARAGRAPH_SEPARATOR = '\u2029';
@@ -100,11 +100,11 @@ final class JsonWriting {
                 written = i + 1;
             }
         }
-        // A whole string is copied at once, a part of one character by character.
+        // Appending a whole string is a bulk copy; appending a range copies character by character.
         (written == 0 ? out.append(text) : out.append(text, written, text.length())).append('"');
     }
 
-    /** The same text as ever: a repetition of a transaction is known by its contents. */
+    /** The escapes must never change, because the server recognizes a retried transaction by its contents. */
     private static void escape(char c, StringBuilder out) {
         int named = "\"\\\t\b\n\r\f".indexOf(c);
         if (named >= 0) {

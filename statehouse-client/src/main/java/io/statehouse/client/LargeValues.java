@@ -30,18 +30,19 @@ import java.util.function.IntFunction;
 /**
  * Commits and reads values and transactions that are too large for one message, part by part.
  *
- * <p>A commit names its parts. They are uploaded only when the server reports some missing, and the commit is then retried under its id.
+ * <p>A commit refers to its parts by hash. They are uploaded only when the server reports some missing, and the commit
+ * is then retried with the same id.
  */
 final class LargeValues {
     private static final int PART_BYTES = CommitPlan.PART_BYTES;
 
-    /** As many as keep a line busy; more would be memory on both sides. */
+    /** Enough parts to saturate a connection; more would only use memory on both sides. */
     private static final int IN_FLIGHT_MAX = 4;
 
-    /** The server may let go of a part between two tries, which no usual upload is slow enough for. */
+    /** The server may discard a part between two attempts, but only if the upload is unusually slow. */
     private static final int UPLOADS_MAX = 3;
 
-    /** How much longer than another commit one may take whose parts the server reads first. */
+    /** Extra time for a commit attempt whose parts the server must read first. */
     static final Duration CHECKED_WITHIN = Duration.ofSeconds(10);
 
     private final CallSender caller;
@@ -85,7 +86,10 @@ final class LargeValues {
         return caller.commitBulk(bulk.build(), upload);
     }
 
-    /** Returns the remedy that uploads the parts, as they are by then, when the server reports some missing. */
+    /**
+     * Returns a handler that uploads {@code parts} when the server reports some missing. The set is read at upload
+     * time.
+     */
     UnaryCall.Mending uploading(Set<PutPartRequest> parts, String transactionId) {
         var uploadsLeft = new AtomicInteger(UPLOADS_MAX);
         return refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0
@@ -93,7 +97,10 @@ final class LargeValues {
                 : null;
     }
 
-    /** A release that knows no parts finds an operation without an action; the next call says that it is too old. */
+    /**
+     * A release without support for parts rejects the operation for having no action. The upload then fails with an
+     * error that shows that the server is too old.
+     */
     private static boolean isLacking(AttemptFailure refusal) {
         return refusal.code() == RefusalCode.PARTS_MISSING
                 || "operations".equals(refusal.details().get("field"));
@@ -104,7 +111,7 @@ final class LargeValues {
         parts.forEach(part -> counts.merge(part.getNamespace(), 1, Integer::sum));
         return each(parts.size(), number -> {
             PutPartRequest part = parts.get(number);
-            // There is room for all parts of a namespace once the first is taken.
+            // With the count, the server accepts the first part only if all parts of the namespace fit.
             PutPartRequest request = part.toBuilder()
                     .setUpload(upload)
                     .setUploadParts(counts.getOrDefault(part.getNamespace(), 0))
@@ -152,7 +159,7 @@ final class LargeValues {
         return UnsafeByteOperations.unsafeWrap(digest.digest());
     }
 
-    /** A value that was answered by its parts, which are fetched when the value is first read. */
+    /** Returns a value whose parts are fetched when it is first read. */
     Json value(String namespace, ValueParts parts) {
         return Json.later(parts.getBytes(), () -> caller.await(text(namespace, parts)));
     }
@@ -177,7 +184,7 @@ final class LargeValues {
         });
     }
 
-    /** Does something with every part, a few at a time; the first failure ends it, and so does cancelling. */
+    /** Runs an action for each part with bounded concurrency. Stops at the first failure or on cancellation. */
     private static CompletableFuture<Void> each(int count, IntFunction<CompletableFuture<?>> deed) {
         var next = new AtomicInteger();
         CompletableFuture<?>[] lanes = new CompletableFuture<?>[IN_FLIGHT_MAX];

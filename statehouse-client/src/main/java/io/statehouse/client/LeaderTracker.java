@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers which endpoint led last and which failed a moment ago, and says which one to try next. */
+/** Selects the next endpoint to try, based on the last known leader and on recent failures. */
 final class LeaderTracker {
-    /** How long a failed endpoint is asked only when there is no other. */
+    /** Time after a failure during which an endpoint is used only as a last resort. */
     static final Duration AVOIDED_FOR = Duration.ofSeconds(1);
 
-    /** How long hints are not asked for after a hinted address was out of reach from here. */
+    /** Time during which no leader hints are requested after a hinted address was unreachable. */
     static final Duration HINTS_DISTRUSTED_FOR = Duration.ofSeconds(30);
 
     private final List<NodeAddress> configured;
@@ -23,7 +23,8 @@ final class LeaderTracker {
     private final LongSupplier nanoTime;
     private final AtomicReference<@Nullable NodeAddress> leader = new AtomicReference<>();
     private final AtomicInteger turn = new AtomicInteger();
-    // Hinted addresses that have answered at least once, so that their silence is a death and not a wrong address.
+    // Hinted addresses that have responded before. A failure there means that the node is down, not that the address is
+    // wrong.
     private final Set<NodeAddress> reached = ConcurrentHashMap.newKeySet();
     private final Map<NodeAddress, Long> avoidedUntil = new ConcurrentHashMap<>();
     private volatile @Nullable Long hintsDistrustedUntil;
@@ -33,15 +34,15 @@ final class LeaderTracker {
         this.nanoTime = nanoTime;
     }
 
-    /** The leader if one is believed in, else the next endpoint in turn. */
+    /** Returns the presumed leader, or else the next endpoint in round-robin order. */
     NodeAddress likelyLeader() {
         NodeAddress believed = leader.get();
         return believed == null ? anyone() : believed;
     }
 
     /**
-     * The next configured endpoint in turn that did not fail a moment ago; if all did, a discovered one that did not; else
-     * the next configured one.
+     * Returns the next endpoint in round-robin order that has not failed recently, preferring configured endpoints to
+     * discovered ones. If all have failed, returns the next configured one.
      */
     NodeAddress anyone() {
         int start = turn.getAndIncrement();
@@ -62,7 +63,7 @@ final class LeaderTracker {
         return null;
     }
 
-    /** Members that answer from here, beside the configured ones. */
+    /** Sets the reachable members that are known in addition to the configured endpoints. */
     void discovered(List<NodeAddress> members) {
         discovered = List.copyOf(members);
     }
@@ -75,23 +76,24 @@ final class LeaderTracker {
         return configured.contains(endpoint);
     }
 
-    /** Whether an endpoint has ever answered. */
+    /** Returns whether an endpoint is configured or has responded before. */
     boolean hasReached(NodeAddress endpoint) {
         return configured.contains(endpoint) || reached.contains(endpoint);
     }
 
-    /** Whether a call may ask for a hint instead of being forwarded. */
+    /** Returns whether a call may request a leader hint instead of being forwarded. */
     boolean mayFollowHints() {
         Long until = hintsDistrustedUntil;
         return until == null || nanoTime.getAsLong() - until >= 0;
     }
 
     /**
-     * Where to look for the leader that a member named. Members may know each other by names that mean nothing here, and asking a
-     * configured endpoint costs less than finding that out.
+     * Chooses the endpoint to try after a leader hint. Members may advertise addresses that are unreachable from this
+     * client, and trying a configured endpoint is cheaper than finding that out.
      *
-     * @param followers those that said that they do not lead
-     * @return the hint if it is known to be reached from here, or if no configured endpoint is left to ask
+     * @param followers the endpoints that reported that they are not the leader
+     * @return the hint if it is known to be reachable or no configured endpoint is left, and otherwise a configured
+     *     endpoint
      */
     NodeAddress nearest(NodeAddress hint, Set<NodeAddress> followers) {
         if (configured.contains(hint) || reached.contains(hint)) {
@@ -103,15 +105,15 @@ final class LeaderTracker {
                 .orElse(hint);
     }
 
-    /** An endpoint answered as leader, or a member named it. */
+    /** Records that an endpoint responded as the leader or was named in a hint. */
     void leads(NodeAddress endpoint) {
-        // Said with each answer, and mostly known.
+        // Called for every response, and the leader rarely changes, so avoid the volatile write.
         if (!endpoint.equals(leader.get())) {
             leader.set(endpoint);
         }
     }
 
-    /** An endpoint is not the leader and knows none. */
+    /** Clears the presumed leader if it is this endpoint. */
     void leadsNot(NodeAddress endpoint) {
         leader.compareAndSet(endpoint, null);
     }
@@ -124,9 +126,9 @@ final class LeaderTracker {
     }
 
     /**
-     * An endpoint could not be reached or stayed silent.
+     * Records that an endpoint was unreachable or timed out.
      *
-     * @return whether it was known from a hint alone and never reached: its connection is of no more use
+     * @return whether it came from a hint and has never responded, in which case its connection should be dropped
      */
     boolean failed(NodeAddress endpoint) {
         leadsNot(endpoint);
@@ -134,7 +136,7 @@ final class LeaderTracker {
             avoidedUntil.put(endpoint, nanoTime.getAsLong() + AVOIDED_FOR.toNanos());
             return false;
         }
-        // Members may know each other under addresses that mean nothing here; then let them forward.
+        // Members may advertise addresses that are unreachable from this client, so let them forward requests.
         hintsDistrustedUntil = nanoTime.getAsLong() + HINTS_DISTRUSTED_FOR.toNanos();
         return true;
     }

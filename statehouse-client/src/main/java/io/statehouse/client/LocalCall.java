@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a node in this JVM, with nothing between: its handler hears the request at once and on the caller's thread, and
- * the caller hears the answer when the handler ends the call.
+ * A direct call to a node in this JVM, without a transport. The handler receives the request immediately on the
+ * caller's thread, and the response is delivered when the handler closes the call.
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> {
     private static final Attributes HERE = Attributes.newBuilder()
@@ -38,7 +38,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
     private Listener<R> caller = new Listener<>() {};
     private ServerCall.Listener<Q> handler = new ServerCall.Listener<>() {};
 
-    /** The options must name an executor, which runs what the caller does with the answer. */
+    /** The options must specify an executor, which delivers the response to the caller. */
     LocalCall(LocalCalls calls, LocalServices services, ServerMethodDefinition<Q, R> method, CallOptions options) {
         this.calls = calls;
         this.services = services;
@@ -74,7 +74,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         handle(() -> handler.onHalfClose());
         if (!hasEnded.get()) {
             calls.waits(this);
-            // Called at once if it was cancelled meanwhile, and in any case in the end.
+            // The listener runs immediately if the context is already canceled, and otherwise when the call ends.
             context.addListener(this::cancelled, Runnable::run);
         }
     }
@@ -130,11 +130,11 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
         }));
     }
 
-    /** There is one message each way, so nothing is held back. */
+    /** Does nothing: a unary call needs no flow control. */
     @Override
     public void request(int messages) {}
 
-    /** The call as its handler knows it. */
+    /** The server side of the call, which is passed to the handler. */
     private final class ResponseCall extends ServerCall<Q, R> {
         private @Nullable R response;
 
@@ -151,7 +151,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            // As from another process: what caused a failure stays where it happened.
+            // Drop the cause, as a remote call would.
             end(status.withCause(null), trailers, status.isOk() ? response : null);
         }
 

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reaches nodes in this JVM: through gRPC's in-process transport, and with nothing between where a node offers that, which
- * spares most of what a short call costs.
+ * Connects to nodes in this JVM. Uses direct calls where the node supports them, which avoids most of the cost of a
+ * short call, and gRPC's in-process transport otherwise.
  */
 final class LocalCalls {
     private static final long DUE_EVERY_MILLIS = 200;
@@ -27,7 +27,10 @@ final class LocalCalls {
     private final Set<LocalCall<?, ?>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** Ends calls in time. Something is due soon at any time, since a timer wakes its thread for what is due first. */
+    /**
+     * Creates the deadline timer. Scheduling a task at the head of the queue wakes the timer thread, so a periodic
+     * no-op stays at the head to avoid a wakeup per call.
+     */
     private static ScheduledExecutorService deadlines() {
         var timer = new ScheduledThreadPoolExecutor(1, task -> {
             var thread = new Thread(task, "statehouse-client-deadlines");
@@ -35,13 +38,13 @@ final class LocalCalls {
             return thread;
         });
         timer.setRemoveOnCancelPolicy(true);
-        // What begins while the client closes is ended by that, and needs no deadline.
+        // A call that starts while the client closes is canceled anyway, so it needs no deadline.
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         var unused = timer.scheduleWithFixedDelay(() -> {}, 0, DUE_EVERY_MILLIS, TimeUnit.MILLISECONDS);
         return timer;
     }
 
-    /** An embedded node goes by the name that its address is. */
+    /** An embedded node uses its address as its in-process name. */
     ManagedChannelBuilder<?> channel(NodeAddress endpoint) {
         String address = endpoint.toString();
         return InProcessChannelBuilder.forName(address)
@@ -53,7 +56,7 @@ final class LocalCalls {
         return deadlines;
     }
 
-    /** The answer of a call did not come at once. */
+    /** Registers a call that did not complete immediately, so that closing the client cancels it. */
     void waits(LocalCall<?, ?> call) {
         waiting.add(call);
         if (closed) {
@@ -61,12 +64,11 @@ final class LocalCalls {
         }
     }
 
-    /** A call has ended. */
     void ended(LocalCall<?, ?> call) {
         waiting.remove(call);
     }
 
-    /** Ends what waits for an answer. */
+    /** Cancels the pending calls and stops the timer. */
     void close() {
         closed = true;
         waiting.forEach(call -> call.cancel("the client was closed", null));

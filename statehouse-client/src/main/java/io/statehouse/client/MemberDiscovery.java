@@ -19,21 +19,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns the addresses of the other members, so that a client survives the loss of all nodes that it was configured with.
+ * Discovers the addresses of other members, so that a client survives the loss of all its configured nodes.
  *
- * <p>Beside the calls, on a thread that ends with each search. Members may know each other by addresses that mean nothing
- * here, or mean something else: only one that answers from here as a member of the same cluster is taken.
+ * <p>Each search runs in the background on a new thread. An advertised address may be unreachable from this client or
+ * lead to a different host, so it is used only if the expected member of the same cluster responds there.
  */
 final class MemberDiscovery {
-    /** While calls are answered. */
+    /** Interval between searches. Only a response triggers a search, so an idle client does not search. */
     static final Duration EVERY = Duration.ofMinutes(1);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** After a search in which a node was slow or away. It doubles up to {@link #EVERY}, since some addresses never answer. */
+    /**
+     * Initial backoff after a search in which a node was slow or down. It doubles up to {@link #EVERY}, because some
+     * addresses never respond.
+     */
     private static final Duration RETRY_FIRST = Duration.ofSeconds(1);
 
-    /** Failures that are retried early. A denial is not, because each one is written to the audit. */
+    /** Failures that are retried early. A denial is not, because each one is written to the audit log. */
     private static final Set<Status.Code> TRANSIENT =
             Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE, Status.Code.RESOURCE_EXHAUSTED);
 
@@ -45,7 +48,7 @@ final class MemberDiscovery {
         this.failover = failover;
     }
 
-    /** Said with each answer of a node; begins a search when one is due. */
+    /** Starts a search if one is due. Called for every response. */
     void onResponse(NodeAddress endpoint) {
         long now = System.nanoTime();
         long due = dueNanos.get();
@@ -66,7 +69,7 @@ final class MemberDiscovery {
         }
     }
 
-    /** Whether every node that was asked gave a final answer. */
+    /** Probes the members, and returns false if any probe failed transiently. */
     private boolean search(NodeAddress known) {
         Probe probe = probe(known);
         GetClusterStatusResponse cluster = probe.status();
@@ -82,7 +85,7 @@ final class MemberDiscovery {
             }
             Probe own = probe(endpoint);
             isComplete &= own.isFinal();
-            // A member that is slow or away for a moment is still needed when the configured nodes fail.
+            // Keep a known member that is briefly slow or down: it is still needed if the configured nodes fail.
             if (own.isFinal() ? own.shows(member, cluster) : failover.leader().isDiscovered(endpoint)) {
                 found.add(endpoint);
             } else if (!failover.leader().hasReached(endpoint)) {
@@ -104,7 +107,7 @@ final class MemberDiscovery {
         }
     }
 
-    /** No call of the caller's, so that its observer does not hear of it. */
+    /** Requests a node's status directly, so that the application's observer does not see the call. */
     private Probe probe(NodeAddress endpoint) {
         try {
             GetClusterStatusResponse status = ClientCalls.blockingUnaryCall(
@@ -114,12 +117,12 @@ final class MemberDiscovery {
                     GetClusterStatusRequest.getDefaultInstance());
             return new Probe(status, true);
         } catch (StatusRuntimeException | IllegalStateException e) {
-            // A node that is away, a token that may not ask, or a client that was closed: nothing is learned this time.
+            // The node is down, the token lacks permission, or the client was closed.
             return new Probe(null, !TRANSIENT.contains(Status.fromThrowable(e).getCode()));
         }
     }
 
-    /** The status of a node, or null; without one, {@code isFinal} tells a refusal from a failure that may pass. */
+    /** The status of a node, or null if the probe failed. {@code isFinal} is false for a transient failure. */
     private record Probe(@Nullable GetClusterStatusResponse status, boolean isFinal) {
         boolean shows(ClusterMember member, GetClusterStatusResponse cluster) {
             return status != null

@@ -23,25 +23,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream to one endpoint that carries many requests of one kind.
  *
- * <p>What must hold: each request taken is heard of once; one that was sent when the call ends is in doubt.
+ * <p>Invariants: the listener of each accepted request is notified exactly once, and a request that is in flight when
+ * the stream ends has an unknown outcome.
  */
 final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientResponseObserver<S, A> {
-    /** As many as the server takes ahead of its answers; those beyond go by calls of their own. */
+    /** The server's limit on outstanding requests per stream. Further requests use unary calls. */
     static final int IN_FLIGHT_MAX = 4_096;
 
-    /** Larger requests go by calls of their own: writing one would block all other requests. */
+    /** Larger requests use unary calls, because writing one would block all other requests. */
     static final int REQUEST_BYTES_MAX = 64 << 10;
 
-    /** A node that does not know the call may be another release by then. */
+    /** Time to avoid streaming to a node that does not implement it. The node may be upgraded meanwhile. */
     static final Duration UNKNOWN_FOR = Duration.ofMinutes(1);
 
-    /** Time for a request or an answer that is too large to be refused by itself. */
+    /** Time to use unary calls after an oversized message broke the stream, so that only its request is refused. */
     static final Duration TOO_LARGE_FOR = Duration.ofSeconds(1);
 
-    /** Answers are asked for ahead, so many at once: to ask for each wakes the thread of the connection. */
+    /** Responses are requested in batches of this size, because each request wakes the connection's thread. */
     private static final int RESPONSES_PER_REQUEST = IN_FLIGHT_MAX / 4;
 
-    /** A call over which nothing went for so long is ended. */
+    /** A stream that is idle for this long is closed. */
     static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
     private final StreamKind<Q, R, S, A> kind;
@@ -51,7 +52,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
     private final StreamObserver<S> requests;
     private @Nullable ClientCallStreamObserver<S> call;
 
-    /** Answers since more were asked for; answers come one after another. */
+    /** Responses received since more were last requested. Needs no lock, because responses arrive serially. */
     private int responsesTaken;
 
     // Guarded by this.
@@ -59,32 +60,34 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
     private long lastNumber;
     private long usedNanos = System.nanoTime();
 
-    /** No request that waits is to be ended before; guarded by this. */
+    /** Lower bound on the deadlines of the waiting requests; guarded by this. */
     private long dueNanos = usedNanos;
 
-    /** Changed under the lock of this. */
+    /** Written only while holding the lock on this. */
     private volatile boolean isBroken;
 
-    /** Something was answered, so the call was not refused. */
+    /** Whether any response has arrived, which shows that the node accepted the stream. */
     private volatile boolean isResponding;
 
-    /** A request that was taken and not heard of. */
+    /** An accepted request that has no response yet. */
     private record Waiting<R>(UnaryCall.ResponseListener<R> listener, long deadlineNanos, Duration time) {}
 
     /**
-     * @param callbacks runs what follows an answer, so that a callback which blocks does not keep the others from theirs; it
-     *     must refuse nothing
-     * @param onUnfit for so long requests had better go to the endpoint by calls of their own
+     * Opens the stream.
+     *
+     * @param callbacks runs the listeners, so that one that blocks does not delay other responses; must not reject
+     *     tasks
+     * @param onUnfit receives the time for which requests to this endpoint should use unary calls instead
      */
     MultiplexedStream(StreamKind<Q, R, S, A> kind, Channel channel, Executor callbacks, Consumer<Duration> onUnfit) {
         this.kind = kind;
         this.callbacks = callbacks;
         this.onUnfit = onUnfit;
-        // Others will share the call, so it must not end with whatever call its first user is in.
+        // Other callers share the stream, so it must not be canceled with the context of its first user.
         Context users = Context.ROOT.attach();
         try {
             this.requests = ClientCalls.asyncBidiStreamingCall(
-                    // What follows an answer is short, or has threads of its own.
+                    // A direct executor is safe: response handling is either short or passed to the callback threads.
                     channel.newCall(
                             kind.method(),
                             CallOptions.DEFAULT.withStreamTracerFactory(sending).withExecutor(Runnable::run)),
@@ -100,7 +103,10 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
         this.call = call;
     }
 
-    /** Sends a request; false = it is too large, or this is full or broken, and the hearer hears nothing. */
+    /**
+     * Sends a request. Returns false, without notifying the listener, if the request is too large or the stream is full
+     * or broken.
+     */
     synchronized boolean take(Q request, Duration time, UnaryCall.ResponseListener<R> listener) {
         if (isBroken || waiting.size() >= IN_FLIGHT_MAX || request.getSerializedSize() > REQUEST_BYTES_MAX) {
             return false;
@@ -117,7 +123,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
             requests.onNext(kind.request().encode(lastNumber, request, timeoutMillis));
             return true;
         } catch (IllegalStateException e) {
-            // The call has ended and says so only now: this one was not sent.
+            // The stream had already ended, so the request was not sent.
             isBroken = true;
             boolean hasReceived = waiting.remove(lastNumber) == null;
             return hasReceived;
@@ -171,7 +177,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
         }
     }
 
-    /** Whatever has ended the call, each request in it may be tried again. */
+    /** Maps any status to UNAVAILABLE, so that the requests of a failed stream are retried. */
     private static Status unavailable(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE
                 ? status
@@ -196,7 +202,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
         lost.forEach(request -> callbacks.execute(() -> request.listener().failed(verdict)));
     }
 
-    /** Ends the wait of requests whose time is over. */
+    /** Fails the requests whose deadline has passed. */
     void expire(long nowNanos) {
         List<Waiting<R>> late = new ArrayList<>();
         synchronized (this) {
@@ -219,7 +225,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
                 callbacks.execute(() -> request.listener().failed(AttemptFailure.unanswered(request.time()))));
     }
 
-    /** Ends the call if nothing went over it for long; whether it has ended. */
+    /** Closes the stream if it has been idle for too long, and returns whether it has ended. */
     synchronized boolean endIfIdle(long nowNanos) {
         if (!isBroken && waiting.isEmpty() && nowNanos - usedNanos > IDLE_MAX.toNanos()) {
             isBroken = true;

@@ -9,16 +9,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends requests of one kind that are made concurrently, or soon after each other, over one stream for each endpoint, which
- * costs both ends less than a call for each.
+ * Sends concurrent or closely spaced requests of one kind over one stream per endpoint, which is cheaper for both
+ * client and server than a call per request.
  *
- * <p>A request that comes alone goes by a call of its own: there would be no second one to gain by it.
+ * <p>An isolated request uses a unary call, because no other request would share the stream.
  */
 final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<Q, R> {
-    /** From so many requests under way on, they go together. */
+    /** Number of in-flight requests from which the stream is used. */
     static final int TOGETHER_FROM = 4;
 
-    /** Requests of which each begins so soon after the one before go over one call, too. */
+    /** A request that starts within this time after the previous one also uses the stream. */
     static final Duration SOON = Duration.ofMillis(100);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -32,7 +32,7 @@ final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryC
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicLong begunNanos = new AtomicLong(System.nanoTime() - SOON.toNanos());
 
-    /** Whether the last request began soon after the one before; its further tries are no reason to think so. */
+    /** Whether the last request started soon after the previous one. Retries do not count as new requests. */
     private volatile boolean isSoon;
 
     MultiplexedStreams(StreamKind<Q, R, S, A> kind, Failover failover, Executor callbacks) {

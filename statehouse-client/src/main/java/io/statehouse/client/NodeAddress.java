@@ -7,22 +7,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Where a node's API is reached. */
+/** The address of a node's API. */
 record NodeAddress(String host, int port) {
     static final int PORT_DEFAULT = 50_051;
 
-    /** What stands before an address whose node is to be called with TLS. */
+    /** Prefix of an address that requires TLS. */
     private static final String TLS_SCHEME = "https://";
 
     private static final Pattern ASKS_FOR_TLS = Pattern.compile("^(https|grpcs)://", Pattern.CASE_INSENSITIVE);
     private static final Pattern SCHEME = Pattern.compile("^[a-zA-Z][a-zA-Z0-9+.-]*://");
 
-    /** Takes an IPv6 address with or without its brackets. */
+    /** Accepts an IPv6 address with or without brackets. */
     NodeAddress {
         host = new HostPort(host, port).host();
     }
 
-    /** Reads a host with or without a port, with or without a scheme before it; a {@code /} at the end means nothing. */
+    /** Parses a host with an optional scheme and port. A trailing {@code /} is ignored. */
     static NodeAddress parse(String text) {
         String address = SCHEME.matcher(text.strip()).replaceFirst("").replaceFirst("/$", "");
         HostPort parsed;
@@ -59,7 +59,7 @@ record NodeAddress(String host, int port) {
         }
     }
 
-    /** Reads several, separated by commas, each once; those that ask for TLS still do in what is returned. */
+    /** Parses a comma-separated list and removes duplicates. Addresses that require TLS keep a TLS scheme. */
     static List<String> parseList(String text) {
         return Arrays.stream(text.split(",", -1))
                 .filter(part -> !part.isBlank())
@@ -68,7 +68,10 @@ record NodeAddress(String host, int port) {
                 .toList();
     }
 
-    /** Where a node of this machine is called that listens on all addresses, as STATEHOUSE_ADDR says: no certificate is for 0.0.0.0. */
+    /**
+     * Replaces a wildcard listen address, as in a node's STATEHOUSE_ADDR, with localhost, because no certificate is
+     * valid for 0.0.0.0.
+     */
     private NodeAddress called() {
         return new HostPort(host, port).isWildcard() ? new NodeAddress("localhost", port) : this;
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one node, taken one after another. What the node speaks of is its own, so the call goes nowhere else, and
- * the node is no faster than the one who takes. Close it.
+ * A blocking, flow-controlled stream of messages from one node. The data is specific to that node, so the call never
+ * fails over. Must be closed.
  */
 final class NodeStream<Q, R> implements AutoCloseable {
     private final CallSender caller;
@@ -22,12 +22,12 @@ final class NodeStream<Q, R> implements AutoCloseable {
     private final ClientCall<Q, R> call;
     private final int ahead;
 
-    /** Never holds more than was asked for, and the end. */
+    /** Bounded by flow control: holds only the requested messages and the final status. */
     private final BlockingQueue<Signal<R>> arrived = new LinkedBlockingQueue<>();
 
     private boolean isBegun;
 
-    /** @param ahead how many messages may be on their way */
+    /** @param ahead the maximum number of messages in flight */
     NodeStream(CallSender caller, NodeAddress endpoint, MethodDescriptor<Q, R> method, int ahead) {
         caller.failover().requireOpen();
         this.caller = caller;
@@ -50,7 +50,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
     /**
      * Waits for the next message.
      *
-     * @throws StatehouseException if the node refuses, stops, or says nothing for too long
+     * @throws StatehouseException if the node refuses the call, ends the stream, or exceeds the idle timeout
      */
     R take() {
         return take(() -> {
@@ -60,9 +60,9 @@ final class NodeStream<Q, R> implements AutoCloseable {
     }
 
     /**
-     * The same of a node that may have long to do first.
+     * Waits for the next message from a node that may need longer than the idle timeout to produce it.
      *
-     * @param onSilence runs each time nothing has come for so long; it throws unless the node is to be waited for
+     * @param onSilence runs each time the idle timeout elapses; throws to stop waiting
      */
     R take(Runnable onSilence) {
         if (isBegun) {
@@ -107,7 +107,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
         call.cancel("the caller closed the stream", null);
     }
 
-    /** Hands on what comes to the thread that waits. */
+    /** Queues incoming messages for the reader thread. */
     private final class Listener extends ClientCall.Listener<R> {
         @Override
         public void onMessage(R message) {

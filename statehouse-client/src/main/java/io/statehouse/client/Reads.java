@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that change nothing. */
+/** Implements the client's read-only calls. */
 final class Reads {
-    /** Begins the ids of agents that the agent layer keeps. */
+    /** Prefix of the agent ids that are reserved for the agent layer. */
     private static final String KEPT = "@";
 
     private final CallSender caller;
@@ -62,7 +62,7 @@ final class Reads {
                 result -> observer.saw(full, ResponseMapper.entry(full, result, values)));
     }
 
-    /** The same by a thread that waits, and makes the value of the answer itself: that may take further calls. */
+    /** Reads a key and converts the response on the calling thread, because the conversion may make further calls. */
     Entry awaitGet(StateKey key, Read how) {
         StateKey full = key.in(namespace());
         var response = caller.await(caller.awaited().get(request(full, how), how));
@@ -124,7 +124,7 @@ final class Reads {
                 caller.await(outline(range, startBytes, null)), page -> caller.await(outline(range, startBytes, page)));
     }
 
-    /** The same as a scan without the values, but for their first bytes. */
+    /** Scans a page, returning only the first bytes of each value. */
     private CompletableFuture<Page<EntryOutline>> outline(Range range, int startBytes, @Nullable Page<?> after) {
         var request = request(range).setPageToken(token(after)).setOptions(options(range, after));
         request.getListBuilder().setStartBytes(startBytes);
@@ -132,7 +132,10 @@ final class Reads {
         return CallSender.map(result, response -> page(request.getList(), response, ResponseMapper::outline));
     }
 
-    /** Keys and ranges at one moment. Keys whose values are larger together than an answer may be come in several answers. */
+    /**
+     * Reads keys and ranges at one commit. Splits the keys over several requests if their values exceed the response
+     * size limit.
+     */
     ReadBatch.Answer together(ReadBatch batch) {
         int keys = batch.keys().size();
         try {
@@ -213,7 +216,7 @@ final class Reads {
                 .build();
         var result = caller.read(StatehouseServiceGrpc.getListAgentsMethod(), request, how(range, after));
         return CallSender.map(result, response -> {
-            // A release that does not know the field lists them all.
+            // Filter here too, because an older release ignores the field and lists all agents.
             List<String> ids = response.getAgentIdsList().stream()
                     .filter(id -> !range.isWithoutKept() || !id.startsWith(KEPT))
                     .toList();
@@ -245,7 +248,8 @@ final class Reads {
         return RequestMapper.read(how(range, after));
     }
 
-    // The cut is fixed by the first page, so a later one needs no fresh leadership round, only a node that has the cut.
+    // The first page fixes the read timestamp, so later pages need no read index, only a node that has applied that
+    // commit.
     private static Read how(Range range, @Nullable Page<?> after) {
         return after == null ? range.read() : range.read().butAtLeast(after.readTs());
     }

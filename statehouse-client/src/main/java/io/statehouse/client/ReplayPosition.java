@@ -6,7 +6,7 @@ import io.statehouse.proto.v1.ReplayEvent;
 import io.statehouse.proto.v1.ReplayRequest;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 
-/** How far a replay has come. */
+/** Tracks the position of a replay, so that it can resume on another node. */
 final class ReplayPosition extends FeedPosition<ReplayRequest, ReplayEvent> {
     private final ReplayRequest whole;
 
@@ -43,7 +43,7 @@ final class ReplayPosition extends FeedPosition<ReplayRequest, ReplayEvent> {
         if (whole.getLimit() > 0) {
             rest.setLimit(whole.getLimit() - delivered + ofLastCommit);
         }
-        // Another node may be behind the one that answered so far; it must catch up or it would end the replay early.
+        // The next node may lag behind the previous one. It must catch up first, or it would end the replay early.
         var options = rest.getOptionsBuilder();
         if (options.getConsistency() != Consistency.CONSISTENCY_LINEARIZABLE) {
             options.setConsistency(Consistency.CONSISTENCY_AT_LEAST)

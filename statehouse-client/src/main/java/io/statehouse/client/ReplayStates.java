@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Folds the events of one agent into its state, one after another. */
+/** Applies the events of one agent in order, and yields its state after each. */
 final class ReplayStates implements Iterator<ReplayStep> {
     private final Iterator<Event> events;
     private final SortedMap<String, Entry> state;
@@ -17,7 +17,7 @@ final class ReplayStates implements Iterator<ReplayStep> {
         this.state = state;
     }
 
-    /** What the agent of a replay held before its first event. */
+    /** Reads the agent's state just before the first event of the replay. */
     static SortedMap<String, Entry> before(ReplayRequest request, CallSender caller) {
         if (request.getAgentId().isEmpty()
                 || request.getReverse()

@@ -23,7 +23,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Converts requests of callers to messages. */
+/** Converts the client's request types to protobuf messages. */
 final class RequestMapper {
     private final ClientOptions options;
 

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts messages of the server to the values that callers see. */
+/** Converts protobuf responses to the client's result types. */
 final class ResponseMapper {
     private static final String REPLACE = "[{\"op\":\"replace\",\"path\":\"\",\"value\":";
     private static final String REPLACED = "}]";
@@ -43,7 +43,7 @@ final class ResponseMapper {
         return parts.getSha256Count() == 0 ? json(json) : values.value(namespace, parts);
     }
 
-    /** Refuses the whole listing of a node that does not know how to choose from it, and was asked to. */
+    /** Throws if list options were sent and the node ignored them, as an older release does. */
     static void requireApplied(ListOptions asked, boolean isApplied) {
         if (!isApplied && !asked.equals(ListOptions.getDefaultInstance())) {
             throw new StatehouseException.Refused(
@@ -220,7 +220,7 @@ final class ResponseMapper {
                 version.hasJson() ? value(version.getJson(), version.getParts(), namespace, values) : null);
     }
 
-    /** A value that was answered by its parts replaces whatever was there. */
+    /** Converts a diff. A value that was returned as parts becomes a patch that replaces the whole document. */
     static KeyDiff keyDiff(io.statehouse.proto.v1.KeyDiff diff, String namespace, LargeValues values) {
         if (diff.hasParts()) {
             Json value = values.value(namespace, diff.getParts());

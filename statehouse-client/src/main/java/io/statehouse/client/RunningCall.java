@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One call on its way through its tries. Its tries follow each other: no two are under way at once. */
+/** Runs the attempts of one unary call. At most one attempt is in flight at a time. */
 final class RunningCall<Q, R> {
     static final Metadata.Key<String> NO_FORWARD =
             Metadata.Key.of("statehouse-no-forward", Metadata.ASCII_STRING_MARSHALLER);
@@ -32,7 +32,7 @@ final class RunningCall<Q, R> {
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<R> result = new CompletableFuture<>();
 
-    // Written by one try after the other; a try's end happens before the next one's start.
+    // Needs no lock: the end of each attempt happens-before the start of the next.
     private final Set<NodeAddress> followers = new HashSet<>();
     private long timedFromNanos = startNanos;
     private int attempts;
@@ -107,7 +107,10 @@ final class RunningCall<Q, R> {
         }
     }
 
-    /** What is not repeated once it was sent gets half of the time, for there may be no other try. */
+    /**
+     * Returns the timeout of one attempt. A call that cannot be retried once sent gets at least half of the remaining
+     * time.
+     */
     private Duration mostOf(Duration left) {
         if (call.repeating() != UnaryCall.Repeating.ONCE) {
             return tryTimeout;
@@ -125,7 +128,8 @@ final class RunningCall<Q, R> {
         var attempt = new Attempt(endpoint, wantsHints);
         UnaryCall.Shortcut<Q, R> shortcut = call.shortcut();
         try {
-            // What only a leader may do goes that way to one that says who leads, and not to a member that forwards.
+            // A leader-only request may use the multiplexed stream only while hints are in use, because that stream
+            // returns a hint instead of forwarding.
             boolean mayShorten = wantsHints || call.route() != UnaryCall.Route.LEADER;
             if (mayShorten && shortcut != null && shortcut.take(endpoint, call.request(), time, attempt)) {
                 return;
@@ -172,11 +176,11 @@ final class RunningCall<Q, R> {
 
     private void failed(NodeAddress endpoint, AttemptFailure verdict) {
         if (result.isDone()) {
-            // The caller has cancelled, which says nothing of the node.
+            // The caller canceled the call, so do not count this as a failure of the node.
             return;
         }
-        // A try that the end of the call cut short says less than the one before, and so does a node that is down after
-        // a wrong setting.
+        // Keep the previous failure for the error message if this attempt was cut short by the deadline, or if it found
+        // a node down after another attempt found a misconfiguration.
         boolean isLessInformative = verdict.kind() == AttemptFailure.Kind.NOT_SENT
                 && last != null
                 && (verdict.status() == Status.Code.DEADLINE_EXCEEDED
@@ -216,7 +220,7 @@ final class RunningCall<Q, R> {
                 }
             });
         } else if (inDoubt) {
-            // This try was refused, and an earlier one may have been applied all the same.
+            // This attempt was refused, but an earlier one may have been applied.
             end(outcomeUnknown("refused on a retry (" + verdict.message() + ")", verdict.refusal()));
         } else {
             end(verdict.refusal());
@@ -233,7 +237,7 @@ final class RunningCall<Q, R> {
         }
     }
 
-    /** The server has now what it lacked, however long that took. An earlier try stays in doubt. */
+    /** Retries with a fresh timeout after the missing parts were uploaded. An earlier attempt stays in doubt. */
     private void retryAfterUpload() {
         timedFromNanos = System.nanoTime();
         attemptsBefore = attempts;
@@ -277,18 +281,18 @@ final class RunningCall<Q, R> {
         failOver(verdict);
     }
 
-    // Every endpoint may be asked once in a round without waiting; then the round is over and the wait grows.
+    // Each round tries every endpoint once without delay. The backoff grows between rounds.
     private void failOver(AttemptFailure verdict) {
         hopsInRound++;
         Duration requested = verdict.retryAfter();
-        // One more than there are endpoints: a client that knows one node follows its hint without waiting.
+        // Allow one extra hop, so that a client with a single endpoint follows a hint without delay.
         int hopsMax = call.only() == null ? failover.leader().size() + 1 : 1;
         if (hopsInRound < hopsMax && requested.isZero()) {
             nextAttempt();
             return;
         }
         hopsInRound = 0;
-        // What a server asks for is the same for all; the drawn part keeps them from coming back together.
+        // The server requests the same delay from all clients, so add jitter to spread their retries.
         Duration wait = requested.plus(failover.delay(rounds++));
         Duration left = left();
         failover.retryAfter(wait.compareTo(left) < 0 ? wait : left, this::nextAttempt);
@@ -329,7 +333,7 @@ final class RunningCall<Q, R> {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** Hears how one try ends, exactly once. */
+    /** Receives the result of one attempt, exactly once. */
     private final class Attempt implements StreamObserver<R>, UnaryCall.ResponseListener<R> {
         private final NodeAddress endpoint;
         private final boolean asLeader;

@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
-/** Tracks whether a try was handed to the network: before that, it cannot have been applied. */
+/** Tracks whether an attempt was handed to the network; until then, it cannot have been applied. */
 final class SendTracker extends ClientStreamTracer.Factory {
     private volatile boolean sent;
 
@@ -15,7 +15,7 @@ final class SendTracker extends ClientStreamTracer.Factory {
     @Override
     public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
         return new ClientStreamTracer() {
-            // Headers that wait in a full socket are told of too late.
+            // outboundHeaders would be too late: it is not called while the headers wait in a full socket buffer.
             @Override
             public void streamCreated(Attributes transport, Metadata sentHeaders) {
                 sent = true;

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Replaces large payloads of session events by their parts in requests, and the parts by the payloads in responses. */
 final class SessionPayloads {
-    /** An event must fit a value of 1 MiB together with what the node adds. */
+    /** An event, including the fields that the node adds, must fit in a value of 1 MiB. */
     private static final int INLINE_BYTES_MAX = (1 << 20) - 64;
 
     private static final String PAYLOAD = "payload";
@@ -61,12 +61,12 @@ final class SessionPayloads {
         return Json.ofTrusted(JsonWriting.text(event));
     }
 
-    /** Returns whether a response may name payloads by their parts. */
+    /** Returns whether the method's response may contain references to parts in place of payloads. */
     static boolean mayRefer(String method) {
         return READS.contains(method);
     }
 
-    /** Returns the response with every payload that it names by its parts. */
+    /** Fetches the payloads that a response refers to by parts, and returns the response with them inlined. */
     static CompletableFuture<Json> resolved(Json response, CallSender caller) {
         String text = response.text();
         if (!text.contains(PAYLOAD_PARTS) && !text.contains(DATA_PARTS)) {

@@ -18,15 +18,15 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of streamed request: how requests and answers are put into the messages of the stream.
+ * Describes how one kind of request and its response are wrapped in the messages of a multiplexed stream.
  *
- * @param <Q> a request as a call of its own would carry it
- * @param <R> the response to that
- * @param <S> a message to the node
- * @param <A> a message of the node
- * @param name in the plural
- * @param number the number of the request that a message answers
- * @param response null when the answer is an error
+ * @param <Q> the request of the equivalent unary call
+ * @param <R> the response of that call
+ * @param <S> a stream message to the node
+ * @param <A> a stream message from the node
+ * @param name a plural noun for error messages
+ * @param number extracts the number of the request that a message responds to
+ * @param response extracts the response, or null if the message is an error
  */
 record StreamKind<Q extends MessageLite, R, S, A>(
         String name,
@@ -35,7 +35,7 @@ record StreamKind<Q extends MessageLite, R, S, A>(
         ToLongFunction<A> number,
         Decoder<A, R> response,
         Function<A, StatehouseError> error) {
-    /** Sent to the leader, under transaction ids. */
+    /** Commits, which carry transaction ids and are sent to the leader. */
     static final StreamKind<CommitRequest, CommitResponse, StreamedCommit, StreamedAnswer> COMMITS = new StreamKind<>(
             "commits",
             CommitStreamServiceGrpc.getCommitStreamMethod(),
@@ -62,12 +62,12 @@ record StreamKind<Q extends MessageLite, R, S, A>(
                     result -> result.hasState() ? result.getState() : null,
                     StreamedReadAnswer::getError);
 
-    /** Puts a request into a message. */
+    /** Wraps a request in a stream message. */
     interface Encoder<Q, S> {
         S encode(long number, Q request, int timeoutMillis);
     }
 
-    /** Takes a response out of a message. */
+    /** Extracts the response from a stream message. */
     interface Decoder<A, R> {
         @Nullable
         R decode(A result);

@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Puts requests on a timeline.
+ * Sets the timeline field of requests.
  *
- * <p>A request that has no field for it is refused here: a node would answer it of main, or write there.
+ * <p>A request without that field is refused here, because the node would read or write main instead.
  */
 final class TimelineField {
     private static final String NAME = "timeline";
-    /** Requests that are about a node, a transaction id or a part of a large value, which are one on all timelines. */
+    /** Requests about a node, a transaction id or a part of a large value, which all timelines share. */
     private static final Set<Descriptor> OF_ANY_TIMELINE = Set.of(
             GetCallerRequest.getDescriptor(),
             GetClusterStatusRequest.getDescriptor(),
@@ -37,13 +37,13 @@ final class TimelineField {
             GetPartRequest.getDescriptor(),
             PutPartRequest.getDescriptor(),
             CommitBulkRequest.getDescriptor());
-    /** Requests that name keys of their own; their options say only how fresh the answer must be. */
+    /** Requests whose timeline is set on their keys; their read options specify only freshness. */
     private static final Set<Descriptor> WITH_KEYS =
             Set.of(DiffRequest.getDescriptor(), ExplainRequest.getDescriptor(), GetCommitRequest.getDescriptor());
 
     private TimelineField() {}
 
-    /** The request as one about the timeline of a number; 0 = main. */
+    /** Returns the request with its timeline number set; 0 is main. */
     @SuppressWarnings("unchecked") // a message is built by its own builder
     static <Q> Q put(Q request, int timeline) {
         if (timeline == 0) {
@@ -61,7 +61,7 @@ final class TimelineField {
         return (Q) placed.build();
     }
 
-    /** Whether there was a field for it. */
+    /** Sets all timeline fields recursively, and returns whether there was one. */
     private static boolean put(Message.Builder message, int timeline) {
         boolean isPut = false;
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {

@@ -6,15 +6,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One unary call, wherever it will be answered.
+ * Describes a unary call and how to route and retry it.
  *
- * @param repeating what sending it twice means
- * @param route who is asked
- * @param transactionId the id a doubtful outcome is named by; set when keyed
- * @param only the one endpoint that is asked; null = the endpoint that the route names
- * @param shortcut another way to the same node; null = there is none
- * @param upload what is done about a refusal before the call is sent again; null = nothing
- * @param isAwaited whether a thread only waits for the answer, and nothing of the caller's own follows it
+ * @param repeating the effect of sending the request twice
+ * @param route the node to try first
+ * @param transactionId the id to report if the outcome is unknown; set for keyed calls
+ * @param only the only endpoint to use, or null to follow the route
+ * @param shortcut an alternative transport to the same node, or null
+ * @param upload uploads missing parts after a refusal, before the retry; null if the call has no parts
+ * @param isAwaited whether a thread only blocks on the response, with no application callbacks attached
  */
 record UnaryCall<Q, R>(
         MethodDescriptor<Q, R> method,
@@ -26,55 +26,55 @@ record UnaryCall<Q, R>(
         @Nullable Shortcut<Q, R> shortcut,
         @Nullable Mending upload,
         boolean isAwaited) {
-    /** A way to send one try that is not a call of its own. */
+    /** Sends an attempt by other means than a unary call. */
     interface Shortcut<Q, R> {
-        /** A call begins that may come this way. */
+        /** Records the start of a call that may use this shortcut. */
         void began();
 
-        /** Such a call has ended, however it has. */
+        /** Records the end of such a call, whatever its outcome. */
         void ended();
 
-        /** Takes a try, and tells the hearer once how it ended; false = it does not, and never will. */
+        /** Sends an attempt and notifies the listener once. Returns false if it declines; it then never notifies. */
         boolean take(NodeAddress endpoint, Q request, Duration time, ResponseListener<R> listener);
     }
 
-    /** Sends the server what it says that a call lacks. */
+    /** Uploads the parts that the server reports missing. */
     @FunctionalInterface
     interface Mending {
-        /** Completes when the call may be sent again; null = nothing helps against this refusal. */
+        /** Returns a future that completes when the call can be retried, or null if an upload would not help. */
         @Nullable
         CompletableFuture<?> upload(AttemptFailure refusal);
     }
 
-    /** Hears how one try ends. */
+    /** Receives the result of one attempt. */
     interface ResponseListener<R> {
         void onResponse(R response);
 
         void failed(AttemptFailure verdict);
 
-        /** Whether the thread of the connection may tell of an answer: what follows is short, and no code of the caller's. */
+        /** Returns whether the I/O thread may deliver the response: handling is short and runs no application code. */
         default boolean isAwaited() {
             return false;
         }
     }
 
-    /** What sending a call twice means. */
+    /** The effect of sending a request twice. */
     enum Repeating {
-        /** It changes nothing. */
+        /** Harmless: the repetition changes nothing. */
         READ,
-        /** The server knows it again by its transaction id. */
+        /** The server deduplicates the request by its transaction id. */
         KEYED,
-        /** It would be done twice. */
+        /** The request would be applied twice, so it is not retried once sent. */
         ONCE
     }
 
-    /** Who is asked first. */
+    /** The node to try first. */
     enum Route {
-        /** The leader; another node names it instead of forwarding. */
+        /** The leader. Another node responds with a leader hint instead of forwarding. */
         LEADER,
-        /** The leader if it is known, since it answers with one hop less; anyone otherwise. */
+        /** The leader if it is known, which saves a hop; otherwise any node. */
         LIKELY_LEADER,
-        /** All in turn. */
+        /** Any node, in round-robin order. */
         ANYONE
     }
 

@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** Makes ids of RFC 9562 version 7 that never go back: the time to the millisecond, a counter, and chance. */
+/** Generates monotonic version 7 UUIDs (RFC 9562) from a millisecond timestamp, a counter and random bits. */
 final class UuidV7 {
     private static final int COUNTER_BITS = 12;
     private static final int RANDOM_BYTES = 64 * Long.BYTES;
@@ -17,10 +17,10 @@ final class UuidV7 {
     private final InstantSource clock;
     private final RandomGenerator random;
 
-    // Guarded by this: the time and counter of the last id in one number, so "later" is "larger".
+    // Guarded by this. The timestamp and counter of the last id, packed so that a later id has a larger value.
     private long last;
 
-    /** What was drawn and not used; guarded by this. To draw for many ids at once costs little more than for one. */
+    /** Unused random bytes; guarded by this. Generating them for many ids costs little more than for one. */
     private final ByteBuffer randomBytes = ByteBuffer.allocate(RANDOM_BYTES).limit(0);
 
     UuidV7(InstantSource clock, RandomGenerator random) {

@@ -5,7 +5,7 @@ import io.statehouse.proto.v1.WatchRequest;
 import io.statehouse.proto.v1.WatchResponse;
 import io.statehouse.proto.v1.WatchServiceGrpc;
 
-/** How far a watch has come: it goes on after the last mark, or with the last commit of which it saw an event. */
+/** Tracks the position of a watch, which resumes after the last progress mark or at the commit of the last event. */
 final class WatchPosition extends FeedPosition<WatchRequest, WatchResponse> {
     private final WatchRequest whole;
 
@@ -38,7 +38,7 @@ final class WatchPosition extends FeedPosition<WatchRequest, WatchResponse> {
         if (message.hasEvent()) {
             return takeEvent(message.getEvent());
         }
-        // A node that is behind says how far it has come itself; that takes nothing back.
+        // A lagging node reports its own, lower progress, which must not move the position back.
         if (message.getProgressTs() > lastCommitTs) {
             lastCommitTs = message.getProgressTs();
             ofLastCommit = 0;

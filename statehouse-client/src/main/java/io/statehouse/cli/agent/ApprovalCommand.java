@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code approval}: actions that agents may take only once they are approved. */
+/** The {@code approval} command, for agent actions that require approval. */
 @Command(
         name = "approval",
         description = "Requests, lists and decides approvals of agents' actions.",

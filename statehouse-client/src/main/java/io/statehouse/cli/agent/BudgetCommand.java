@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code budget}: what agents may spend. */
+/** The {@code budget} command, which limits and tracks the spending of agents. */
 @Command(
         name = "budget",
         description = "Sets budgets, and reserves and settles what agents spend.",

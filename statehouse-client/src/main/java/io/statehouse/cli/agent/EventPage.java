@@ -11,7 +11,7 @@ sealed interface EventPage permits EventPage.Array, EventTimeline {
     /** Prints whatever follows the last event. */
     void end();
 
-    /** One JSON array, an event to a line. */
+    /** Prints one JSON array, with one event per line. */
     final class Array implements EventPage {
         private final Output output;
         private String waiting = "[";
@@ -22,7 +22,7 @@ sealed interface EventPage permits EventPage.Array, EventTimeline {
 
         @Override
         public void add(Response<EventInfo> event) {
-            // A line is written when it is known whether another follows.
+            // Each line is held back until it is known whether it needs a trailing comma.
             output.line(waiting.equals("[") ? waiting : waiting + ",");
             waiting = event.json();
         }

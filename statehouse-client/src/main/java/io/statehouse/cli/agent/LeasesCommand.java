@@ -29,7 +29,7 @@ public final class LeasesCommand extends CliCommand {
         for (String key : session.client().keys(range)) {
             Response<LeaseInfo> lease = AgentCalls.of(session)
                     .read(LeaseContract.GET, new GetLease(key.substring(ReservedKeys.LEASE_HELD.length())));
-            // It may have ended since it was listed.
+            // The lease may have expired or been released since it was listed.
             if (lease.value().held()) {
                 held.add(lease);
             }

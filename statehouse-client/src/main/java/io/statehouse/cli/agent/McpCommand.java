@@ -35,7 +35,10 @@ public final class McpCommand extends CliCommand {
         }
     }
 
-    /** Null at the end. Of text that is not UTF-8 other letters would be stored, so its program is told, and may go on. */
+    /**
+     * Returns the next line, or null at the end of input. A line that is not valid UTF-8 would be stored corrupted, so
+     * it is skipped and the client receives a parse error.
+     */
     private @Nullable String next(TextInput in) throws IOException {
         while (true) {
             try {
@@ -47,13 +50,13 @@ public final class McpCommand extends CliCommand {
         }
     }
 
-    /** Answers come on other threads. */
+    /** Synchronized because responses arrive on other threads. */
     private synchronized void print(String message) {
         try {
             session.output().rawLine(message);
             session.output().flush();
         } catch (UnwrittenException e) {
-            // The reader of stdout has gone, and with it stdin ends.
+            // The client has closed stdout, so stdin is about to end too.
         }
     }
 }

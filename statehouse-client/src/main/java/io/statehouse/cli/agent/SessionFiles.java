@@ -40,7 +40,7 @@ record SessionFiles(Path directory) {
         return directory.resolve(SNAPSHOTS).resolve(name(id) + SUFFIX);
     }
 
-    /** The sessions that are complete, in the order of their names. macOS leaves a hidden file beside each that it copies. */
+    /** Lists the completely exported sessions by name. Skips hidden files, which macOS creates when it copies files. */
     List<Path> sessions() throws IOException {
         Path sessions = directory.resolve(SESSIONS);
         if (!Files.isDirectory(sessions)) {
@@ -54,7 +54,10 @@ record SessionFiles(Path directory) {
         }
     }
 
-    /** An id may hold anything, a way out of the directory too; letters, digits and {@code -_.} stay as they are. */
+    /**
+     * Percent-encodes an id, which could otherwise escape the directory. Keeps letters, digits and {@code -_.}, except
+     * a leading dot.
+     */
     private static String name(String id) {
         String encoded = URLEncoder.encode(id, StandardCharsets.UTF_8)
                 .replace("+", "%20")

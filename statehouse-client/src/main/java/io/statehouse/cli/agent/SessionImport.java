@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Imports sessions from files. Each is read and checked whole before anything of it is sent. */
+/** Imports sessions from files, validating each session completely before sending any of it. */
 final class SessionImport {
     /** A batch stays well within the limits of one transaction. */
     private static final int BATCH_EVENTS = 50;
@@ -150,7 +150,7 @@ final class SessionImport {
         throw new UsageError(where + " has no string field '" + field + "'");
     }
 
-    /** The lines of a session's events, each checked to be the next event of it. */
+    /** Reads a session's events file, checking the session id and sequence number of each line. */
     private static final class Lines implements AutoCloseable {
         private final InputStream in;
         private final TextInput lines;
@@ -165,7 +165,7 @@ final class SessionImport {
             this.id = id;
         }
 
-        /** How many events were read. */
+        /** Returns the number of events read so far. */
         long number() {
             return events;
         }

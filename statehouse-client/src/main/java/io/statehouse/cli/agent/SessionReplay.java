@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A session of users and goals as lines: the session, each goal, and each execution of a tool for it. */
+/** Formats a user session as lines of text, with its goals and their tool executions. */
 final class SessionReplay {
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -24,7 +24,7 @@ final class SessionReplay {
 
     private SessionReplay() {}
 
-    /** @param audit what {@code session.audit} answers */
+    /** @param audit the result of {@code session.audit} */
     static List<String> of(String audit) {
         var replay = new SessionReplay();
         replay.box("SESSION REPLAY");
@@ -96,7 +96,7 @@ final class SessionReplay {
         return time.isEmpty() ? "" : form.format(Instant.parse(time));
     }
 
-    /** {@code in_progress} as {@code InProgress}. */
+    /** Converts {@code in_progress} to {@code InProgress}. */
     private static String camelCase(String word) {
         var text = new StringBuilder();
         for (String part : word.split("_", -1)) {

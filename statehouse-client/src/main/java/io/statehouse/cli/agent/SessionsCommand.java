@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "  statehousectl sessions --limit 20 --offset 20 --json"
         })
 public final class SessionsCommand extends CliCommand {
-    /** The most that a server lists at once. */
+    /** The server's limit for one listing. */
     private static final long LIMIT_MAX = 1_000;
 
     /** Applies to user sessions only. */

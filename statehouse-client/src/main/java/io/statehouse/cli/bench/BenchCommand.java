@@ -80,7 +80,7 @@ public final class BenchCommand extends CliCommand {
                 // A callback only wakes a waiting thread.
                 connected.add(StatehouseClient.connect(session.clientOptions(), Runnable::run));
             }
-            // A cluster that is not there is an error of the command, not a figure.
+            // Fail the command if the cluster is unreachable, instead of reporting errors as a result.
             connected.get(0).health();
             report(plan, new BenchLoad(connected, plan, session.read()).run());
         } finally {

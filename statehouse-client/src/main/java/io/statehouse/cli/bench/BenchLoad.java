@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
-/** The reads and writes of {@code bench}, and what came of them. */
+/** Runs the reads and writes of {@code bench} and collects their results. */
 final class BenchLoad {
     private static final int VALUES = 64;
 
-    /** How long the last operations may take beyond the time a call has. */
+    /** Time to wait for the last operations, in addition to the call timeout. */
     private static final Duration DRAIN_GRACE = Duration.ofSeconds(5);
 
     private final List<StatehouseClient> clients;
@@ -37,7 +37,7 @@ final class BenchLoad {
     private final LongestGap writeGap;
     private final LongAdder readsOfNothing = new LongAdder();
 
-    /** The warm-up begins now. */
+    /** The warm-up period starts at construction. */
     BenchLoad(List<StatehouseClient> clients, BenchPlan plan, Read freshness) {
         this.clients = List.copyOf(clients);
         this.plan = plan;
@@ -50,7 +50,7 @@ final class BenchLoad {
         this.writeGap = new LongestGap(window);
     }
 
-    // Different values, and none that compresses to nothing.
+    // Random contents, so that compression does not distort the results.
     private static List<Json> values(BenchPlan plan) {
         var random = new SplittableRandom(plan.seed());
         return random.ints(VALUES)
@@ -64,7 +64,7 @@ final class BenchLoad {
                 .toList();
     }
 
-    /** Runs the whole plan; ends when the last operation has. */
+    /** Runs the plan and returns when the last operation has finished. */
     BenchLoad run() throws InterruptedException {
         CompletableFuture<Void> load = switch (plan.mode()) {
             case CLOSED ->

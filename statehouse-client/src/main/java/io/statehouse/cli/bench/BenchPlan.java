@@ -4,18 +4,18 @@ import io.statehouse.cli.input.UsageError;
 import java.time.Duration;
 
 /**
- * What a load run does.
+ * The parameters of a benchmark run.
  *
- * @param mode who decides when the next operation starts
- * @param rate operations per second in the open mode; 0 in the closed one
- * @param concurrency operations under way at once: all the time in the closed mode, at most in the open one
+ * @param mode closed or open loop
+ * @param rate operations per second in the open mode; 0 in the closed mode
+ * @param concurrency operations in flight: constant in the closed mode, a maximum in the open mode
  * @param readRatio the share of reads, 0 to 1
  * @param valueBytes the size of a written value as JSON text
- * @param agents over how many agents the operations spread
- * @param keys over how many keys of each agent
+ * @param agents the number of agents to spread the operations over
+ * @param keys the number of keys per agent
  * @param warmup how long to run before measuring
  * @param duration how long to measure
- * @param seed decides the order of reads, writes, agents and keys
+ * @param seed determines the sequence of reads, writes, agents and keys
  */
 record BenchPlan(
         Mode mode,
@@ -36,13 +36,13 @@ record BenchPlan(
     /** The smallest value: {@code {"d":""}}. */
     static final int VALUE_BYTES_MIN = 8;
 
-    /** Who decides when the next operation starts. */
+    /** Determines when the next operation starts. */
     enum Mode {
-        /** The answer to the one before. */
+        /** Starts when the caller's previous operation ends. */
         CLOSED("closed loop: each caller starts its next operation when the previous one ends. No"
                 + " operations start while the cluster stalls, so a stall counts only once per caller: check"
                 + " the write gap as well as the percentiles, or use --mode open."),
-        /** A clock. */
+        /** Starts on a fixed schedule. */
         OPEN("open loop: operations are scheduled at the given rate, and latency is measured from the"
                 + " scheduled start, including the wait for a free caller. A stall counts for every"
                 + " operation that it delays.");
@@ -53,7 +53,7 @@ record BenchPlan(
             this.discipline = discipline;
         }
 
-        /** How latency is taken, for the reader of the figures. */
+        /** Explains how latency is measured, for the report. */
         String discipline() {
             return discipline;
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** The outcome of a load run, for people and for programs. */
+/** Formats the results of a benchmark run as a table or as JSON. */
 record BenchReport(BenchPlan plan, BenchLoad load) {
     private static final double MICROS = 1e3;
     private static final double MILLIS = 1e6;

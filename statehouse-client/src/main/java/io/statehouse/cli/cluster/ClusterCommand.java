@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code cluster}: the members and who leads them. */
+/** The {@code cluster} command, which manages members and leadership. */
 @Command(
         name = "cluster",
         description = "Shows and changes the members of the cluster, and transfers leadership.",
@@ -142,7 +142,7 @@ public final class ClusterCommand {
             try {
                 print(admin.takeSnapshot(at));
             } catch (Unavailable e) {
-                // The others may need the space all the more.
+                // Continue with the other members, which may need the disk space even more.
                 session.output().failure(node + ": " + e.getMessage());
                 exit = CommandExit.ERROR;
             }

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Says once a second, while a call waits, how far a node that is being let in has come. */
+/** Prints the progress of a joining node once per second while a membership change runs. */
 final class JoiningProgress implements AutoCloseable {
     private static final long MIB = 1L << 20;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -19,7 +19,7 @@ final class JoiningProgress implements AutoCloseable {
     private final Thread thread;
     private @Nullable Sample first;
 
-    /** What is left to do at one moment: bytes of a snapshot as long as one is sent, entries of the log otherwise. */
+    /** The remaining work at one time: bytes while a snapshot is being copied, and log entries otherwise. */
     private record Sample(long nanos, boolean isCopying, long left) {
         static Sample of(ClusterMember member) {
             Long lag = member.lagEntries();
@@ -28,7 +28,7 @@ final class JoiningProgress implements AutoCloseable {
             return new Sample(System.nanoTime(), isCopying, left);
         }
 
-        /** At the pace since the earlier moment; -1 = there is none yet. */
+        /** Estimates the remaining time from the rate since an earlier sample; -1 if there was no progress. */
         long secondsLeft(Sample earlier) {
             long done = earlier.left - left;
             return done <= 0 ? -1 : Math.round((nanos - earlier.nanos) / NANOS_PER_SECOND * left / done);
@@ -65,7 +65,7 @@ final class JoiningProgress implements AutoCloseable {
         try {
             return session.client().admin().clusterStatus().members();
         } catch (StatehouseException e) {
-            // The call that waits hears of it too, and says so.
+            // The membership call will hit the same failure and report it.
             return List.of();
         }
     }
@@ -94,7 +94,7 @@ final class JoiningProgress implements AutoCloseable {
         return member.nodeId() + " is catching up: " + member.lagEntries() + " log entries to go" + copy + eta;
     }
 
-    /** Waits until nothing more is said. */
+    /** Stops printing and waits for the thread to exit. */
     @Override
     public void close() {
         isOver.countDown();

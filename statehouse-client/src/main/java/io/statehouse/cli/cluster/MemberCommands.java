@@ -16,15 +16,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code cluster} that change who belongs to it. */
+/** The {@code cluster} subcommands that change membership. */
 final class MemberCommands {
     private MemberCommands() {}
 
-    /** Asks for a change until it is done: starting a new member, and copying the state to it, may take longer than a call. */
+    /**
+     * Retries a membership change until it completes, because starting a new member and copying the state to it may
+     * take longer than the call timeout.
+     */
     abstract static class Change extends CliCommand {
         private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-        /** For a host name that does not resolve: a new one is known late in some networks, and a mistyped one never. */
+        /** Time to keep retrying a host name that does not resolve: it may be new and not in DNS yet, or mistyped. */
         private static final Duration SUSPECT_WAIT_MAX = Duration.ofMinutes(1);
 
         @Option(
@@ -65,7 +68,7 @@ final class MemberCommands {
             }
         }
 
-        /** Whether the change goes on, or can begin as soon as the new member answers. */
+        /** Returns whether the change may still be running, or can start once the new member is reachable. */
         private static boolean canStillBeDone(StatehouseException failure) {
             return (failure instanceof StatehouseException.Unavailable unavailable && !unavailable.isMisconnected())
                     || (failure instanceof StatehouseException.Refused refused
@@ -105,7 +108,7 @@ final class MemberCommands {
 
         abstract String what();
 
-        /** What a person is told instead. */
+        /** Returns the human-readable result. */
         String resultText() {
             return what();
         }
@@ -184,7 +187,7 @@ final class MemberCommands {
         @Parameters(index = "0", paramLabel = "NODE", description = "The member.")
         String node = "";
 
-        /** Who belonged to the cluster before it was first asked; afterwards the member is gone. */
+        /** The members before the first removal attempt; a retry may no longer find the removed one. */
         private List<String> members = List.of();
 
         @Override
@@ -205,14 +208,14 @@ final class MemberCommands {
 
         @Override
         String resultText() {
-            // A node that waits to be let in knows of no members.
+            // The list is empty if the responding node is itself waiting to join.
             return members.isEmpty() || members.contains(node)
                     ? what()
                     : "Nothing to do: no member is named " + node + "; the members are " + String.join(", ", members);
         }
     }
 
-    /** The form that {@code --members} of statehoused has. */
+    /** Parses a member in the format of the {@code --members} option of statehoused. */
     private static NewMember member(String text) {
         int equals = text.indexOf('=');
         int slash = text.indexOf('/');

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where each member is reached from here. The address that a member tells clients may lead nowhere outside its own network, so
- * an endpoint that the caller named comes first.
+ * Maps members to endpoints that this client can reach. An advertised address may be unreachable from outside the
+ * member's network, so endpoints that the user specified take precedence.
  */
 public final class MemberEndpoints {
     private final Map<String, String> namedByNode = new HashMap<>();
@@ -19,7 +19,7 @@ public final class MemberEndpoints {
 
     private MemberEndpoints() {}
 
-    /** Asks who is at the endpoints that are no member's own address. */
+    /** Identifies the node at each endpoint that is not an advertised address. */
     public static MemberEndpoints of(AdminClient admin, List<String> endpoints, List<ClusterMember> members) {
         var found = new MemberEndpoints();
         var reported = members.stream().map(ClusterMember::apiAddress).toList();
@@ -30,7 +30,7 @@ public final class MemberEndpoints {
             try {
                 found.namedByNode.putIfAbsent(admin.clusterStatusOf(endpoint).nodeId(), endpoint);
             } catch (StatehouseException.Refused e) {
-                // It is there; who it is shows when it is asked at its own address.
+                // The node is up but did not identify itself; its advertised address is used instead.
             } catch (StatehouseException e) {
                 found.silent.add(endpoint);
             }
@@ -42,12 +42,12 @@ public final class MemberEndpoints {
         return namedByNode.getOrDefault(member.nodeId(), member.apiAddress());
     }
 
-    /** The endpoints that the caller named and at which nothing answers. */
+    /** Returns the user-specified endpoints that did not respond. */
     public List<String> silent() {
         return silent;
     }
 
-    /** Why an endpoint cannot be reached from here even if its node is healthy; "" = it can be tried. */
+    /** Returns why an endpoint is unreachable even if its node is healthy, or an empty string if it can be tried. */
     public static String obstacle(String endpoint) {
         var address = HostPort.parse(endpoint);
         if (address.isWildcard()) {

@@ -6,7 +6,7 @@ import io.statehouse.client.ClusterMember;
 import java.util.List;
 import java.util.Locale;
 
-/** Members as rows of a table and as JSON. */
+/** Formats members as table rows and as JSON. */
 public final class MemberLines {
     private MemberLines() {}
 
@@ -34,7 +34,7 @@ public final class MemberLines {
                 : line.number("copied_bytes", member.copiedBytes()).number("copy_bytes", member.copyBytes());
     }
 
-    /** A constant as it is printed. */
+    /** Returns the lowercase name of a constant, for output. */
     public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }

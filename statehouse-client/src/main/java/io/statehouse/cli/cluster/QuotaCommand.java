@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quota}: how much a namespace may take. */
+/** The {@code quota} command, which shows and sets the resource limits of a namespace. */
 @Command(
         name = "quota",
         description = "Shows or sets the quota of a namespace.",

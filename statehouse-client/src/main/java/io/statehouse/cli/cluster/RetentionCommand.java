@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code retention}: how much of its past a namespace keeps. */
+/** The {@code retention} command, which shows and sets how much history a namespace keeps. */
 @Command(
         name = "retention",
         description = "Shows or sets how much history a namespace keeps.",
@@ -108,7 +108,7 @@ public final class RetentionCommand {
         }
     }
 
-    /** Returns the timelines forked from main, oldest fork first. Their descendants hold nothing more of it. */
+    /** Returns the timelines forked from main, oldest fork first. Their descendants retain no more of its history. */
     private static List<Timeline> holders(StatehouseClient client, Retention retention) {
         if (retention.policy().equals(RetentionPolicy.NONE)) {
             return List.of();

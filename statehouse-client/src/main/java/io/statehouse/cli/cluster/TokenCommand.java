@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code token}: who may do what. */
+/** The {@code token} command, which manages access tokens. */
 @Command(
         name = "token",
         description = "Creates, lists, shows and revokes access tokens.",
@@ -108,7 +108,7 @@ public final class TokenCommand {
 
         private void writeFile(String target, List<TokenGrant> parsed, Duration time) throws IOException {
             try {
-                // Made when the file can be written: a secret is told once.
+                // Create the token only after the file is open, because the secret is returned only once.
                 CompleteFile.write(target, lines -> {
                     String token = create(parsed, time);
                     isMade = true;
@@ -122,7 +122,7 @@ public final class TokenCommand {
             }
         }
 
-        /** Otherwise its name would be taken by a token whose secret is lost. */
+        /** Revokes a token that could not be written, which would otherwise occupy its name with a lost secret. */
         private void revokeUnread() {
             session.client().access().revokeToken(name);
             session.output().remark("Token " + name + " could not be written and was revoked.");

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 
-/** A command that does its work with the session of the program. */
+/** Base class of the commands, with access to the shared context and helpers for output. */
 public abstract class CliCommand implements Callable<Integer> {
     // Statehousectl sets it before the command runs.
     @SuppressWarnings("NullAway.Init")
     public CommandContext session;
 
-    /** How the program ends unless an exception is thrown. */
+    /** The exit code, unless the command throws. */
     public CommandExit exit = CommandExit.OK;
 
     public abstract void run() throws IOException, InterruptedException;
 
-    /** Says what was done: in JSON, or in a sentence for people. */
+    /** Prints a result as JSON or as a sentence, depending on {@code --json}. */
     public final void printResult(Object json, String sentence) {
         if (session.isJson()) {
             session.output().line(json);
@@ -34,7 +34,7 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** Shows what was found: a line of JSON for each, or a table for people, or a sentence if it is nothing. */
+    /** Prints items as JSON Lines with {@code --json}; otherwise as a table, or {@code ifNone} if there are none. */
     public final <T> void list(
             List<T> found,
             Function<T, Object> json,
@@ -50,7 +50,7 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** Shows names: one JSON object that begins as given, or a heading, a line for each and their number. */
+    /** Prints names: added to the object {@code json} with {@code --json}, otherwise as a list with a total. */
     public final void names(JsonLine json, String kind, Iterable<String> names, String heading, String ifNone) {
         if (session.isJson()) {
             List<String> all = new ArrayList<>();
@@ -68,7 +68,7 @@ public abstract class CliCommand implements Callable<Integer> {
         session.output().line(total == 0 ? ifNone : "Total: " + total);
     }
 
-    /** The last events that a query finds, the oldest first: held in memory, because they arrive newest first. */
+    /** Returns the last events of a query, oldest first. They are buffered because they arrive newest first. */
     public final Deque<Event> lastEvents(ReplayQuery query, long eventsMax) {
         Deque<Event> oldestFirst = new ArrayDeque<>();
         try (Replay replay = session.client().replay(query.newest(eventsMax))) {

@@ -2,7 +2,7 @@ package io.statehouse.cli.command;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** The version of statehousectl itself; the command {@code version} asks the cluster for its own. */
+/** Provides the version of statehousectl itself; the {@code version} command shows the server's. */
 final class ClientVersion implements IVersionProvider {
     @Override
     public String[] getVersion() {

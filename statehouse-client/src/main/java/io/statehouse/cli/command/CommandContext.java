@@ -14,13 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 
-/** What one run of statehousectl shares: its options once they are parsed, its output, its client once it is needed. */
+/** Shared state of one run of statehousectl: the parsed options, the output, and a lazily created client. */
 public final class CommandContext implements AutoCloseable {
     private final CommandEnvironment process;
     private final GlobalOptions options = new GlobalOptions();
     private @Nullable ClientOptions clientOptions;
     private @Nullable StatehouseClient connection;
-    /** On the timeline that was named. */
+    /** The view of the connection on the selected timeline. */
     private @Nullable StatehouseClient client;
 
     private boolean isLasting;
@@ -42,7 +42,7 @@ public final class CommandContext implements AutoCloseable {
         return OptionValues.read(options.read);
     }
 
-    /** The same as of a moment; "" = now. */
+    /** Returns the read options as of a commit_ts or time, or for the latest state if {@code when} is empty. */
     public Read read(String when) {
         return when.isEmpty() ? read() : Moment.parse(when).of(read());
     }
@@ -51,7 +51,7 @@ public final class CommandContext implements AutoCloseable {
         return process.in();
     }
 
-    /** Decided at its first use, when the options are known. */
+    /** Returns the output, which is created on first use because it depends on the parsed options. */
     public Output output() {
         if (output == null) {
             output = new Output(process.out(), process.err(), options.isQuiet, isColored());
@@ -64,7 +64,7 @@ public final class CommandContext implements AutoCloseable {
         return !isForbidden && Ansi.AUTO.enabled();
     }
 
-    /** Made at its first use and not again: a token file may be a pipe, as {@code <(...)} is. */
+    /** Returns the client options. They are cached because the token file may be a pipe, such as {@code <(...)}. */
     public ClientOptions clientOptions() {
         if (clientOptions == null) {
             try {
@@ -83,7 +83,7 @@ public final class CommandContext implements AutoCloseable {
                 .toList();
     }
 
-    /** A remark on the address, if it may have been exported for a node and not for this program. */
+    /** Returns a hint for error messages if the address came from a variable that may be meant for a node. */
     String whereTheAddressIsFrom() {
         return isFromListenAddress()
                 ? "; the address comes from $STATEHOUSE_ADDR, a node's listen address; set"
@@ -98,12 +98,15 @@ public final class CommandContext implements AutoCloseable {
                 && !environment.getOrDefault("STATEHOUSE_ADDR", "").isBlank();
     }
 
-    /** Said before the first call of a command that goes on until Ctrl-C: it is to outlive the nodes that were named. */
+    /**
+     * Enables member discovery, so that a long-running command survives the loss of the configured nodes. Call this
+     * before the first request.
+     */
     public void willLast() {
         isLasting = true;
     }
 
-    /** Said before the first call of a command that names its namespace otherwise than by {@code --namespace}. */
+    /** Overrides {@code --namespace}. Call this before the first request. */
     public void worksIn(String namespace) {
         clientOptions = clientOptions().namespace(namespace);
     }
@@ -118,8 +121,8 @@ public final class CommandContext implements AutoCloseable {
     }
 
     /**
-     * The client of a command that asks one node whether it serves. Where the variables are those of a node, it is also called
-     * where the other members call it: its certificate may lack localhost.
+     * Returns a client for checking the health of one node. In a node's own environment, it also tries the node's
+     * member address, because the certificate may not cover localhost.
      */
     public StatehouseClient clientOfOneNode() {
         ClientOptions how = clientOptions();
@@ -137,14 +140,14 @@ public final class CommandContext implements AutoCloseable {
         return options.timeline(process.environment());
     }
 
-    /** The commit that made the timeline that is worked on, and no other; 0 = main. */
+    /** Returns the commit_ts that created the selected timeline, which identifies it uniquely; 0 for main. */
     public long timelineMadeBy() {
         return timeline().equals(Timeline.MAIN)
                 ? 0
                 : client().timelines().get(timeline()).createdTs();
     }
 
-    /** Said by a command that opens clients of its own. */
+    /** Throws if a timeline other than main is selected. */
     public void requireMain() {
         if (!timeline().equals(Timeline.MAIN)) {
             throw new UsageError("--timeline is '" + timeline() + "'; this command supports only the main timeline");
@@ -155,8 +158,8 @@ public final class CommandContext implements AutoCloseable {
         return clientOptions().namespace();
     }
 
-    /** Whether a person may be looking on. */
-    // Some releases of Java have a console always; then a remark is printed although no person reads it.
+    /** Returns whether the program may be running interactively. */
+    // Some Java releases always return a console. Progress is then printed in non-interactive runs too.
     @SuppressWarnings("SystemConsoleNull")
     boolean isWatched() {
         return System.console() != null;

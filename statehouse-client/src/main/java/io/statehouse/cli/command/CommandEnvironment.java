@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** The environment variables and streams of a command: those of the process, or those of a test. */
 public record CommandEnvironment(Map<String, String> environment, InputStream in, DataStream out, PrintStream err) {
-    /** Those of this process. Always UTF-8, whatever the locale says: the data is. */
+    /** Returns the environment of this process. Output is UTF-8 regardless of the locale, because stored data is. */
     public static CommandEnvironment ofProcess() {
         return new CommandEnvironment(
                 TypedText.environment(System.getenv()),
@@ -21,7 +21,9 @@ public record CommandEnvironment(Map<String, String> environment, InputStream in
                 new PrintStream(new FileOutputStream(FileDescriptor.err), false, StandardCharsets.UTF_8));
     }
 
-    /** Whether stack traces and logs are wanted: {@code STATEHOUSE_DEBUG} is set, and not to a word for no. */
+    /**
+     * Returns whether {@code STATEHOUSE_DEBUG} is set to anything but a false value, enabling stack traces and logs.
+     */
     public boolean isDebugging() {
         String text = environment.getOrDefault("STATEHOUSE_DEBUG", "");
         return !text.isBlank() && YesOrNo.of(text).orElse(true);

@@ -4,15 +4,15 @@ import java.util.Arrays;
 
 /** The exit codes of statehousectl. */
 public enum CommandExit {
-    /** Done. */
+    /** The command succeeded. */
     OK(0),
-    /** Refused, unreachable, missing or misused; stderr says which. */
+    /** A refusal, an unreachable cluster, missing data or a usage error; stderr has the details. */
     ERROR(1),
-    /** {@code doctor} found something to look at. */
+    /** {@code doctor} found a warning. */
     WARNING(2),
-    /** {@code doctor} found something that must be repaired. */
+    /** {@code doctor} found a critical problem. */
     CRITICAL(3),
-    /** Stopped by Ctrl-C: 128 + SIGINT, which is also what the JVM itself answers. */
+    /** Stopped by Ctrl-C: 128 + SIGINT, the code that the JVM itself exits with. */
     INTERRUPTED(130);
 
     private final int number;
@@ -21,7 +21,7 @@ public enum CommandExit {
         this.number = number;
     }
 
-    /** What a command returned; anything unknown is an error. */
+    /** Returns the constant for an exit code, or {@code ERROR} if the code is unknown. */
     public static CommandExit of(int number) {
         return Arrays.stream(values())
                 .filter(code -> code.number == number)

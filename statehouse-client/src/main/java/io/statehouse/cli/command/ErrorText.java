@@ -13,19 +13,19 @@ import io.statehouse.proto.text.UnreadableTextException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 
-/** One line per failure: what happened, and what to do next. */
+/** Formats a failure as one line with its cause and remedy. */
 public final class ErrorText {
     private ErrorText() {}
 
-    /** What to do about a write whose outcome is unknown. */
+    /** Selects the retry advice for a write whose outcome is unknown. */
     public enum Repetition {
         /** The command takes the transaction id as an option. */
         WITH_OPTION,
-        /** What the command reads may have the transaction id. */
+        /** The command's input accepts the transaction id as a field. */
         WITH_FIELD,
-        /** The command would write under another id. */
+        /** A rerun would use a new id, so the transaction must be resolved first. */
         ONCE_RESOLVED,
-        /** The command itself finds out what it has written. */
+        /** The command detects what it has already written, so it can be rerun immediately. */
         AT_ONCE
     }
 
@@ -36,7 +36,7 @@ public final class ErrorText {
         if (failure instanceof StatehouseException known) {
             return of(known, session);
         }
-        // The client library refuses options and ids that cannot be meant.
+        // The client library throws IllegalArgumentException for invalid options and ids.
         if (failure instanceof UsageError
                 || failure instanceof IllegalArgumentException
                 || failure instanceof BackupFailedException
@@ -115,7 +115,7 @@ public final class ErrorText {
         return ShellWord.of(refused.details().getOrDefault(detail, unknown));
     }
 
-    /** Every node tells its version, so what does not is no node's API. */
+    /** Every release implements the version call, so an address that does not is not a Statehouse API. */
     private static String afterUnsupported(CommandContext session) {
         try {
             return "the server has version " + session.client().version().version()
@@ -127,7 +127,7 @@ public final class ErrorText {
         }
     }
 
-    // What the server's own words say already is not said twice.
+    // Omits a number that the server's message already contains.
     private static String since(Refused refused, String detail, String words) {
         String number = refused.details().get(detail);
         boolean isReported =

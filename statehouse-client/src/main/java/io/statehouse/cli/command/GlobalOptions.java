@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options that every command takes, before or behind its name; and the root of the commands. */
+/** The root command, with the options that every command accepts before or after its name. */
 @Command(
         name = "statehousectl",
         description = "Talks to a Statehouse cluster.",
@@ -37,7 +37,7 @@ import picocli.CommandLine.ScopeType;
             "Data goes to stdout, everything else to stderr. Put -- before ids that begin with -."
         })
 public final class GlobalOptions {
-    /** Where the nodes are; the first that is set counts. */
+    /** Variables that hold the node addresses, in order of precedence. */
     private static final List<String> ADDRESS_VARIABLES =
             List.of("STATEHOUSE_ADDRESS", "STATEHOUSE_ADDR", "STATEHOUSE_URL");
 
@@ -154,9 +154,9 @@ public final class GlobalOptions {
     @Option(names = "--no-color", scope = ScopeType.INHERIT, description = "Disable colors. Also: $NO_COLOR.")
     boolean isColorless;
 
-    /** The environment's options, overruled by those that were typed. */
+    /** Returns the client options from the environment, overridden by the command line. */
     public ClientOptions clientOptions(Map<String, String> environment) {
-        // A command ends with its client.
+        // The process exits with its client, and gRPC's shared threads would delay that.
         ClientOptions options = ClientOptions.fromEnvironment(withoutOverruled(environment))
                 .transport(Transport.OWN_THREADS)
                 .memberDiscovery(false);
@@ -180,8 +180,8 @@ public final class GlobalOptions {
     }
 
     /**
-     * Where the other members call the node of this environment, such as that of a container; "" = that is not known. Without an
-     * address of its own it listens there, and not at localhost.
+     * Returns the member API address of the node that this environment configures, as in a container, or an empty
+     * string if it is unknown. A node without an explicit listen address listens there, not on localhost.
      */
     static String nodeHere(Map<String, String> environment) {
         String self = variable(environment, "STATEHOUSE_NODE_ID");
@@ -201,7 +201,10 @@ public final class GlobalOptions {
         return Quotes.without(environment.getOrDefault(name, ""));
     }
 
-    /** An overruled variable need not be right: its file may be gone, or be another user's. */
+    /**
+     * Removes variables that options override, so that they are not validated: a file that one names may be missing or
+     * unreadable.
+     */
     private Map<String, String> withoutOverruled(Map<String, String> environment) {
         Map<String, String> rest = new HashMap<>(environment);
         if (!address.isEmpty()) {
@@ -216,7 +219,7 @@ public final class GlobalOptions {
         return rest;
     }
 
-    /** TLS stays on where the overruled address asks for it, so that no token is sent without. */
+    /** Removes the address variables, but keeps TLS if they required it, so that no token is sent in plaintext. */
     private static void overruleAddress(Map<String, String> variables) {
         String overruled = "";
         for (String name : ADDRESS_VARIABLES) {
@@ -231,7 +234,7 @@ public final class GlobalOptions {
 
     public String timeline(Map<String, String> environment) {
         if ("".equals(timeline)) {
-            // A shell makes this of an unset variable, and what was meant for a timeline would change main.
+            // An unset shell variable expands to this, and a write meant for a timeline would go to main.
             throw new UsageError("--timeline is ''; specify a timeline, or omit the option to use main");
         }
         String named = timeline == null ? variable(environment, "STATEHOUSE_TIMELINE") : timeline;

@@ -2,7 +2,7 @@ package io.statehouse.cli.command;
 
 import java.util.function.Supplier;
 
-/** Remarks on how far long work has come, now and then; only where a person watches. */
+/** Prints rate-limited progress messages, only in interactive use. */
 public final class ProgressOutput {
     private static final long NANOS_BETWEEN = 2_000_000_000L;
 

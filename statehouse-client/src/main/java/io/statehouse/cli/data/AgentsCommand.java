@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  statehousectl agents --namespace prod --prefix planner-"})
 public final class AgentsCommand extends CliCommand {
-    /** Begins the ids of agents that the agent layer keeps. */
+    /** Prefix of the agent ids that are reserved for the agent layer. */
     private static final String SYSTEM = "@";
 
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only agents whose ids start with TEXT.")

@@ -78,7 +78,7 @@ public final class GetCommand extends CliCommand {
         }
     }
 
-    /** To stdout nothing else goes, or it would be part of the value. */
+    /** Writes the raw value. No confirmation follows on stdout, where it would corrupt the value. */
     private void write(Entry entry) throws IOException {
         Json value = entry.require();
         byte[] text = (value.text() + "\n").getBytes(StandardCharsets.UTF_8);

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** What {@code keys} and {@code scan} may choose of an agent's keys. */
+/** The ordering, limit and filter options of {@code keys} and {@code scan}. */
 final class ListingOptions {
     private static final Pattern CONDITION = Pattern.compile("([^=!<>]+)(!=|<=|>=|=|<|>)(.*)", Pattern.DOTALL);
     private static final Map<String, Comparison> COMPARISONS = Map.of(
@@ -55,7 +55,7 @@ final class ListingOptions {
         return range;
     }
 
-    /** Anything that is not JSON is a text, so that no quotes within quotes are needed. */
+    /** Parses a condition. A value that is not valid JSON is taken as a string, which avoids nested quotes. */
     private static FieldCondition condition(String text) {
         Matcher parts = CONDITION.matcher(text);
         if (!parts.matches()) {

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An operation of a transaction written as JSON: a key, and one field that says what is done to it. */
+/** Parses one operation of a JSON transaction: a key and exactly one action field. */
 final class OperationText {
     private static final String WHERE = "an operation";
 
-    /** Adds an operation; a life of null does not end. */
+    /** Adds an operation to a transaction. A null {@code life} means no TTL. */
     private interface Action {
         void add(Commit.Builder transaction, StateKey key, String json, @Nullable Duration life);
     }
@@ -31,14 +31,14 @@ final class OperationText {
             "merge_patch", (to, key, json, life) -> to.mergePatch(key, Json.parse(json)),
             "json_patch", (to, key, json, life) -> to.jsonPatch(key, Json.parse(json)));
 
-    /** These need no more than to be said. */
+    /** Actions that take no argument; their value must be {@code true}. */
     private static final Set<String> BARE = Set.of("touch", "delete", "delete_prefix");
 
     private static final Set<String> MAY_END = Set.of("value", "text", "put_if_absent", "append", "touch");
 
     private OperationText() {}
 
-    /** @param lifetime how long a value lasts if the operation does not say it; null = until it is written again */
+    /** @param lifetime the TTL to use if the operation has none; null for no expiry */
     static void read(Commit.Builder transaction, String json, @Nullable Duration lifetime) {
         Map<String, String> fields = TransactionText.fields(json, WHERE);
         StateKey key = TransactionText.takeKey(fields, WHERE);
@@ -63,7 +63,7 @@ final class OperationText {
         action.add(transaction, key, String.valueOf(fields.get(name)), life);
     }
 
-    /** A value that a text holds to the letter. */
+    /** Parses a value from a string that holds its exact JSON text. */
     private static Json written(String text) {
         try {
             return Json.parse(TransactionText.string(text, "text"));

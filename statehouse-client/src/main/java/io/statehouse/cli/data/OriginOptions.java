@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** What a command that writes may record about where the write comes from. */
+/** The options that record the origin of a write: actor, trace id and labels. */
 public final class OriginOptions {
     @Option(
             names = "--label",

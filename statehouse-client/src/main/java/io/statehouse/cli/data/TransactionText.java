@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionText {
     private TransactionText() {}
 
-    /** How long the value of an operation lasts, by the operation's place; null = until it is written again. */
+    /** Supplies the default TTL of each operation by its index; null means no expiry. */
     public interface Lifetimes {
         @Nullable
         Duration of(int position);
@@ -25,7 +25,7 @@ public final class TransactionText {
         return read(text, position -> null).build();
     }
 
-    /** The transaction, to which more may be added; the text must be JSON. */
+    /** Parses a transaction into a builder. The text must be valid JSON. */
     public static Commit.Builder read(String text, Lifetimes lifetimes) {
         var transaction = Commit.builder();
         fields(text, "the transaction").forEach((name, json) -> {

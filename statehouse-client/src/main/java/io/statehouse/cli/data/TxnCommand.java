@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code txn}: what became of a transaction id. */
+/** The {@code txn} command, which shows or resolves the outcome of a transaction. */
 @Command(
         name = "txn",
         description = "Shows or resolves the outcome of a transaction.",

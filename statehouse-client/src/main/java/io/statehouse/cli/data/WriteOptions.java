@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What {@code put} and {@code delete} may say about their transaction. */
+/** The transaction options of {@code put} and {@code delete}. */
 final class WriteOptions {
     @Option(
             names = "--expect-version",
@@ -38,7 +38,7 @@ final class WriteOptions {
         return expectedVersion != null || isOnlyIfAbsent;
     }
 
-    /** Adds what was said to a transaction over one key. */
+    /** Applies the options to a transaction on one key, and builds it. */
     Commit complete(Commit.Builder transaction, StateKey key) {
         if (expectedVersion != null) {
             transaction.require(Condition.versionEquals(key, expectedVersion));
@@ -54,12 +54,12 @@ final class WriteOptions {
         return transaction.actor(origin.actor()).traceId(origin.traceId()).build();
     }
 
-    /** Says that a transaction is committed. */
+    /** Prints the result of a commit. */
     static void report(CommitResult result, boolean isIdChosen, CommandContext session) {
         report(result, isIdChosen, session, "nothing to do");
     }
 
-    /** @param ifNoVersion what its one operation came to if it made no version */
+    /** @param ifNoVersion the text to print if the only operation created no version */
     static void report(CommitResult result, boolean isIdChosen, CommandContext session, String ifNoVersion) {
         if (session.isJson()) {
             session.output().line(json(result));
@@ -69,7 +69,7 @@ final class WriteOptions {
                 ? "version " + result.versions().get(0)
                 : result.versions().size() + " operations";
         versions = result.versions().equals(List.of(0L)) ? ifNoVersion : versions;
-        // Without an id of the caller's, the earlier call was a try of this very command.
+        // With a generated id, a replayed result only means that this command retried internally.
         String before = result.replayed() && isIdChosen ? ", already committed under this transaction id" : "";
         session.output().success("Committed at " + result.commitTs() + " (" + versions + before + ")");
     }

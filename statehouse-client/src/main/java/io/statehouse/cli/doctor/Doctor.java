@@ -18,15 +18,15 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Says what is wrong with a cluster, from what its nodes say of themselves. Pure. */
+/** Diagnoses a cluster from the reports of its nodes. Performs no I/O. */
 final class Doctor {
-    /** Leaders agree on the time within this; deadlines of keys come true so much early or late. */
+    /** Tolerated clock skew. After a leader change, keys can expire early or late by the skew. */
     static final Duration SKEW_WARNING = Duration.ofMillis(500);
 
-    /** No clock that is set by a time server is so wrong. */
+    /** Skew that no synchronized clock would have. */
     static final Duration SKEW_CRITICAL = Duration.ofSeconds(10);
 
-    /** What every node has for itself. */
+    /** Settings that are expected to differ between nodes. */
     private static final Set<String> OWN_SETTINGS = Set.of(
             "node.id",
             "data.dir",
@@ -60,9 +60,9 @@ final class Doctor {
     }
 
     /**
-     * The worst first.
+     * Returns the findings, most severe first.
      *
-     * @param isWhole whether all nodes were asked: only then can the cluster be judged
+     * @param isWhole whether all nodes were examined, which the cluster-wide checks require
      */
     static List<DoctorFinding> findings(List<NodeReport> reports, boolean isWhole) {
         var doctor = new Doctor(reports);
@@ -115,7 +115,7 @@ final class Doctor {
         }
     }
 
-    /** A node that refuses is there: nothing of it needs to be replaced. */
+    /** Returns advice for a node that refused the request. It is running, so it need not be replaced. */
     private static String adviceAfter(RefusalCode refusal) {
         return switch (refusal) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
@@ -210,7 +210,7 @@ final class Doctor {
                 .orElseThrow();
     }
 
-    /** The calls took different time, so no more than what they cannot explain counts. */
+    /** Checks clock skew, counting only the part that request latency cannot explain. */
     private void clocks() {
         var first = received.stream()
                 .min(Comparator.comparing(NodeExamination::clockAhead))

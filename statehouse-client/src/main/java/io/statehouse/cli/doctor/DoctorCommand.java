@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
             "  statehousectl doctor --of node2:50051"
         })
 public final class DoctorCommand extends CliCommand {
-    /** A node that needs longer to say how it is counts as one that does not answer. */
+    /** A node that takes longer to respond is reported as not responding. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     @Option(names = "--of", paramLabel = "HOST:PORT", description = "Check only this node.")
@@ -69,7 +69,7 @@ public final class DoctorCommand extends CliCommand {
                     Instant.now(),
                     namespace -> client.history().retention(namespace).policy());
         } catch (StatehouseException e) {
-            // Why a cluster does not answer was found out already, and one of an older release has none.
+            // Other findings say why a cluster does not respond; an earlier release has no timelines.
             return List.of();
         }
     }
@@ -97,7 +97,7 @@ public final class DoctorCommand extends CliCommand {
         return requested.compareTo(RESPONSE_TIMEOUT) < 0 ? requested : RESPONSE_TIMEOUT;
     }
 
-    /** Looks at the members if a node tells who they are, and at the endpoints that were named otherwise. */
+    /** Examines all members, or the configured endpoints if no node returns the member list. */
     private List<NodeReport> examineAll(AdminClient admin) {
         List<String> named = session.endpoints();
         List<ClusterMember> members = members();
@@ -119,7 +119,7 @@ public final class DoctorCommand extends CliCommand {
                     : report);
         }
         if (reports.stream().anyMatch(NodeReport::isUnreachable)) {
-            // One of these may be the member that cannot be asked at its own address.
+            // One of these endpoints may belong to a member that is unreachable at its advertised address.
             endpoints.silent().forEach(each -> reports.add(silent(each, each)));
         }
         return reports;

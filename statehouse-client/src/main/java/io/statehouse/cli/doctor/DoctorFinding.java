@@ -4,25 +4,25 @@ package io.statehouse.cli.doctor;
  * A problem that {@code doctor} found.
  *
  * @param about the node, the namespace, or "cluster"
- * @param check what was looked at, in one word
- * @param what the fact, with its figures
- * @param advice what to do
+ * @param check the check that found it
+ * @param what a description with the measured values
+ * @param advice the remedy
  */
 record DoctorFinding(Severity severity, String about, Check check, String what, String advice) {
-    /** From harmless to worst. */
+    /** Severities, in increasing order. */
     enum Severity {
-        /** Will pass by itself. */
+        /** Expected to resolve without intervention. */
         NOTICE,
-        /** Works, and will not for long or not through the next failure. */
+        /** The cluster works, but may not for long or after the next failure. */
         WARNING,
-        /** Does not work. */
+        /** Something is already failing. */
         CRITICAL
     }
 
-    /** What is looked at. */
+    /** The subject of a check. */
     enum Check {
         REACHABLE,
-        /** It answers and does not let itself be looked at, or cannot be asked from here. */
+        /** The node refused to be examined, or has no address that is reachable from here. */
         EXAMINED,
         IDENTITY,
         LEADER,
@@ -35,7 +35,7 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         CERTIFICATE,
         VERSION,
         SETTINGS,
-        /** Those that keep more of the past than their namespace does. */
+        /** Timelines that retain history beyond the namespace's retention policy. */
         TIMELINES,
         /** Tool calls whose outcome is unknown. */
         TOOLS,

@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Looks for old timelines that keep what the retention of their namespace would let go. */
+/** Finds old timelines that keep retention from deleting history. */
 final class ForkChecks {
-    /** A timeline in use may keep more than its namespace does for so long. */
+    /** Grace period for which a timeline may retain history beyond the namespace's policy. */
     static final Duration KEPT_MAX = Duration.ofDays(1);
 
     private ForkChecks() {}
 
     /**
-     * One finding for each namespace that has such timelines.
+     * Returns one finding for each namespace that has such timelines.
      *
-     * @param policies what a namespace keeps; it is asked only of those that have old timelines
+     * @param policies returns the retention policy of a namespace; called only for those with old timelines
      */
     static List<DoctorFinding> of(List<Timeline> timelines, Instant now, Function<String, RetentionPolicy> policies) {
-        // What a timeline keeps that was made from another, its parent keeps too.
+        // A nested timeline retains nothing that its parent does not, so check only the children of main.
         var byNamespace = timelines.stream()
                 .filter(timeline -> timeline.parent().equals(Timeline.MAIN))
                 .filter(timeline -> timeline.createdAt().isBefore(now.minus(KEPT_MAX)))

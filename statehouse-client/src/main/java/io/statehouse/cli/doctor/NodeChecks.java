@@ -10,15 +10,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What can be wrong with one node alone. */
+/** Checks the health of a single node. */
 final class NodeChecks {
-    /** More than a busy node has on its way for a moment; a node that stays behind has more. */
+    /** Higher than the transient lag of a busy node, so only a node that stays behind exceeds it. */
     static final long LAG_ENTRIES_MAX = 10_000;
 
-    /** With less than this share of the disk free, it is time to look. */
+    /** Free disk space, in percent, below which a warning is reported. */
     static final int DISK_PERCENT_MIN = 10;
 
-    /** Enough to have a new certificate made. */
+    /** Warns early enough to renew a certificate before it expires. */
     static final int CERTIFICATE_DAYS_MIN = 30;
 
     private static final long MIB = 1L << 20;

@@ -5,13 +5,14 @@ import io.statehouse.client.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of one node to {@code doctor}.
+ * The result of examining one node.
  *
- * @param name its id, or its endpoint when the id is not known
- * @param examination null when it did not say how it is
- * @param refusal why it answered and would not say; null when it said, or did not answer
- * @param isSilent whether it was asked and did not answer: one that refuses is there, and one that cannot be asked from here may be
- * @param failure what is wrong when it did not say; "" when it did
+ * @param name the node's id, or its endpoint if the id is unknown
+ * @param examination the node's status, or null if it did not report one
+ * @param refusal the error code if the node refused the request, otherwise null
+ * @param isSilent whether the node was contacted and did not respond; false if it refused, or has no reachable address
+ *     and so may be running
+ * @param failure why there is no examination; empty if there is one
  */
 record NodeReport(
         String name,
@@ -32,7 +33,7 @@ record NodeReport(
         return new NodeReport(name, endpoint, null, null, true, failure);
     }
 
-    /** Nothing is known of the node: no address of it leads there from here. */
+    /** Returns the report for a node whose state is unknown because none of its addresses is reachable from here. */
     static NodeReport unreachable(String name, String endpoint, String reason) {
         return new NodeReport(name, endpoint, null, null, false, "cannot be asked from here: " + reason);
     }

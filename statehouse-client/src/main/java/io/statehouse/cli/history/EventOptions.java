@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Which events a command shows, and how. */
+/** The options that filter events and select their level of detail. */
 final class EventOptions {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only events on a key with this prefix.")
     String prefix = "";

@@ -4,7 +4,7 @@ import io.statehouse.cli.command.CommandContext;
 import io.statehouse.cli.output.EventLines;
 import io.statehouse.client.Event;
 
-/** Prints events in the form that was asked for, and counts them. */
+/** Prints events in the selected format, and counts them. */
 final class EventPrinter {
     private final CommandContext session;
     private final boolean isVerbose;
@@ -29,7 +29,7 @@ final class EventPrinter {
         return printed;
     }
 
-    /** Says so if there was nothing to print. JSON Lines of nothing are nothing. */
+    /** Prints a message if there were no events, except in JSON mode, where the output stays empty. */
     void end(String agent) {
         if (printed == 0 && !session.isJson()) {
             String whose = agent.isEmpty() ? "namespace '" + session.namespace() + "'" : "agent '" + agent + "'";

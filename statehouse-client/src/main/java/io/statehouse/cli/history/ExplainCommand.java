@@ -93,7 +93,10 @@ public final class ExplainCommand extends CliCommand {
         }
     }
 
-    /** What replaced a value that was read; null = nothing did, it is not asked for, or retention has let go of it. */
+    /**
+     * Returns the write that replaced a read value. Returns null if there is none, if {@code --replaced} is not set, or
+     * if retention has deleted the version.
+     */
     private Explanation.@Nullable Replacement replacement(Explanation.ExplainedRead read) {
         if (!hasReplaced || read.erased()) {
             return null;

@@ -23,13 +23,13 @@ public final class InspectCommand extends CliCommand {
     private static final int KEYS_SHOWN = 10;
     private static final int EVENTS_SHOWN = 5;
 
-    /** Counting reads them, so it ends somewhere. */
+    /** Counting replays the events, so it needs a limit. */
     private static final long EVENTS_COUNTED_MAX = 100_000;
 
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
     String agent = "";
 
-    /** What is shown, all of it as of one commit. */
+    /** The data to show, all read as of one commit. */
     private record Summary(List<String> firstKeys, long keys, long events, Deque<Event> lastEvents, long readTs) {}
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints commits as they happen until its output is closed, and survives the loss of nodes. */
 final class LiveTail {
-    /** How long a reader that has gone is not noticed while nothing happens. */
+    /** Interval between checks for a closed stdout while no events arrive. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final CommandContext session;
@@ -18,7 +18,7 @@ final class LiveTail {
     private final long eventsMax;
     private boolean isConnected = true;
 
-    /** @param eventsMax ends after this many */
+    /** @param eventsMax the number of events after which to stop */
     LiveTail(CommandContext session, EventPrinter printer, long eventsMax) {
         this.session = session;
         this.printer = printer;

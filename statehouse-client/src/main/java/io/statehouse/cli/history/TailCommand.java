@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "  statehousectl tail ada -f --json | jq .operations"
         })
 public final class TailCommand extends CliCommand {
-    /** They are held in memory. */
+    /** Limited because the events are buffered in memory. */
     private static final long LINES_MAX = 100_000;
 
     @Parameters(index = "0", paramLabel = "AGENT", description = "The agent.")
@@ -50,7 +50,7 @@ public final class TailCommand extends CliCommand {
         ReplayQuery all = options.narrow(ReplayQuery.of(agent));
         if (isFollowing) {
             session.willLast();
-            // The place comes first: what is shown ends before it, and what is followed begins with it.
+            // Fix the watch's start first and replay up to just before it, so that there is no gap or overlap.
             long next = placeToFollowFrom();
             printLast(printer, all.to(next - 1).read(Read.atLeast(next - 1)));
             new LiveTail(session, printer, Long.MAX_VALUE)

@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code timeline}: branches of the namespace. */
+/** The {@code timeline} command, which manages branches of a namespace. */
 @Command(
         name = "timeline",
         description = {
@@ -167,7 +167,7 @@ public final class TimelineCommand {
                     Compare::row);
         }
 
-        /** Values are read by their versions, so they are those that were compared. */
+        /** Reads the values by version, so that they match the comparison even after later writes. */
         private void showValues(List<TimelineChange> changes) {
             StatehouseClient client = session.client();
             String parent = client.timelines().get(name).parent();
@@ -239,7 +239,7 @@ public final class TimelineCommand {
                 "  statehousectl timeline merge try --ours planner budget --value planner goal '\"both\"'"
             })
     static final class Merge extends CliCommand {
-        /** Agent, key and value. */
+        /** Arguments per {@code --value} option: agent, key and value. */
         private static final int VALUE_WORDS = 3;
 
         @Parameters(index = "0", paramLabel = "NAME", description = "The timeline.")
@@ -333,7 +333,7 @@ public final class TimelineCommand {
 
     private static void requireNamed(@Nullable String agent) {
         if ("".equals(agent)) {
-            // A shell makes this of an unset variable, and the changes of all would be taken for those of one.
+            // An unset shell variable expands to this, which would select the changes of all agents.
             throw new UsageError("--agent is ''; specify an agent, or omit the option to include all agents");
         }
     }

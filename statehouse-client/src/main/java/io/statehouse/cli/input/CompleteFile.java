@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a file that appears under its name when it is complete. What is no file, such as a device or a pipe, is written
- * straight away and stays what it is.
+ * Writes a file under a temporary name and renames it when it is complete. A device or pipe is written directly and is
+ * not replaced.
  */
 public final class CompleteFile {
     private static final int LINKS_MAX = 40;
@@ -21,17 +21,17 @@ public final class CompleteFile {
 
     private CompleteFile() {}
 
-    /** Where lines go. */
+    /** A destination for lines. */
     public interface Lines {
         void add(String line) throws IOException;
     }
 
-    /** Hands lines on. */
+    /** Produces the lines of a file. */
     public interface Body {
         void writeTo(Lines lines) throws IOException;
     }
 
-    /** Whether a file is this program's stdout by another name, such as {@code -} or {@code /dev/stdout}. */
+    /** Returns whether a name refers to this program's stdout, as {@code -} and {@code /dev/stdout} do. */
     public static boolean isStdout(String file) throws IOException {
         if (file.isEmpty()) {
             return false;
@@ -77,7 +77,7 @@ public final class CompleteFile {
         });
     }
 
-    /** What a link leads to, also when that does not exist yet. */
+    /** Resolves symbolic links, even if the target does not exist yet. */
     private static Path followed(Path file) throws IOException {
         Path target = file;
         for (int i = 0; i < LINKS_MAX; i++) {
@@ -89,7 +89,10 @@ public final class CompleteFile {
         throw new FileSystemLoopException(file.toString());
     }
 
-    /** Whether it stands for what is open already, as {@code /dev/fd/3} does; the link there need not name a file. */
+    /**
+     * Returns whether a path names an open file descriptor, such as {@code /dev/fd/3}, whose link target need not be a
+     * file.
+     */
     private static boolean isDescriptor(Path target) throws IOException {
         @Nullable Path directory = target.getParent();
         if (directory == null || !Files.isDirectory(directory)) {

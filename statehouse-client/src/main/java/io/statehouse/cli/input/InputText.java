@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/** Reads the text that a command was pointed at: a file, or {@code -} for stdin. */
+/** Reads a command's input from a file, or from stdin for {@code -}. */
 public final class InputText {
-    /** More than the largest value has. */
+    /** Exceeds the maximum size of a value. */
     public static final int BYTES_MAX = 65 << 20;
 
-    /** More than the largest transaction takes, and more than one without large values takes with all its letters escaped. */
+    /**
+     * Exceeds the size of the largest transaction, and of one without large values whose characters are all escaped.
+     */
     public static final int LINE_BYTES_MAX = 272 << 20;
 
     private InputText() {}
@@ -26,7 +28,7 @@ public final class InputText {
         return TextInput.read(file(fileOrDash), BYTES_MAX);
     }
 
-    /** A file to be read. */
+    /** Returns the path of an input file, and rejects a directory. */
     public static Path file(String name) {
         Path file = path(name);
         if (Files.isDirectory(file)) {
@@ -35,7 +37,7 @@ public final class InputText {
         return file;
     }
 
-    /** A value that is given as JSON itself, as {@code -} for stdin or as {@code @FILE}. */
+    /** Reads a JSON argument, given as a literal, as {@code -} for stdin, or as {@code @FILE}. */
     public static Json argument(String value, InputStream stdin) throws IOException {
         if (value.equals("-") || value.startsWith("@")) {
             return json(value.startsWith("@") ? value.substring(1) : value, stdin);

@@ -6,7 +6,7 @@ import io.statehouse.proto.text.TypedTime;
 import java.time.DateTimeException;
 import java.time.Instant;
 
-/** A point in the history of the store as a person names it: a commit_ts, or a time. */
+/** A point in history as the user specifies it: a commit_ts or a time. */
 public sealed interface Moment {
     /** Right after this commit. */
     record Commit(long commitTs) implements Moment {}
@@ -40,7 +40,7 @@ public sealed interface Moment {
         }
     }
 
-    /** The read as of this moment. */
+    /** Returns the read options as of this moment. */
     default Read of(Read read) {
         if (this instanceof Commit commit) {
             return read.asOf(commit.commitTs());

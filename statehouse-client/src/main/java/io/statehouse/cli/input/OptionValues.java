@@ -29,7 +29,7 @@ public final class OptionValues {
         return duration;
     }
 
-    /** A number that must be positive; 0 where it is not given. */
+    /** Validates that a number is positive, and returns 0 if it is null. */
     public static long positive(@Nullable Long number, String option) {
         if (number != null && number < 1) {
             throw new UsageError(option + " is " + number + "; it must be 1 or more");
@@ -37,7 +37,7 @@ public final class OptionValues {
         return number == null ? 0 : number;
     }
 
-    /** Whether a duration was typed that lasts no time, such as {@code 0} or {@code 0s}. */
+    /** Returns whether the text is a zero duration, such as {@code 0} or {@code 0s}. */
     public static boolean isZero(String text, String option) {
         return parse(text, "s", option).filter(Duration::isZero).isPresent();
     }
@@ -89,7 +89,7 @@ public final class OptionValues {
         return (int) count;
     }
 
-    /** Says an age as it may be typed, in the largest unit that fits. */
+    /** Formats a duration in option syntax, using the largest unit that represents it exactly. */
     public static String age(Duration age) {
         if (age.toMillisPart() > 0) {
             return age.toMillis() + "ms";

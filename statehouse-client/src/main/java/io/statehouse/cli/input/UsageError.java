@@ -1,6 +1,6 @@
 package io.statehouse.cli.input;
 
-/** What the caller of statehousectl got wrong, in one sentence that says what to do instead. */
+/** An error in the user's arguments or input, with a one-sentence message that gives the remedy. */
 public final class UsageError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

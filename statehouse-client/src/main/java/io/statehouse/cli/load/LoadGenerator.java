@@ -9,7 +9,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** Keeps operations under way. Each waits for its answer in a thread, so a load costs the same whatever it is put on. */
+/**
+ * Generates load. Each operation blocks a thread, so the generator's overhead is the same for every system under test.
+ */
 public final class LoadGenerator {
     private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
         var thread = new Thread(task, "load");
@@ -20,11 +22,11 @@ public final class LoadGenerator {
     private LoadGenerator() {}
 
     /**
-     * A closed loop: each caller begins its next operation when its last one has ended.
+     * Runs a closed loop, in which each caller starts its next operation when the previous one ends.
      *
-     * @param callers does an operation, given the value of {@link System#nanoTime} at which it begins
-     * @param isOver whether no further operation begins
-     * @return completes when the last operation has ended
+     * @param callers each runs one operation, given its start time from {@link System#nanoTime}
+     * @param isOver returns true when no more operations should start
+     * @return a future that completes when the last operation has ended
      */
     public static CompletableFuture<Void> closedLoop(List<LongConsumer> callers, BooleanSupplier isOver) {
         return CompletableFuture.allOf(callers.stream()
@@ -39,11 +41,12 @@ public final class LoadGenerator {
     }
 
     /**
-     * An open loop: operations begin by the clock. Where as many as allowed are under way, the next one is late.
+     * Runs an open loop, in which operations start on a fixed schedule. At the concurrency limit, the next one is
+     * delayed.
      *
-     * @param perSecond how many operations begin in a second
-     * @param end when no further one begins, by {@link System#nanoTime}
-     * @param operation does an operation, given the value of {@link System#nanoTime} at which it was due
+     * @param perSecond the number of operations to start per second
+     * @param end the {@link System#nanoTime} value at which to stop starting operations
+     * @param operation runs one operation, given its scheduled start time from {@link System#nanoTime}
      */
     public static CompletableFuture<Void> openLoop(
             double perSecond, int concurrencyMax, long end, LongConsumer operation) {

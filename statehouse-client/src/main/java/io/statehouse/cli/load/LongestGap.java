@@ -6,16 +6,16 @@ public final class LongestGap {
     private long last;
     private Gap longest = new Gap(0, 0);
 
-    /** How long a gap was, and how long after the start of the window it began. */
+    /** The length of a gap, and its start relative to the start of the window. */
     public record Gap(long nanos, long beganNanos) {}
 
-    /** A gap that begins with the window. */
+    /** Starts the first gap at the start of the window. */
     public LongestGap(Window window) {
         this.window = window;
         this.last = window.start();
     }
 
-    /** An operation has succeeded. */
+    /** Records a success at the given time. */
     public synchronized void succeeded(long at) {
         long end = window.end() - at < 0 ? window.end() : at;
         long gap = end - last;
@@ -32,7 +32,7 @@ public final class LongestGap {
         return longest;
     }
 
-    /** The same with the one that the end of the window ends. */
+    /** Returns the longest gap, including the one between the last success and the end of the window. */
     public synchronized Gap longestToEnd() {
         succeeded(window.end());
         return longest;

@@ -27,15 +27,14 @@ public final class Tally {
     private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
-    /** Counts nothing yet. */
     public Tally(Window window) {
         this.window = window;
     }
 
     /**
-     * Does an operation and counts it.
+     * Runs an operation and records its result.
      *
-     * @param operation returns how many things it did: 1, or the events of a replay
+     * @param operation returns the number of items that it processed: 1, or the number of events of a replay
      * @return whether it succeeded
      */
     public boolean measure(long began, Callable<? extends Number> operation) {
@@ -49,7 +48,7 @@ public final class Tally {
         }
     }
 
-    /** Counts an operation that succeeded and did so many things. */
+    /** Records a successful operation that processed {@code things} items. */
     public void succeeded(long began, long end, long things) {
         if (window.contains(began)) {
             latencies.recordValue(Math.min(Math.max(end - began, 0), LATENCY_MAX_NANOS));
@@ -83,27 +82,30 @@ public final class Tally {
                 : cause.getClass().getSimpleName();
     }
 
-    /** In nanoseconds, of the operations that succeeded. */
+    /** Returns the latencies of successful operations, in nanoseconds. */
     public Histogram latencies() {
         return latencies;
     }
 
-    /** Things done by operations that ended in the window. */
+    /** Returns the number of items processed by operations that ended in the window. */
     public long count() {
         return ended.sum();
     }
 
-    /** The same for each second. */
+    /** Returns the throughput in items per second. */
     public double perSecond() {
         return count() / window.seconds();
     }
 
-    /** What a lone caller does in a second. Of its long operations, the one that the end of the window cuts would be missing. */
+    /**
+     * Returns the throughput of a single caller, computed from its latencies. Counting completions would miss a long
+     * operation that is still running when the window ends.
+     */
     public double perSecondOfOneCaller() {
         return begun.sum() * 1e9 / Math.max(1, waitedNanos.sum());
     }
 
-    /** How many operations that began in the window failed, by the name of the error. */
+    /** Returns the number of failed operations that started in the window, by error name. */
     public Map<String, Long> errors() {
         Map<String, Long> counts = new TreeMap<>();
         errors.forEach((name, count) -> counts.put(name, count.sum()));
@@ -115,7 +117,7 @@ public final class Tally {
         return errors.values().stream().mapToLong(LongAdder::sum).sum();
     }
 
-    /** Why the first operation failed that did, in the warm-up too. */
+    /** Returns the first failure, including those during the warm-up, or null if there was none. */
     public @Nullable Throwable firstFailure() {
         return firstFailure.get();
     }

@@ -17,6 +17,6 @@ interface EventSource {
     /** Returns the notification for one operation of such a commit, if it calls for one. */
     Optional<Notification> derive(Event commit, Operation operation);
 
-    /** Returns what needed attention at a commit, for a notifier that has no usable position. */
+    /** Returns the notifications that were pending at a commit, for a notifier that has no usable position. */
     List<Notification> backlog(long commitTs);
 }

@@ -6,11 +6,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rows of cells as lines with straight columns, also where a cell holds what is shown as an escape. */
+/** Aligns rows of cells in columns, taking the width of escaped characters into account. */
 public final class Columns {
     private Columns() {}
 
-    /** A table with a row for each thing below the names of its columns. */
+    /** Returns a table with a header and one row per item. */
     public static <T> List<String> of(List<String> names, List<T> things, Function<T, List<String>> row) {
         return of(Stream.concat(Stream.of(names), things.stream().map(row)).toList());
     }

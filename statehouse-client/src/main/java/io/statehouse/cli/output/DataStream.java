@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where data is printed. Unlike other print streams it remembers why something could not be written. */
+/** A print stream for data that, unlike a plain one, keeps the cause of a write failure. */
 public final class DataStream extends PrintStream {
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -33,7 +33,7 @@ public final class DataStream extends PrintStream {
         return new DataStream(new Target(new FileOutputStream(FileDescriptor.out)), Path.of("/proc/self/fd/1"));
     }
 
-    /** Why what was sent so far was not written; null = it was. */
+    /** Returns the first write failure, or null if there was none. */
     public @Nullable IOException failure() {
         return target.failure;
     }
@@ -44,7 +44,7 @@ public final class DataStream extends PrintStream {
         return failure != null && (String.valueOf(failure.getMessage()).contains("Broken pipe") || isPipe());
     }
 
-    /** Systems translate their messages, and a pipe fails for no other reason. */
+    /** Error messages may be localized, so also test for a pipe, whose writes fail only when the reader is gone. */
     private boolean isPipe() {
         try {
             return link != null && Files.readSymbolicLink(link).toString().startsWith("pipe:");

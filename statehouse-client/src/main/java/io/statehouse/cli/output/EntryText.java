@@ -3,11 +3,11 @@ package io.statehouse.cli.output;
 import io.statehouse.client.Entry;
 import io.statehouse.proto.text.Printable;
 
-/** An entry as JSON. */
+/** Formats entries as JSON or text. */
 public final class EntryText {
     private EntryText() {}
 
-    /** What a dump keeps of an entry. */
+    /** Returns the fields of an entry that a dump contains. */
     public static JsonLine essence(Entry entry) {
         return new JsonLine()
                 .json("value", JsonText.of(entry.value()))
@@ -15,7 +15,7 @@ public final class EntryText {
                 .number("commit_ts", entry.commitTs());
     }
 
-    /** An entry of a listing. */
+    /** Formats an entry as a JSON line of a listing. */
     public static String line(Entry entry) {
         return new JsonLine()
                 .text("key", entry.key())
@@ -26,12 +26,12 @@ public final class EntryText {
                 .toString();
     }
 
-    /** An entry in one short line. */
+    /** Formats an entry on one line, with a summary of its value. */
     public static String brief(Entry entry) {
         return head(entry) + ValueSummary.of(JsonText.of(entry.value()));
     }
 
-    /** An entry in one line, however long. */
+    /** Formats an entry on one line, with its full value. */
     public static String full(Entry entry) {
         return head(entry) + JsonText.of(entry.value());
     }

@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Events as lines: for people, for people who want everything, and for programs.
+ * Formats events as brief text, verbose text or JSON.
  *
- * <p>The form is part of the published contract (the Python SDK prints the same lines), so it must not change.
- * Lengths count Unicode characters. The lines may hold any character an id may hold; {@link Output} makes them printable.
+ * <p>The format is part of the published contract (the Python SDK prints the same lines), so it must not change.
+ * Lengths are in code points. The lines may contain any character that is valid in an id; {@link Output} escapes the
+ * unprintable ones.
  */
 public final class EventLines {
     private static final int AGENT_MAX = 20;
@@ -41,7 +42,7 @@ public final class EventLines {
         return value == null ? line : line + "  " + ValueSummary.of(value.text());
     }
 
-    /** Per operation a line with the transaction and the event's index, and the value in full. */
+    /** Returns, for each operation, a line with the transaction id and event index, followed by the full value. */
     public static List<String> verbose(Event event, long index) {
         List<String> lines = new ArrayList<>();
         for (Operation operation : event.operations()) {
@@ -119,7 +120,8 @@ public final class EventLines {
         return event.agentId().isEmpty() ? operation.key().agentId() : event.agentId();
     }
 
-    // A server of the first contract sends no time; its commit_ts has always been shown as if it were one.
+    // A server that implements only the original contract sends no time, so its commit_ts is formatted as seconds, as
+    // it always was.
     private static String time(Event event) {
         long seconds = event.committedAt().getEpochSecond();
         long shown = Math.floorMod(seconds == 0 ? event.commitTs() : seconds, SECONDS_PER_DAY);
@@ -163,7 +165,7 @@ public final class EventLines {
         return shortened(key, KEY_MAX);
     }
 
-    /** The text, or as much of it as leaves room for three dots. */
+    /** Truncates text to at most {@code max} characters, including a trailing ellipsis. */
     static String shortened(String text, int max) {
         return length(text) <= max ? text : first(text, max - CUT.length()) + CUT;
     }

@@ -24,7 +24,7 @@ public final class JsonLine {
         return json(name, Boolean.toString(value));
     }
 
-    /** A claim that is left out where it does not hold. */
+    /** Adds a boolean field only if it is true. */
     public JsonLine truthIf(String name, boolean value) {
         return value ? truth(name, true) : this;
     }
@@ -39,7 +39,7 @@ public final class JsonLine {
         return json(name, object);
     }
 
-    /** The fields that name a key of the store. */
+    /** Adds the namespace, agent id and key. */
     public JsonLine key(StateKey key) {
         return text("namespace", key.namespace())
                 .text("agent_id", key.agentId())
@@ -50,7 +50,7 @@ public final class JsonLine {
         return json(name, arrayOf(jsonElements));
     }
 
-    /** A field whose value is JSON text already. */
+    /** Adds a field whose value is already JSON text. */
     public JsonLine json(String name, Object value) {
         if (text.length() > 1) {
             text.append(',');

@@ -7,26 +7,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays out JSON text without taking its values apart, so that numbers, duplicate names and the order of fields come out
- * as they went in.
+ * Formats JSON text without parsing its values, which preserves numbers, duplicate names and field order.
  *
- * <p>It expects JSON that has been checked (by the server), never recurses, and ends on any text whatever. Characters
- * that could steer a terminal or cannot be seen are written as JSON's own escapes, which changes no value.
+ * <p>The methods expect JSON that the server has validated, but never recurse and terminate on any input. Control and
+ * invisible characters are written as JSON escapes, which does not change the value.
  */
 public final class JsonText {
     private static final String INDENT = "  ";
 
-    /** Deeper levels are not indented further, or a value of many brackets would fill the memory with spaces. */
+    /** Caps indentation, so that a deeply nested value cannot exhaust memory with spaces. */
     private static final int INDENTED_DEPTH_MAX = 200;
 
     private JsonText() {}
 
-    /** A value on one line; {@code null} where there is none. */
+    /** Returns a value as compact JSON, or the text {@code null} if it is absent. */
     public static String of(@Nullable Json value) {
         return value == null ? "null" : compact(value.text());
     }
 
-    /** On one line, without spaces. */
+    /** Removes the whitespace between tokens. */
     public static String compact(String json) {
         return Printable.of(stripped(json));
     }
@@ -47,7 +46,7 @@ public final class JsonText {
         return out.toString();
     }
 
-    /** One field or element per line, indented by two. */
+    /** Formats JSON with one field or element per line, indented by two spaces. */
     public static String pretty(String json) {
         String compact = compact(json);
         var out = new StringBuilder(compact.length() * 2);
@@ -97,7 +96,7 @@ public final class JsonText {
     /** A field of an object: its name, and the text of its value. */
     public record Field(String name, String json) {}
 
-    /** An object's fields, in order; a name that comes twice is there twice. What is no object has none. */
+    /** Returns an object's fields in order, including duplicates, or an empty list if the JSON is not an object. */
     public static List<Field> fields(String json) {
         String compact = stripped(json);
         if (!compact.startsWith("{")) {
@@ -116,7 +115,7 @@ public final class JsonText {
         return List.copyOf(fields);
     }
 
-    /** The text of a field's value; {@code null} where there is none. */
+    /** Returns the JSON text of a field's value, or the text {@code null} if the field is missing. */
     public static String field(String json, String name) {
         return fields(json).stream()
                 .filter(field -> field.name().equals(name))
@@ -125,19 +124,19 @@ public final class JsonText {
                 .orElse("null");
     }
 
-    /** The text that a field holds; empty where it holds none. */
+    /** Returns a string field, or an empty string if it is missing or not a string. */
     public static String text(String json, String name) {
         String value = field(json, name);
         return value.startsWith("\"") ? string(value) : "";
     }
 
-    /** The whole number that a field holds; 0 where it holds none. */
+    /** Returns an integer field, or 0 if it is missing or null. */
     public static long number(String json, String name) {
         String value = field(json, name);
         return value.equals("null") ? 0 : Json.parse(value).longValue();
     }
 
-    /** The text a JSON string stands for. */
+    /** Decodes a JSON string literal. */
     public static String string(String json) {
         var text = new StringBuilder(json.length());
         int end = json.length() - 1;
@@ -158,7 +157,7 @@ public final class JsonText {
         return text.toString();
     }
 
-    /** The JSON string that stands for a text. */
+    /** Encodes text as a JSON string literal. */
     public static String quote(String text) {
         var out = new StringBuilder(text.length() + 2).append('"');
         for (int i = 0; i < text.length(); i++) {
@@ -174,7 +173,7 @@ public final class JsonText {
         return Printable.of(out.append('"').toString());
     }
 
-    // Where the value that starts here ends: the index of the ',' ':' or closing bracket behind it.
+    // Returns the index of the ',', ':' or closing bracket that follows the value starting at from.
     private static int endOfValue(String compact, int from) {
         int depth = 0;
         for (int i = from; i < compact.length(); ) {
@@ -195,7 +194,7 @@ public final class JsonText {
         return compact.length();
     }
 
-    // The index behind the string's closing quote.
+    // Returns the index after the string's closing quote.
     private static int endOfString(String json, int from) {
         for (int i = from + 1; i < json.length(); i++) {
             char c = json.charAt(i);

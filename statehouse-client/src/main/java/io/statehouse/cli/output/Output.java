@@ -3,7 +3,10 @@ package io.statehouse.cli.output;
 import io.statehouse.proto.text.Printable;
 import java.io.PrintStream;
 
-/** What a command says: stdout is data, stderr is talk, and no stored text steers the terminal it is shown on. */
+/**
+ * Writes data to stdout and diagnostics to stderr, escaping control characters so that stored text cannot manipulate
+ * the terminal.
+ */
 public final class Output {
     private static final String GREEN = "\u001b[32m";
     private static final String RED = "\u001b[31m";
@@ -22,7 +25,7 @@ public final class Output {
     }
 
     /**
-     * One line of data: a text, or JSON. A line break within it is shown as an escape: what was one line stays one.
+     * Prints one line of text or JSON, escaping any line breaks in it.
      *
      * @throws UnwrittenException if earlier lines could not be written
      */
@@ -30,7 +33,7 @@ public final class Output {
         rawLine(Printable.of(text.toString()));
     }
 
-    /** One line that this program wrote itself, tabs and all. */
+    /** Prints one line of trusted text without escaping it. */
     public void rawLine(String text) {
         if (out.failure() != null) {
             throw new UnwrittenException();
@@ -39,36 +42,35 @@ public final class Output {
         out.print('\n');
     }
 
-    /** Data that need not be text, as it is. */
+    /** Writes raw bytes. */
     public void bytes(byte[] data) {
         out.write(data, 0, data.length);
     }
 
-    /** Lines of data. */
     public void lines(Iterable<String> texts) {
         texts.forEach(this::line);
     }
 
-    /** Text that this program has laid out in lines. */
+    /** Prints multi-line text that this program has formatted, keeping its line breaks. */
     public void block(String laidOut) {
         lines(laidOut.lines().toList());
     }
 
-    /** The answer "done". */
+    /** Prints a confirmation to stdout, unless in quiet mode. */
     public void success(String text) {
         if (!isQuiet) {
             out.print(mark("✓", GREEN) + " " + Printable.of(text) + "\n");
         }
     }
 
-    /** Why there is no answer: one line. */
+    /** Prints a one-line error to stderr. */
     public void failure(String text) {
         out.flush();
         err.print(mark("✗", RED) + " " + Printable.of(text) + "\n");
         err.flush();
     }
 
-    /** Something a person may want to know, and a program never needs. */
+    /** Prints an informational message to stderr, unless in quiet mode. */
     public void remark(String text) {
         if (!isQuiet) {
             out.flush();
@@ -77,13 +79,12 @@ public final class Output {
         }
     }
 
-    /** Sends what was said so far. */
     public void flush() {
         out.flush();
         err.flush();
     }
 
-    /** Whether stdout was closed, as after {@code | head}; sends what was said so far to find out. */
+    /** Flushes stdout and returns whether writing has failed, as after {@code | head}. */
     public boolean isAbandoned() {
         return out.checkError();
     }

@@ -3,9 +3,9 @@ package io.statehouse.cli.output;
 import io.statehouse.proto.text.Printable;
 import java.util.regex.Pattern;
 
-/** Writes a name as one word of bash: people paste the commands that messages advise, and agents choose the names in them. */
+/** Quotes a name as one bash word, because users paste suggested commands that contain names chosen by agents. */
 public final class ShellWord {
-    /** Other shells take a word that begins with = for the path of a program. */
+    /** A leading = needs quotes, because other shells expand it to the path of a program. */
     private static final Pattern PLAIN = Pattern.compile("(?!=)[A-Za-z0-9_./:=@%+,-]+");
 
     private ShellWord() {}
@@ -17,7 +17,7 @@ public final class ShellWord {
         if (Printable.of(name).equals(name)) {
             return "'" + name.replace("'", "'\\''") + "'";
         }
-        // These quotes read the escapes back that stand for what cannot be seen.
+        // Inside $'...', bash decodes the escapes of unprintable characters.
         return "$'" + Printable.of(name.replace("\\", "\\\\").replace("'", "\\'")) + "'";
     }
 }

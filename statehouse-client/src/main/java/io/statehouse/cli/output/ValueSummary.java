@@ -3,12 +3,12 @@ package io.statehouse.cli.output;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A value in so few characters that an event stays one line; its form is part of the published contract. */
+/** Summarizes a value so that an event fits on one line. The format is part of the published contract. */
 public final class ValueSummary {
     private static final int SUMMARY_MAX = 120;
     private static final int PREVIEW_MAX = 30;
     private static final int SHOWN_OF_A_CONTAINER = 2;
-    // A cut string gives up its two quotes, three dots and one character more.
+    // Characters subtracted when truncating a string: two quotes, three dots, and one more.
     private static final int CUT_STRING_SPARES = 6;
 
     private ValueSummary() {}

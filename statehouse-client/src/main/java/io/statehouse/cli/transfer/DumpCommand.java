@@ -80,7 +80,7 @@ public final class DumpCommand extends CliCommand {
         }
     }
 
-    /** All agents as of the moment at which they were listed. */
+    /** Dumps all agents as of the commit at which they were listed. */
     private void dumpAll(Read how, CompleteFile.Lines lines) throws IOException {
         Listing<String> agents = session.client().agents(Range.agents().read(how));
         Read cut = how.asOf(agents.readTs());
@@ -107,7 +107,7 @@ public final class DumpCommand extends CliCommand {
             }
             return;
         }
-        // A line is written when the next one is known to follow it or not: the last one has no comma.
+        // Each line is held back until it is known whether it needs a trailing comma.
         String pending = "{";
         String comma = "";
         for (Entry entry : entries) {

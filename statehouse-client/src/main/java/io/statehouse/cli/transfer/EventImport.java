@@ -22,10 +22,10 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * Commits the commits of an export again, in their order.
+ * Imports the commits of an export, in order.
  *
- * <p>Each has a transaction id that is made of where it comes from, so that an import that was interrupted goes on where it
- * stopped when it is run again, however much later. What it was before is kept as labels.
+ * <p>Each transaction id is derived from the source cluster, namespace and commit_ts, so rerunning an interrupted
+ * import resumes it, however much later. The original id, commit_ts and time are stored as labels.
  */
 final class EventImport {
     private static final int ORIGIN_DIGITS = 24;
@@ -37,7 +37,7 @@ final class EventImport {
     private final ProgressOutput remarks;
     private boolean isOntoTimeline;
 
-    /** Commits made by this run, and those that an earlier one had made. */
+    /** Counts of the commits that this run applied, and of those that an earlier run had applied. */
     private long applied;
 
     private long found;
@@ -45,13 +45,13 @@ final class EventImport {
     /** Commits that were too large for one transaction. */
     private long split;
 
-    /** Changes of {@link ForeignKeys}. */
+    /** Number of changes skipped because of {@link ForeignKeys}. */
     private long leftOut;
 
     private long lastCommitTs;
     private boolean isBeyondWhatIsThere;
 
-    /** Where the import began: what is left of a time to live does not depend on the clock of this machine. */
+    /** Log time at the start of the import, so that remaining TTLs do not depend on this machine's clock. */
     private Instant clusterTime = Instant.EPOCH;
 
     private long clusterTimeNanos;
@@ -61,7 +61,7 @@ final class EventImport {
         this.remarks = new ProgressOutput(session);
     }
 
-    /** Imports a file, or {@code -} for stdin. A file is read and checked whole before anything is sent. */
+    /** Imports a file, or stdin for {@code -}. A regular file is validated completely before anything is sent. */
     void run(String fileOrDash) throws IOException {
         if (fileOrDash.equals("-")) {
             run(session.in(), "stdin");
@@ -69,7 +69,7 @@ final class EventImport {
         }
         Path path = InputText.file(fileOrDash);
         if (Files.exists(path) && !Files.isRegularFile(path)) {
-            // A pipe, such as the <(...) of a shell, can be read once.
+            // A pipe, such as a shell's <(...), can be read only once.
             try (InputStream in = Files.newInputStream(path)) {
                 run(in, fileOrDash);
             }
@@ -118,7 +118,12 @@ final class EventImport {
         }
     }
 
-    /** @param timeline the commit that made the one that is imported to; an id stands for one transaction on all of them */
+    /**
+     * Returns the prefix of the transaction ids.
+     *
+     * @param timeline the commit_ts that created the target timeline; needed because all timelines share transaction
+     *     ids
+     */
     private static String originOf(ExportedLine.Header header, long timeline) {
         String to = timeline == 0 ? "" : "\n" + timeline;
         byte[] source = (header.clusterId() + "\n" + header.namespace() + to).getBytes(StandardCharsets.UTF_8);
@@ -126,7 +131,7 @@ final class EventImport {
         return "import-" + sum.substring(0, ORIGIN_DIGITS) + "-";
     }
 
-    /** A part behind the first one has an id of its own, so that a repetition goes on behind those that are there. */
+    /** Imports one commit. Each part of a split commit has its own id, so that a rerun can resume between parts. */
     private void apply(ExportedLine.Committed line, String id, Instant untilTime, ExpiredValues expired) {
         ImportParts parts = ImportParts.of(line, isOntoTimeline);
         parts.transactions().forEach(expired::add);
@@ -145,9 +150,9 @@ final class EventImport {
         remarks.print(() -> "commit_ts " + line.commitTs() + " of the export");
     }
 
-    /** Whether this run has made the commit. */
+    /** Commits a transaction unless it was already imported, and returns whether this run applied it. */
     private boolean commit(ExportedLine.Committed line, String id, Instant untilTime) {
-        // Applied in order, so behind the first one that is not there none is.
+        // Commits are applied in order, so all commits after the first missing one are missing too.
         if (!isBeyondWhatIsThere && isThere(id)) {
             return false;
         }
@@ -164,7 +169,7 @@ final class EventImport {
         return !result.replayed();
     }
 
-    /** The journal knows it for ever; the ids kept for retries are forgotten after a day. */
+    /** Looks an id up in the journal, which keeps it permanently; the ids kept for retries expire after a day. */
     private boolean isThere(String id) {
         try {
             lastCommitTs = session.client().history().explain(id, false).event().commitTs();
@@ -174,7 +179,7 @@ final class EventImport {
                 return false;
             }
             if (e.code() == RefusalCode.LIMIT_EXCEEDED) {
-                // It was found, and with all that it had read it is larger than an answer.
+                // The commit exists, but with its reads it exceeds the response size limit.
                 return true;
             }
             throw e;
@@ -190,7 +195,7 @@ final class EventImport {
                 .number("commit_ts", lastCommitTs);
     }
 
-    /** What people are told instead. */
+    /** Returns the human-readable result. */
     String summary() {
         return "Imported " + Plural.of(applied, "commit") + (found == 0 ? "" : " (already present: " + found + ")")
                 + ", the last at commit_ts " + lastCommitTs;

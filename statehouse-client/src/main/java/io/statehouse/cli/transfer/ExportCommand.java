@@ -79,7 +79,7 @@ public final class ExportCommand extends CliCommand {
         out.add(lines.end());
     }
 
-    /** The events of a namespace begin where retention has left them, and what a key was given before is in none of them. */
+    /** Warns if retention has deleted early events, because keys last written in them are missing from the export. */
     private void reportMissing(StatehouseClient client, String scope) {
         if (isOfAll || session.timelineMadeBy() != 0) {
             return;
@@ -93,7 +93,7 @@ public final class ExportCommand extends CliCommand {
         }
     }
 
-    /** What commits later is not exported. */
+    /** Returns the latest event, at which the export ends, or null if there is none. */
     private @Nullable Event last(StatehouseClient client) {
         try (Replay replay = client.replay(query().newest(1))) {
             return replay.hasNext() ? replay.next() : null;

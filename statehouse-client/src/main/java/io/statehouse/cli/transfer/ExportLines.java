@@ -14,8 +14,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The lines of an export: a header, one line for each commit, and an end that says how many there were and what they hash to,
- * so that a file that was cut off does not pass for a whole one.
+ * Formats an export: a header, one line per commit, and an end marker with the commit count and a checksum, so that
+ * truncation is detected.
  */
 public final class ExportLines {
     static final String HEADER = "statehouse_export";
@@ -26,10 +26,10 @@ public final class ExportLines {
     private long commits;
 
     /**
-     * The first line.
+     * Returns the header line.
      *
-     * @param scope the namespace; empty = all of them
-     * @param untilCommitTs that of the last commit
+     * @param scope the namespace, or empty for all namespaces
+     * @param untilCommitTs the commit_ts of the last exported commit
      */
     public String header(String clusterId, String scope, long untilCommitTs, Instant untilTime) {
         return counted(new JsonLine()
@@ -41,7 +41,7 @@ public final class ExportLines {
                 .toString());
     }
 
-    /** A commit, which a replay may have sent in several parts. */
+    /** Returns the line for a commit, which a replay may have sent in several parts. */
     public String commit(List<Event> parts) {
         commits++;
         Event first = parts.get(0);
@@ -81,7 +81,7 @@ public final class ExportLines {
         if (value == null) {
             return line.truth("delete", true);
         }
-        // What a line cannot carry as it is goes as a text, so that it comes back to the byte.
+        // A value that compact formatting would change is written as a string, to preserve its exact bytes.
         return JsonText.compact(value.text()).equals(value.text())
                 ? line.json("value", value.text())
                 : line.text("text", value.text());
@@ -92,7 +92,7 @@ public final class ExportLines {
         return expiresAt == null ? "null" : JsonText.quote(expiresAt.toString());
     }
 
-    /** The last line. */
+    /** Returns the end marker. */
     public String end() {
         return new JsonLine()
                 .truth(END, true)
@@ -101,7 +101,7 @@ public final class ExportLines {
                 .toString();
     }
 
-    /** Counts a line that came from elsewhere. */
+    /** Adds a line to the checksum and returns it. */
     String counted(String line) {
         sha256.update(line.getBytes(StandardCharsets.UTF_8));
         sha256.update((byte) '\n');

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Goes along the lines of an export and checks that they are a whole one: the header first, commits in order, the end. */
+/** Reads an export and validates its structure: a header, commits in order, and a matching end marker. */
 final class ExportReader {
     private final TextInput lines;
     private final int lineBytesMax;
@@ -43,12 +43,12 @@ final class ExportReader {
         return header;
     }
 
-    /** The number of the last line. */
+    /** Returns the number of the last line read. */
     long line() {
         return lines.lineNumber();
     }
 
-    /** The next commit; null at the end of an export that is whole. */
+    /** Returns the next commit, or null after a valid end marker. */
     ExportedLine.@Nullable Committed next() throws IOException {
         String line = lines.nextLine(lineBytesMax);
         if (line == null) {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A line of an export, read and checked; a field it does not know is an error. */
+/** A parsed and validated line of an export. Unknown fields are errors. */
 sealed interface ExportedLine {
-    /** What a client of an earlier release exported of a value that is larger than it can read. */
+    /** Start of the placeholder that earlier clients exported for a value that was too large for them to read. */
     String UNREAD_VALUE = "{\"statehouse.error\":\"this value has ";
 
     /** The first line. */
@@ -26,8 +26,8 @@ sealed interface ExportedLine {
     /**
      * One commit.
      *
-     * @param transaction as {@code commit -f} reads it
-     * @param expiresAt for each operation when its value ends; null = never; empty = for none of them
+     * @param transaction the JSON that {@code commit -f} accepts
+     * @param expiresAt the expiry time of each operation's value, or null for no expiry; empty if no value expires
      * @param versions the version that each operation created in the source; empty if the line has none
      */
     record Committed(
@@ -38,23 +38,25 @@ sealed interface ExportedLine {
             List<Long> versions)
             implements ExportedLine {
         public Committed {
-            // Not copyOf: it holds nulls.
+            // List.copyOf rejects null elements.
             expiresAt = Collections.unmodifiableList(new ArrayList<>(expiresAt));
             versions = List.copyOf(versions);
         }
 
-        /** The transaction, its values ending when they ended, as far as that is after {@code now}. */
+        /** Returns the transaction, with TTLs that preserve the original expiry times that are after {@code now}. */
         Commit.Builder builder(Instant untilTime, Instant now) {
             return TransactionText.read(transaction, position -> timeToLive(position, untilTime, now));
         }
 
-        /** When the value of an operation ends; null = never. */
+        /** Returns the expiry time of an operation's value, or null if it has none. */
         @Nullable
         Instant endOf(int position) {
             return position < expiresAt.size() ? expiresAt.get(position) : null;
         }
 
-        /** A value that ended before the export was made has its end in the export, as a commit of its own. */
+        /**
+         * A value that expired before the export gets no TTL, because the export has a separate commit that deletes it.
+         */
         private @Nullable Duration timeToLive(int position, Instant untilTime, Instant now) {
             Instant end = endOf(position);
             if (end == null || !end.isAfter(untilTime)) {
@@ -67,7 +69,7 @@ sealed interface ExportedLine {
     /** The last line. */
     record End(long commits, String sha256) implements ExportedLine {}
 
-    /** Reads a line; a {@link UsageError} says what it lacks. */
+    /** Parses a line, or throws a {@link UsageError} that describes the problem. */
     static ExportedLine parse(String line) {
         try {
             Json.parse(line);
@@ -121,7 +123,7 @@ sealed interface ExportedLine {
         var committed =
                 new Committed(fields.number("commit_ts"), committedAt, fields.take("transaction"), expiresAt, versions);
         fields.requireEmpty();
-        // So that a line that cannot be applied is found before anything is.
+        // Detect an invalid transaction before any commit is imported.
         requireCommit(committed);
         return committed;
     }
@@ -142,7 +144,7 @@ sealed interface ExportedLine {
         }
     }
 
-    /** The fields of a line, each taken once. */
+    /** The fields of a line, which are removed as they are read so that unknown ones remain. */
     final class Fields {
         private final Map<String, String> fields = new LinkedHashMap<>();
 

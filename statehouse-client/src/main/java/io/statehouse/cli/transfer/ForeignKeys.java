@@ -3,7 +3,7 @@ package io.statehouse.cli.transfer;
 import io.statehouse.client.StateKey;
 import io.statehouse.proto.agent.ReservedKeys;
 
-/** The keys that an import leaves out: what they hold would not mean there what it meant where it was exported. */
+/** Identifies the keys that an import skips because their values would be wrong in the target. */
 final class ForeignKeys {
     private ForeignKeys() {}
 
@@ -23,7 +23,9 @@ final class ForeignKeys {
                 && !key.key().startsWith("all/");
     }
 
-    /** Commits are numbered anew: a checkpoint of a guild, or up to where a timeline was merged, would name another one. */
+    /**
+     * An import renumbers commits, so a guild checkpoint or a timeline's merge mark would refer to the wrong commit.
+     */
     private static boolean isNumberOfCommit(StateKey key) {
         return key.agentId().equals(ReservedKeys.TIMELINE_MARKS)
                 || (key.agentId().startsWith(ReservedKeys.GUILD)

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  statehousectl dump ada | statehousectl import ada-copy -"
         })
 public final class ImportCommand extends CliCommand {
-    /** Both well within what a server takes in one transaction. */
+    /** Batch limits, both well below the server's limits for one transaction. */
     private static final int OPERATIONS_MAX = 500;
 
     private static final int BYTES_MAX = 1 << 20;
@@ -66,7 +66,7 @@ public final class ImportCommand extends CliCommand {
         if (ReservedKeys.SHARED_AGENTS.contains(agent) && session.timelineMadeBy() != 0) {
             throw new UsageError("all timelines share the keys of " + agent + "; import it without --timeline");
         }
-        // All of it is read and checked before anything is sent.
+        // Validate the whole dump before sending anything.
         Map<String, Dumped> dump = dump(InputText.json(file, session.in()).text());
         List<Commit> commits = commits(agent, dump);
         new ListCounters(session.client())
@@ -90,7 +90,7 @@ public final class ImportCommand extends CliCommand {
                 "Imported " + keys + " keys, the last at commit_ts " + commitTs);
     }
 
-    /** The values by their keys, in the order of the dump, whose text must be JSON. */
+    /** Parses a dump, which must be valid JSON, preserving the order of its keys. */
     private static Map<String, Dumped> dump(String text) {
         requireObject(text, "the dump");
         Map<String, Dumped> values = new LinkedHashMap<>();

@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions by which one commit of an export is imported. A merge or a delete by prefix may have changed more keys than a
- * server takes in one, and edits may have made more bytes.
+ * The transactions that import one exported commit. A commit must be split if a merge or prefix delete changed more
+ * keys, or edits produced more bytes, than one transaction allows.
  *
- * @param leftOut so many changes are not imported
+ * @param leftOut the number of skipped changes
  */
 record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
     private static final String OPERATIONS = "operations";
@@ -75,7 +75,7 @@ record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
                 commit.commitTs(), commit.committedAt(), text.toString(), expiresAt, List.of());
     }
 
-    /** Of the value that an exported operation puts; 0 = it deletes. */
+    /** Returns the size of the value that an exported operation puts, or 0 for a delete. */
     private static long valueBytes(Map<String, String> operation) {
         String text = operation.get("text");
         return utf8Bytes(text == null ? operation.getOrDefault("value", "") : TransactionText.string(text, "text"));
@@ -86,21 +86,20 @@ record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
     }
 
     /**
-     * What a transaction still has room for, counted as servers count it.
+     * Tracks the remaining capacity of a transaction, counted as the server counts it.
      *
-     * <p>The same for ever: an import that was cut off between two parts goes on with those that it began with, and one that is
-     * repeated finds what it had imported whole.
+     * <p>These limits must never change: a resumed or repeated import must split each commit as the earlier run did.
      */
     private static final class Room {
         private static final int OPERATIONS_MAX = 1_000;
         private static final long BYTES_MAX = 4L << 20;
 
-        /** A larger value travels in parts of this size when the transaction would be too large with it. */
+        /** A larger value is uploaded in parts of this size if it would make the transaction too large. */
         private static final long PART_BYTES = 256L << 10;
 
         private static final long BYTES_IN_PARTS_MAX = 256L << 20;
 
-        /** What then stands in its place. */
+        /** A value in parts counts as a header plus one hash per part. */
         private static final long HEAD_BYTES = 9;
 
         private static final long HASH_BYTES = 32;
@@ -109,7 +108,7 @@ record ImportParts(List<ExportedLine.Committed> transactions, int leftOut) {
         private long bytes;
         private long bytesInParts;
 
-        /** Whether an operation goes with those before it; else it begins the next transaction. */
+        /** Adds an operation, and returns false if it does not fit and starts the next transaction. */
         private boolean takes(StateKey key, long valueBytes) {
             boolean isInParts = valueBytes > PART_BYTES;
             long parts = (valueBytes + PART_BYTES - 1) / PART_BYTES;
