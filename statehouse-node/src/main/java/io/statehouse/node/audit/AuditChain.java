@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash chain of the audit: each line ends with the SHA-256 of the previous hash and its own content.
+ * The hash chain of the audit log: each line ends with the SHA-256 of the previous hash and its own content.
  *
- * <p>A file begins with a head, a line like the others, which says what number and what chain came before. So a file can be proved
- * alone, and several one after the other.
+ * <p>Each file starts with a header line, chained like the others, that records the preceding line number and hash. A
+ * file can therefore be verified alone or as part of a sequence.
  */
 final class AuditChain {
-    /** Before the first line of all. */
+    /** The hash that precedes the very first line. */
     static final String START = "0".repeat(2 * Sha256.BYTES);
 
     private static final String MARK = " chain=";
@@ -28,14 +28,14 @@ final class AuditChain {
     private AuditChain() {}
 
     /**
-     * A line as it was read.
+     * A parsed line.
      *
-     * @param number of the line; of a head, of the line before it
-     * @param before the chain that a head says came before; null = this is no head
-     * @param chain that it ends with
+     * @param number the line's number; for a header, the number of the preceding line
+     * @param before the preceding hash that a header records; null if this is not a header
+     * @param chain the hash that the line ends with
      */
     record Line(String text, long number, @Nullable String before, String chain) {
-        /** Whether it ends as it must behind a line that ends with this chain. */
+        /** Returns whether this line's hash is correct, given the hash of the previous line. */
         boolean isBoundTo(String chainBefore) {
             return chain.equals(link(chainBefore, text));
         }
@@ -48,12 +48,12 @@ final class AuditChain {
                         + before);
     }
 
-    /** A text with the chain that it must end with. */
+    /** Returns the text with its chain hash appended. */
     static String bound(String chainBefore, String text) {
         return text + MARK + link(chainBefore, text);
     }
 
-    /** Reads a line; null when it is none of the audit's. */
+    /** Parses a line, or returns null if it is not an audit line. */
     static @Nullable Line parse(String line) {
         Matcher head = HEAD.matcher(line);
         if (head.matches()) {

@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One stream of the audit, appended to its newest file.
+ * Appends the lines of one audit stream to its newest file.
  *
- * <p>A line is with the system when {@link #append} returns, so that the end of the process does not lose it; {@link #fsync} is for
- * the end of the machine. A last line that such an end cut short was never answered for, and is taken off at the next start.
+ * <p>When {@link #append} returns, the line has reached the operating system and survives a process crash;
+ * {@link #fsync} makes it survive a machine crash. A last line torn by a crash was never acknowledged, and is truncated
+ * at the next start.
  *
- * <p>A file whose end is not known any more, because the disk failed in the middle of a line or did not keep one, is not written to
- * again: what came next would be bound to a line that may not be there.
+ * <p>If a partial write cannot be undone or an fsync fails, the end of the file is unknown and no more lines are
+ * written, because the next line would chain to one that may not exist.
  */
 public final class AuditFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
@@ -34,15 +35,15 @@ public final class AuditFile implements AutoCloseable {
     private final InstantSource clock;
 
     /**
-     * All guarded by this: the line to come is bound to the last one. No channel, which would be closed for good when a thread
-     * that writes to it is interrupted.
+     * This field and all below are guarded by this, because each line chains to the previous one. A FileChannel is not
+     * used, because interrupting a writing thread would close it permanently.
      */
     private RandomAccessFile file;
 
     private long bytes;
     private long number;
 
-    /** Number of the line that the file was begun for. */
+    /** Number of the current file's first line. */
     private long first;
 
     private String chain;
@@ -65,17 +66,17 @@ public final class AuditFile implements AutoCloseable {
     }
 
     /**
-     * Where a file goes on.
+     * The position at which appending to a file resumes.
      *
-     * @param first number of the line that it was begun for
-     * @param bytes of its whole lines
+     * @param first number of the file's first line
+     * @param bytes total size of its complete lines
      */
     private record End(Path file, long first, AuditChain.Line last, long bytes) {}
 
     /**
-     * Goes on where the stream ended.
+     * Opens the stream for appending after its last complete line.
      *
-     * @throws IOException when the disk does not let it, or the newest file ends with something that is none of an audit
+     * @throws IOException on an I/O error, or if the newest file does not start and end with audit lines
      */
     public static AuditFile open(AuditPlace place, AuditStream stream, InstantSource clock) throws IOException {
         if (!Files.isDirectory(place.directory())) {
@@ -92,7 +93,7 @@ public final class AuditFile implements AutoCloseable {
         return new AuditFile(place, stream, clock, null);
     }
 
-    /** Null when a file has no whole line: it was being begun. */
+    /** Finds the end of a file. Returns null if it has no complete line, as after a crash during its creation. */
     private static @Nullable End end(Path file) throws IOException {
         try (var reader = new AuditFiles.Reader(file)) {
             String head = reader.next();
@@ -118,16 +119,16 @@ public final class AuditFile implements AutoCloseable {
     }
 
     /**
-     * Writes a line down, and returns its number and chain.
+     * Appends a line and returns its number and hash.
      *
-     * @throws UncheckedIOException when the disk does not take it; what it is about must not happen then
+     * @throws UncheckedIOException if the write fails; the audited action must then not be performed
      */
     public synchronized String append(String text) {
         String numbered = printable((number + 1) + " " + clock.instant() + " " + text);
         String line = AuditChain.bound(chain, numbered);
         try {
             requireKnownEnd();
-            // However small the files are to be, each has a line.
+            // Every file holds at least one line, however small the size limit is.
             if (number >= first && bytes + line.length() + 1 > place.fileBytesMax()) {
                 rotate();
                 line = AuditChain.bound(chain, numbered);
@@ -143,9 +144,9 @@ public final class AuditFile implements AutoCloseable {
     }
 
     /**
-     * Returns when what was appended would survive the end of the machine.
+     * Makes all appended lines durable.
      *
-     * @throws UncheckedIOException when the disk does not keep it, now or for an earlier line
+     * @throws UncheckedIOException if the fsync fails, or if an earlier failure left the end of the file unknown
      */
     public synchronized void fsync() {
         try {
@@ -162,7 +163,7 @@ public final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** A system that could not keep a page forgets that it had it, so a second try would succeed and mean nothing. */
+    /** Treats a failed fsync as permanent: the kernel discards the dirty pages, so a retry would falsely succeed. */
     private void fsync(RandomAccessFile which) throws IOException {
         try {
             which.getFD().sync();
@@ -192,7 +193,7 @@ public final class AuditFile implements AutoCloseable {
         RandomAccessFile next =
                 new RandomAccessFile(place.file(stream, number + 1).toFile(), APPEND);
         try (FileChannel directory = FileChannel.open(place.directory(), StandardOpenOption.READ)) {
-            // What an earlier try left.
+            // Discard whatever an earlier attempt left.
             next.setLength(0);
             next.write(bytesOf(head));
             next.getFD().sync();
@@ -207,7 +208,7 @@ public final class AuditFile implements AutoCloseable {
         return next;
     }
 
-    /** All of it or nothing. */
+    /** Writes the whole line, or truncates the partial write on failure. */
     private void write(String line) throws IOException {
         try {
             file.write(bytesOf(line));
@@ -237,7 +238,7 @@ public final class AuditFile implements AutoCloseable {
         return line.length() <= TEXT_CHARACTERS_MAX ? line : line.substring(0, TEXT_CHARACTERS_MAX);
     }
 
-    /** What was appended is forced to the disk; nothing is appended afterwards. */
+    /** Fsyncs and closes the file. */
     @Override
     public synchronized void close() {
         try (RandomAccessFile open = file) {

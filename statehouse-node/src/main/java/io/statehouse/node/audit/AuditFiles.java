@@ -10,17 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and reads the files of an audit. */
+/** Finds and reads audit log files. */
 final class AuditFiles {
-    /** No line of the audit is longer, its end included. */
+    /** Maximum length of an audit line, including its newline. */
     static final int LINE_BYTES_MAX = 16 << 10;
 
-    /** No chain ends so. */
+    /** Marks a truncated line. No hash ends this way, so the line fails to parse. */
     private static final String TOO_LONG = "...";
 
     private AuditFiles() {}
 
-    /** The files of a stream, the oldest first. */
+    /** Returns the files of a stream, oldest first. */
     static List<Path> of(Path directory, AuditStream stream) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -41,7 +41,10 @@ final class AuditFiles {
             in = new BufferedInputStream(Files.newInputStream(file));
         }
 
-        /** The next whole line, byte for byte; null at the end. Of one that is too long its beginning, which is no line of an audit. */
+        /**
+         * Returns the next complete line byte for byte, or null at the end of the file. An overlong line is truncated
+         * and does not parse as an audit line.
+         */
         @Nullable
         String next() throws IOException {
             var line = new ByteArrayOutputStream();
@@ -60,12 +63,12 @@ final class AuditFiles {
             return null;
         }
 
-        /** Whether the last line lacks its end. */
+        /** Returns whether the last line lacks its newline. */
         boolean isCut() {
             return isCut;
         }
 
-        /** Bytes of the lines handed out. */
+        /** Returns the total size of the lines returned so far. */
         long wholeBytes() {
             return wholeBytes;
         }

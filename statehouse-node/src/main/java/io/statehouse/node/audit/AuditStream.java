@@ -2,7 +2,9 @@ package io.statehouse.node.audit;
 
 import java.util.Locale;
 
-/** Which file an entry goes to: repeated denials must not push out the entries of allowed calls. */
+/**
+ * Separates allowed calls from denied ones, so that repeated denials cannot rotate out the entries of allowed calls.
+ */
 public enum AuditStream {
     ADMITTED,
     DENIED;

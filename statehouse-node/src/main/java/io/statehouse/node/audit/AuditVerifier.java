@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies that the lines of an audit are unchanged and that none is missing between the first and the last.
+ * Verifies that the lines of an audit log are unchanged and that none is missing between the first and the last.
  *
- * <p>What no chain can show is that the newest lines were cut off, or that an intruder with write access wrote all
- * of them anew: that takes a chain that was kept elsewhere, such as in the collected logs.
+ * <p>The chain alone cannot reveal that the newest lines were truncated, or that an intruder with write access rewrote
+ * all lines. Detecting that requires a hash stored elsewhere, such as in collected process logs.
  */
 public final class AuditVerifier {
     private final @Nullable String wanted;
@@ -22,15 +22,15 @@ public final class AuditVerifier {
     }
 
     /**
-     * What was found.
+     * The verification result for one stream.
      *
-     * @param first number of the oldest line; above {@code last} there is none
+     * @param first number of the oldest line; greater than {@code last} if there are no lines
      * @param last number of the newest line
-     * @param chain that it ends with
+     * @param chain hash of the newest line
      */
     public record Stream(String name, int files, long first, long last, String chain) {}
 
-    /** An audit log fails verification. */
+    /** Signals that an audit log failed verification. */
     public static final class BrokenException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -40,10 +40,10 @@ public final class AuditVerifier {
     }
 
     /**
-     * Proves a file, or all files of a directory.
+     * Verifies a file, or all audit files in a directory.
      *
-     * @param wanted a chain that must be in it; null = none
-     * @throws BrokenException with the file and the line
+     * @param wanted a hash that must appear in the log; null if there is none
+     * @throws BrokenException if verification fails, naming the file and the line
      */
     public static List<Stream> run(Path path, @Nullable String wanted) throws BrokenException, IOException {
         var verifier = new AuditVerifier(wanted);

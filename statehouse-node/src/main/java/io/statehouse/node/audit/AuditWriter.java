@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Writes lines to a file of the audit by a thread of its own, and forces all that wait to the disk at once. */
+/** Appends lines to an audit file on a dedicated thread, with one fsync for all queued lines. */
 public final class AuditWriter implements AutoCloseable {
     private static final Duration END_WITHIN = Duration.ofSeconds(10);
 
@@ -28,8 +28,8 @@ public final class AuditWriter implements AutoCloseable {
     private record Line(String text, CompletableFuture<String> place) {}
 
     /**
-     * Completes with the number and chain of a line when it would survive the end of the machine; fails with an
-     * {@link UncheckedIOException} when it would not.
+     * Queues a line. The future completes with the line's number and hash once it is durable, or fails with an
+     * {@link UncheckedIOException}.
      */
     public CompletableFuture<String> write(String text) {
         Line line = new Line(text, new CompletableFuture<>());
@@ -63,7 +63,7 @@ public final class AuditWriter implements AutoCloseable {
         written.forEach((line, place) -> line.place.complete(place));
     }
 
-    /** What waits is written; nothing is taken afterwards. */
+    /** Stops accepting lines, waits for the queued ones to be written, and closes the file. */
     @Override
     public void close() {
         thread.shutdown();

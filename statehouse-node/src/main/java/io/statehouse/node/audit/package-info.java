@@ -1,4 +1,4 @@
-/** What was administered and what was denied, on the disk, so that a line cannot be changed or taken away unseen. */
+/** The tamper-evident, on-disk audit log of administrative and denied calls. */
 @NullMarked
 package io.statehouse.node.audit;
 

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import io.statehouse.node.error.Refusals;
 import java.io.IOException;
 
-/** Protobuf's own encoding. */
+/** Reads and writes messages in protobuf's binary encoding. */
 record BinaryForm(int messagesDeepMax) implements MessageForm {
     @Override
     public String name() {

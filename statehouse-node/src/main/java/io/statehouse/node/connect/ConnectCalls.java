@@ -36,16 +36,16 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the calls of gRPC by the Connect protocol: each at the path that is its name. */
+/** Serves the gRPC methods over the Connect protocol, each at the path of its full method name. */
 public final class ConnectCalls implements AutoCloseable {
     private static final String PREFLIGHT_SECONDS = "600";
 
-    /** By their deadline services answer themselves, and say more than that it has passed. */
+    /** Extra time after the deadline for a service to send its own error, which is more specific than a timeout. */
     private static final long GRACE_MILLIS = 100;
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new TreeMap<>();
 
-    /** In small letters, as the two are looked for. */
+    /** This set and the next hold lowercase names, for case-insensitive matching. */
     private final Set<String> services = new HashSet<>();
 
     private final Set<String> packages = new HashSet<>();
@@ -76,7 +76,9 @@ public final class ConnectCalls implements AutoCloseable {
         deadlines.setRemoveOnCancelPolicy(true);
     }
 
-    /** Whether a path is that of a call, or means one and is mistaken: it names a service or its package. */
+    /**
+     * Returns whether the path names a method, or looks like an attempt to because it names a service or its package.
+     */
     public boolean isMeant(String path) {
         if (methods.containsKey(path)) {
             return true;
@@ -86,7 +88,7 @@ public final class ConnectCalls implements AutoCloseable {
         return services.contains(service) || packages.stream().anyMatch(service::startsWith);
     }
 
-    /** Whether a path names a call that changes nothing. */
+    /** Returns whether the path names a method without side effects. */
     public boolean isRead(String path) {
         ServerMethodDefinition<?, ?> method = methods.get(path);
         return method != null && hasNoSideEffects(method.getMethodDescriptor());
@@ -116,7 +118,7 @@ public final class ConnectCalls implements AutoCloseable {
         }
     }
 
-    /** Says by which methods and with which headers a page of another origin may call. */
+    /** Responds to a CORS preflight request with the allowed methods and headers. */
     public static void preflight(Response response, Callback callback, String methods, String headers) {
         response.getHeaders().put("Access-Control-Allow-Methods", methods);
         response.getHeaders().put("Access-Control-Allow-Headers", headers);
@@ -173,15 +175,15 @@ public final class ConnectCalls implements AutoCloseable {
         serve(method, exchange, head, new Body(form::read, responder));
     }
 
-    /** How a request is read, given the type of its message, and how it is answered. */
+    /** The parser for a request body, which is given the message prototype, and the writer of the response. */
     record Body(BiFunction<Message, byte[], Message> reader, HttpResponder responder) {}
 
-    /** Serves a call whose messages have a form of their own. */
+    /** Serves a call whose messages use a custom encoding. */
     void begin(MethodDescriptor<?, ?> method, Exchange exchange, RequestHead head, Body body) {
         waiters.execute(() -> serve(definition(method), exchange, head, body));
     }
 
-    /** Makes a call whose request is here already. */
+    /** Invokes a method with a request that is already parsed. */
     void make(MethodDescriptor<?, ?> method, Exchange exchange, HttpResponder responder, Message request) {
         waiters.execute(() -> make(definition(method), exchange, responder, request));
     }

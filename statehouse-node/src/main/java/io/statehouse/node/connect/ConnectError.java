@@ -16,12 +16,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** The end of a call that failed, as the protocol writes it. */
+/** The error of a failed call, in the Connect protocol's format. */
 record ConnectError(Status.Code code, String message, List<Any> details, boolean isTooLarge) {
     static final Metadata.Key<com.google.rpc.Status> DETAILS = Metadata.Key.of(
             "grpc-status-details-bin", ProtoUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
-    /** For people: clients read the bytes beside it. */
+    /** Formats the human-readable debug field. Clients decode the binary value instead. */
     private static final JsonForm DEBUG = new JsonForm(false, 1, JsonFormat.TypeRegistry.getEmptyTypeRegistry());
 
     static ConnectError of(Status status, Metadata trailers) {
@@ -52,7 +52,7 @@ record ConnectError(Status.Code code, String message, List<Any> details, boolean
         };
     }
 
-    /** As the whole of an answer. */
+    /** Returns the error as one line of JSON, for use as the whole response body. */
     byte[] line() {
         return (json() + "\n").getBytes(StandardCharsets.UTF_8);
     }
@@ -90,7 +90,7 @@ record ConnectError(Status.Code code, String message, List<Any> details, boolean
                 shown.with("debug", DocumentBuilder.node(JsonBytes.ofTrusted(debug)));
             }
         } catch (InvalidProtocolBufferException e) {
-            // Clients can do without.
+            // The debug field is optional.
         }
         return shown.toNode();
     }

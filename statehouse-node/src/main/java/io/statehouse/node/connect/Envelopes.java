@@ -7,9 +7,9 @@ import io.statehouse.node.agent.method.DocumentBuilder;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** Each message in an envelope of the Connect protocol, and one more that says how the call has ended. */
+/** Frames each message in a Connect envelope, followed by an end-of-stream envelope with the call's status. */
 record Envelopes(MessageForm form, boolean isGzipTaken) implements Framing {
-    /** Before each message stand a byte of flags and its length. */
+    /** Each message is prefixed by one byte of flags and a four-byte length. */
     static final int PREFIX_BYTES = 5;
 
     static final int COMPRESSED = 1;

@@ -13,8 +13,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request and its answer. It is over when the last of the answer is written and nothing is read of the request any more:
- * Jetty wants neither to be under way then.
+ * An HTTP request and its response. The exchange completes only when both writing and reading have finished, because
+ * Jetty requires that neither is in progress then.
  */
 final class Exchange {
     private static final int SIDES = 2;
@@ -30,7 +30,7 @@ final class Exchange {
         this.request = request;
         this.response = response;
         this.callback = callback;
-        // A call may take longer than a connection may idle; what it reads or writes meanwhile fails all the same.
+        // A call may outlast the connection's idle timeout. Pending reads and writes still time out.
         request.addIdleTimeoutListener(late -> false);
     }
 
@@ -49,7 +49,7 @@ final class Exchange {
             header(HttpHeader.WWW_AUTHENTICATE.asString(), "Bearer");
         }
         if (!isRead) {
-            // What is left of the request is in the way of the next one.
+            // The unread rest of the request makes the connection unusable for another request.
             header(HttpHeader.CONNECTION.asString(), "close");
         }
     }
@@ -65,9 +65,9 @@ final class Exchange {
     }
 
     /**
-     * Writes more of the answer; not before what was written last is taken.
+     * Writes part of the response. Must not be called until the previous write has completed.
      *
-     * @param taken hears null when the connection has taken it, or why it is lost
+     * @param taken receives null when the write completes, or the failure
      */
     void write(boolean isLast, byte[] part, Consumer<@Nullable Throwable> taken) {
         response.write(
@@ -86,13 +86,13 @@ final class Exchange {
                         }));
     }
 
-    /** Nothing more can be written. */
+    /** Marks the response side as failed. */
     void lose(Throwable failure) {
         loss = failure;
         leave();
     }
 
-    /** Nothing more is read. */
+    /** Marks the request side as finished. */
     void readOver() {
         isRead = true;
         leave();

@@ -6,19 +6,19 @@ import io.grpc.Status;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** How the messages of a call and its end stand in the body of a streamed answer. */
+/** Encodes a call's messages and final status in the body of a streaming response. */
 interface Framing {
     String contentType();
 
-    /** Of the response, beside those of the call. */
+    /** Returns the response headers to send in addition to the call's own. */
     Map<String, String> headers();
 
-    /** The status of HTTP for a call that has ended before its first message. */
+    /** Returns the HTTP status for a call that ended before its first message. */
     default int httpStatus(Status end) {
         return HttpStatus.OK_200;
     }
 
-    /** Empty = nothing is sent for it. */
+    /** Encodes a message. An empty result means that nothing is sent. */
     byte[] message(Message message);
 
     byte[] end(Status status, Metadata trailers);

@@ -7,11 +7,11 @@ import java.io.UncheckedIOException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** The one compression that is spoken. */
+/** Implements gzip, the only supported compression. */
 public final class Gzip {
     static final String NAME = "gzip";
 
-    /** Smaller texts gain nothing. */
+    /** Smaller bodies do not benefit from compression. */
     static final int BYTES_MIN = 1 << 10;
 
     private Gzip() {}
@@ -26,7 +26,7 @@ public final class Gzip {
         return compressed.toByteArray();
     }
 
-    /** The first bytes of what was compressed, so many at most. */
+    /** Decompresses the input and returns at most its first {@code bytesMax} bytes. */
     static byte[] expand(byte[] compressed, int bytesMax) throws IOException {
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             return in.readNBytes(bytesMax);

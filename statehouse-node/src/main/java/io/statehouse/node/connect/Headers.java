@@ -11,7 +11,7 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 
-/** Converts metadata of gRPC to headers of HTTP and back; binary values are base64 there. */
+/** Converts between gRPC metadata and HTTP headers, in which binary values are base64-encoded. */
 final class Headers {
     private static final String OF_THE_PROTOCOL = "connect-";
     private static final String OF_GRPC = "grpc-";
@@ -35,13 +35,13 @@ final class Headers {
                     metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
                 }
             } catch (IllegalArgumentException e) {
-                // No call of the contract reads a header that gRPC could not carry.
+                // Skip the header: no method reads one that is not valid gRPC metadata.
             }
         }
         return metadata;
     }
 
-    /** Without those that gRPC has for itself. */
+    /** Converts metadata to headers, omitting gRPC's reserved names. */
     static Map<String, List<String>> of(Metadata metadata) {
         Map<String, List<String>> headers = new LinkedHashMap<>();
         for (String name : metadata.keys()) {

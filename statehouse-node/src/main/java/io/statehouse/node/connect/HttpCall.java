@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** A call that came over HTTP, as the services of gRPC and their interceptors know it. */
+/** Adapts an HTTP request to the ServerCall that gRPC services and interceptors expect. */
 final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Listener {
     private static final String LATE = "the call did not finish within its Connect-Timeout-Ms";
 
@@ -32,7 +32,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
     private final Context.CancellableContext context;
     private final Executor executor;
 
-    /** The listener hears one thing at a time. */
+    /** Serializes the listener's callbacks. */
     private final ReentrantLock turn = new ReentrantLock();
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -41,7 +41,11 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
     private Attributes attributes = Attributes.EMPTY;
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
 
-    /** @param executor whose threads may wait */
+    /**
+     * Creates the call.
+     *
+     * @param executor runs the listener's callbacks, and must allow blocking
+     */
     HttpCall(
             ServerMethodDefinition<Q, R> served,
             HttpResponder responder,
@@ -56,7 +60,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
         responder.notifyListener(this);
     }
 
-    /** Has the interceptors look at the call, before anything is read of its request. */
+    /** Runs the interceptors, before any of the request body is read. */
     void begin(SocketAddress from, Metadata headers) {
         attributes = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, from)
@@ -64,14 +68,14 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
         inTurn(() -> listener = served.getServerCallHandler().startCall(this, headers));
     }
 
-    /** The type of the request; reads the same as gRPC does. */
+    /** Returns the prototype of the request message, the same one that gRPC parses with. */
     Message prototype() {
         var marshaller = (MethodDescriptor.PrototypeMarshaller<Q>)
                 served.getMethodDescriptor().getRequestMarshaller();
         return (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
     }
 
-    @SuppressWarnings("unchecked") // it was read as the type of the method's prototype
+    @SuppressWarnings("unchecked") // the request was parsed with the method's prototype
     void take(Message request) {
         hasRequest = true;
         inTurn(() -> {
@@ -92,7 +96,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
         }
     }
 
-    /** Ends the call without its handler. */
+    /** Closes the call with an error, bypassing its handler. */
     void refuse(Throwable failure) {
         StatusRuntimeException refusal =
                 failure instanceof StatusRuntimeException status ? status : StatusMapper.toStatus(failure);
@@ -122,7 +126,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
         return hasRequest && method.getType() == MethodType.UNARY && !ConnectCalls.hasNoSideEffects(method);
     }
 
-    /** The connection is lost; false when an answer is on its way, which hears of it itself. */
+    /** Handles a lost connection. Returns false if a response is already being written; that write detects the loss. */
     boolean lose(Throwable loss) {
         boolean isFirst = isClosed.compareAndSet(false, true);
         if (isFirst) {
@@ -161,7 +165,7 @@ final class HttpCall<Q, R> extends ServerCall<Q, R> implements HttpResponder.Lis
 
     @Override
     public void request(int count) {
-        // There is one, and it is handed over when it has come.
+        // There is only one request, and it is delivered when it arrives.
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.statehouse.node.connect;
 import io.grpc.Status;
 import java.util.List;
 
-/** A request that does not name a call: answered by an HTTP status, with the reason in the protocol's form. */
+/** Rejects a request that does not map to a call, with an HTTP status and a Connect error body. */
 final class HttpRefusal extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the messages of a call and its end into the response. */
+/** Writes a call's messages and final status to the HTTP response. */
 abstract class HttpResponder {
     final Exchange exchange;
     Listener listener = new Listener() {};
@@ -14,28 +14,28 @@ abstract class HttpResponder {
         this.exchange = exchange;
     }
 
-    /** Hears what becomes of an answer. */
+    /** Receives the events of a response. */
     interface Listener {
-        /** What had filled the connection is taken. */
+        /** Called when buffered output has drained. */
         default void ready() {}
 
-        /** The answer is over; heard once. */
+        /** Called once, when the response has completed or failed. */
         default void over(@Nullable Throwable loss) {}
     }
 
-    /** Said before anything else. */
+    /** Sets the listener. Must be called before any other method. */
     void notifyListener(Listener to) {
         listener = to;
     }
 
-    /** Takes the headers of the call, for clients that read more than its messages. */
+    /** Accepts the call's response headers, for protocols that expose them. */
     void head(Metadata headers) {}
 
     abstract void message(Message message);
 
     abstract void end(Status status, Metadata trailers);
 
-    /** Whether a message that is sent now goes to the connection, and does not wait here. */
+    /** Returns whether a message sent now would be written to the connection instead of being buffered. */
     boolean isReady() {
         return true;
     }

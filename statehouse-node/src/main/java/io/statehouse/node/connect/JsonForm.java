@@ -14,24 +14,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
 /**
- * JSON, by protobuf's mapping.
+ * Reads and writes messages using protobuf's JSON mapping.
  *
- * <p>Generated clients need the mapping as it is, with JSON values in base64, because their fields are bytes. People and scripts
- * need the values themselves, and fields that are there when they are 0 or false.
+ * <p>Generated clients need the standard mapping, in which JSON values are base64-encoded because their fields have
+ * type bytes. The plain form, for people and scripts, inlines those values and includes fields that are 0 or false.
  *
- * @param isPlain for people and scripts
- * @param jsonDepthMax deepest nesting of a value
- * @param types what a google.protobuf.Any may hold
+ * @param isPlain whether to use the plain form
+ * @param jsonDepthMax maximum nesting depth of a value
+ * @param types the types that a google.protobuf.Any may hold
  */
 record JsonForm(boolean isPlain, int jsonDepthMax, JsonFormat.TypeRegistry types) implements MessageForm {
-    /** Bytes that are the text of a JSON value. */
+    /** Names of the bytes fields that hold JSON text. */
     private static final Set<String> JSON_FIELDS =
             Set.of("json", "append", "add", "merge_patch", "json_patch", "params", "result");
 
-    /** Bytes that are how such a text begins. */
+    /** Name of the bytes field that holds a prefix of JSON text. */
     private static final String START_FIELD = "start";
 
-    /** Objects and arrays around a value at most: request, scans, scan, list, where, condition. */
+    /** Maximum number of objects and arrays around a value: request, scans, scan, list, where, condition. */
     private static final int LEVELS_AROUND = 6;
 
     @Override
@@ -41,7 +41,7 @@ record JsonForm(boolean isPlain, int jsonDepthMax, JsonFormat.TypeRegistry types
 
     @Override
     public Message read(Message prototype, byte[] body) {
-        // A request without fields, sent by hand.
+        // Treat an empty body, as in a handwritten request, as a message without fields.
         byte[] text = body.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : TextInput.utf8(body);
         JsonNode node;
         try {
@@ -57,7 +57,7 @@ record JsonForm(boolean isPlain, int jsonDepthMax, JsonFormat.TypeRegistry types
         int column = 1;
         for (int i = 0; i < offset && i < text.length; i++) {
             boolean isEnd = text[i] == '\n';
-            // Bytes that continue a character are no columns.
+            // UTF-8 continuation bytes do not advance the column.
             column = isEnd ? 1 : (text[i] & 0xC0) == 0x80 ? column : column + 1;
             line += isEnd ? 1 : 0;
         }
@@ -67,16 +67,16 @@ record JsonForm(boolean isPlain, int jsonDepthMax, JsonFormat.TypeRegistry types
     @Override
     public byte[] write(Message message) {
         String text = new MessageToJson(this).text(message);
-        // A terminal goes on in the next line.
+        // The trailing newline puts a terminal's prompt on its own line.
         return (isPlain ? text + "\n" : text).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether the value of a field is written as itself, and not as base64 of its text. */
+    /** Returns whether the field is written as inline JSON instead of base64. */
     boolean isInline(FieldDescriptor field) {
         return isPlain && holdsJson(field);
     }
 
-    /** Whether bytes are written as text: how a value begins is no value. */
+    /** Returns whether the field is written as a string, because a prefix of a value is not valid JSON. */
     boolean isText(FieldDescriptor field) {
         return isPlain
                 && field.getType() == FieldDescriptor.Type.BYTES
@@ -91,7 +91,7 @@ record JsonForm(boolean isPlain, int jsonDepthMax, JsonFormat.TypeRegistry types
         return type.getFullName().equals(Struct.getDescriptor().getFullName());
     }
 
-    /** Whether the mapping has a form of its own for a type, which protobuf's library knows. */
+    /** Returns whether the type is a well-known type, whose special JSON form the protobuf library handles. */
     static boolean isWellKnown(Descriptor type) {
         return type.getFile().getPackage().equals("google.protobuf");
     }

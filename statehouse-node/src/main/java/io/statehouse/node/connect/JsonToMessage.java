@@ -32,12 +32,12 @@ import java.util.Set;
 
 /** Converts JSON to a message; a value that does not fit or an unknown field is refused with its path. */
 record JsonToMessage(JsonForm form) {
-    /** More digits are in no integer, and a short text may stand for a billion of them. */
+    /** No 64-bit integer has more digits. With an exponent, a short literal can expand to a billion digits. */
     private static final int INTEGER_DIGITS_MAX = 20;
 
     private static final int FRACTION_DIGITS_MAX = 100;
 
-    /** Something that does not fit, and where; the place grows while the exception rises. */
+    /** A conversion error and its JSON path, which is extended as the exception propagates. */
     private static final class Misfit extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -113,8 +113,8 @@ record JsonToMessage(JsonForm form) {
     }
 
     /**
-     * A caller that names no format reads values under the name, and with the digits, with which they are written. For the published
-     * clients it is a Struct, whose numbers are doubles.
+     * Defaults the value format to JSON, so that values are read under the field name and with the digits that were
+     * used to write them. For the published clients the default is a Struct, whose numbers are doubles.
      */
     private static void preferJson(Message.Builder builder, Set<FieldDescriptor> given) {
         for (FieldDescriptor field : builder.getDescriptorForType().getFields()) {
@@ -126,7 +126,10 @@ record JsonToMessage(JsonForm form) {
         }
     }
 
-    /** The same where a request has no options at all. Those of its parts stay away: they may be refused. */
+    /**
+     * Defaults the value format to JSON for a request without options. Nested requests are left alone, because options
+     * may be rejected there.
+     */
     private static Message withOptions(Message request) {
         Message.Builder builder = request.toBuilder();
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
@@ -224,7 +227,7 @@ record JsonToMessage(JsonForm form) {
                 }
             }
         } catch (ArithmeticException | NumberFormatException e) {
-            // Said below, as for those that are too large.
+            // Reported below, like a number that is too large.
         }
         throw new Misfit("", "an integer of " + bits + " bits" + (isSigned ? "" : " from 0") + " expected");
     }
@@ -237,7 +240,10 @@ record JsonToMessage(JsonForm form) {
         }
     }
 
-    /** The text of a number. One in a string has no bound from the parser, and millions of digits take minutes to read. */
+    /**
+     * Returns the text of a number, limiting its length. The JSON parser does not limit a quoted number, and millions
+     * of digits take minutes to convert.
+     */
     private static String digits(JsonNode node) throws Misfit {
         String text = node instanceof JsonNumber number ? number.text() : string(node);
         if (text.length() > JsonParser.NUMBER_CHARS_MAX) {

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Map;
 
-/** Each message as a line of JSON, for people and scripts; a call that fails ends with its error as a line. */
+/** Frames each message as one line of JSON, for people and scripts; a failed call ends with an error line. */
 record Lines(MessageForm form) implements Framing {
     private static final byte[] NOTHING = new byte[0];
 
@@ -14,7 +14,7 @@ record Lines(MessageForm form) implements Framing {
         return "application/x-ndjson";
     }
 
-    /** Proxies would keep lines back. */
+    /** Disables proxy buffering, which would delay lines. */
     @Override
     public Map<String, String> headers() {
         return Map.of("X-Accel-Buffering", "no");
@@ -25,7 +25,10 @@ record Lines(MessageForm form) implements Framing {
         return ConnectError.of(end, new Metadata()).httpStatus();
     }
 
-    /** A value is answered as it was written, perhaps in several lines. Within strings JSON has no such characters. */
+    /**
+     * Replaces line breaks with spaces, because a value is returned as it was written and may span lines. This is safe
+     * because JSON strings cannot contain raw line breaks.
+     */
     @Override
     public byte[] message(Message message) {
         byte[] line = form.write(message);

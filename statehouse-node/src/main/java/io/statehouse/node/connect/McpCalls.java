@@ -71,7 +71,9 @@ public record McpCalls(ConnectCalls calls) {
         return head;
     }
 
-    /** Subscribes again to what the client had subscribed to, here or at another node, and sends what it has missed first. */
+    /**
+     * Restores a subscription that began on this or another node, and first sends the notifications the client missed.
+     */
     private void resume(Exchange exchange, String lastEvent) throws HttpRefusal {
         EventId last = EventId.parse(lastEvent);
         if (last == null) {
@@ -84,7 +86,7 @@ public record McpCalls(ConnectCalls calls) {
                 .setNamespace(last.namespace())
                 .setTimeline(last.timeline())
                 .setJson(ByteString.copyFromUtf8(last.request()))
-                // The client asks again where a node cannot answer now, and must not take that for the end.
+                // With an id, transient failures are thrown, so the client retries instead of seeing a final response.
                 .setTxnId(LAST_EVENT_ID)
                 .setNextTs(last.next())
                 .build();
@@ -102,7 +104,7 @@ public record McpCalls(ConnectCalls calls) {
                 WatchServiceGrpc.getWatchMethod(), exchange, new StreamingResponder(exchange, events), events.watch());
     }
 
-    /** A body is the message as it is; what else the call takes stands in the headers. */
+    /** Builds the request: the body is the unchanged MCP message, and the other fields come from headers. */
     private static McpRequest request(HttpFields headers, byte[] body) {
         return McpRequest.newBuilder()
                 .setNamespace(header(headers, NAMESPACE))

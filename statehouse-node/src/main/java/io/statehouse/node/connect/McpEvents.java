@@ -23,10 +23,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of a watch the server-sent events that a client of the Model Context Protocol has subscribed to.
+ * Converts a watch into the server-sent events of an MCP subscription.
  *
- * <p>Each has an id, by which the client goes on when its connection has broken. What is subscribed to may be too long for ids;
- * then there are none.
+ * <p>Each event has an id with which the client resumes after a disconnect. If the subscription is too long to encode
+ * in an id, events have no ids.
  */
 final class McpEvents implements Framing {
     static final String CONTENT_TYPE = "text/event-stream";
@@ -36,10 +36,10 @@ final class McpEvents implements Framing {
     /** An agent id that is never written to, for a watch that must match no commit. */
     private static final String NO_AGENT = "@";
 
-    /** Keeps the connection, and finds out when it is gone. */
+    /** An SSE comment, sent to keep the connection alive and to detect a disconnect. */
     private static final String NOTHING = ":\n\n";
 
-    /** When to come back after a break. The TypeScript client tries twice, and by itself before a node can have restarted. */
+    /** The reconnect delay. The TypeScript client retries twice, and by default does both before a node can restart. */
     private static final String RETRY_MILLIS = "retry: 5000\n";
 
     private final McpResponse response;
@@ -48,16 +48,18 @@ final class McpEvents implements Framing {
     private final @Nullable String stream;
     private final LongSupplier nanos;
 
-    /** Of which notifications the commit is whose operations come; those of a large one come in several messages. */
+    /** The notifications triggered so far by the current commit, which spans several messages if it is large. */
     private final BitSet due = new BitSet();
 
     private boolean hasBegun;
     private long lastSentNanos;
 
     /**
-     * @param response to the request that subscribes
-     * @param last the event behind which the client goes on; null = it begins
-     * @param nanos a clock that only goes on
+     * Creates the framing for one subscription.
+     *
+     * @param response the response to the subscribe request
+     * @param last the event after which the client resumes; null for a new subscription
+     * @param nanos a monotonic clock
      */
     McpEvents(McpResponse response, String namespace, @Nullable EventId last, LongSupplier nanos) {
         this.response = response;
@@ -70,7 +72,7 @@ final class McpEvents implements Framing {
                 response.getSubscription().getAcknowledgment().toStringUtf8());
     }
 
-    /** What must be watched. */
+    /** Returns the watch request that covers the subscription. */
     WatchRequest watch() {
         List<String> agents = response.getSubscription().getNotificationsList().stream()
                 .map(McpNotification::getAgentId)
@@ -80,8 +82,7 @@ final class McpEvents implements Framing {
                 .setNamespace(namespace)
                 .setTimeline(response.getSubscription().getTimeline())
                 .setAgentId(agents.isEmpty() ? NO_AGENT : agents.size() == 1 ? agents.getFirst() : "")
-                // No value is looked at: so they are not copied within this process, and the parts of large ones are
-                // not read.
+                // Values are unused. This format avoids copying them in process and reading the parts of large ones.
                 .setFormat(ValueFormat.VALUE_FORMAT_JSON)
                 .setProgressIntervalMs(PROGRESS_MILLIS);
         return (last == null ? watch : watch.setStartTs(last.next())).build();
@@ -92,7 +93,7 @@ final class McpEvents implements Framing {
         return CONTENT_TYPE;
     }
 
-    /** Proxies would keep events back. */
+    /** Disables proxy buffering, which would delay events. */
     @Override
     public Map<String, String> headers() {
         return Map.of("X-Accel-Buffering", "no");
@@ -111,7 +112,7 @@ final class McpEvents implements Framing {
             sendEvent(news.getEvent(), events);
         }
         if (events.isEmpty() && (!news.hasEvent() || isSilent())) {
-            // Clients pass over an id without data, and would go on from the last notification, however old it is.
+            // Clients ignore an id without a data line, and would resume from the last notification, however old.
             events.append(stream == null ? NOTHING : event(id(next, 0), ""));
         }
         if (!events.isEmpty()) {
@@ -120,7 +121,10 @@ final class McpEvents implements Framing {
         return events.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A client that goes on and has missed nothing is told its new place instead, as by every mark. */
+    /**
+     * Returns the first event: the acknowledgment, or the last id when resuming. A resuming client that missed nothing
+     * gets its new position from the progress event instead.
+     */
     private String beginning(long next, boolean hasEvent) {
         if (last == null) {
             String acknowledgment =
@@ -130,12 +134,15 @@ final class McpEvents implements Framing {
         return hasEvent ? again(last) : "";
     }
 
-    /** The watch says nothing of its progress while it has commits to tell of, and these may all be meant for others. */
+    /**
+     * Returns whether a progress event is due. The watch sends no progress markers while it has commits to deliver, and
+     * none of those may match the subscription.
+     */
     private boolean isSilent() {
         return nanos.getAsLong() - lastSentNanos >= TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS);
     }
 
-    /** An event without a message. Some clients forget the last id when a stream goes on, so it begins with that. */
+    /** Repeats the last id in an empty event, because some clients forget it when a stream resumes. */
     private String again(EventId from) {
         return event(id(from.next(), from.sent()), "");
     }
@@ -144,7 +151,10 @@ final class McpEvents implements Framing {
         return stream == null ? "" : "id: " + new EventId(next, sent, stream) + "\n";
     }
 
-    /** Waits until a commit has come whole, and keeps to the order of the subscription: so ids mean the same at every node. */
+    /**
+     * Emits a commit's notifications once all its parts have arrived. They follow subscription order, so that ids mean
+     * the same on every node.
+     */
     private void sendEvent(ReplayEvent commit, StringBuilder events) {
         List<McpNotification> notifications = response.getSubscription().getNotificationsList();
         for (int i = 0; i < notifications.size(); i++) {
@@ -169,7 +179,7 @@ final class McpEvents implements Framing {
         return event.getOperationsList().stream().anyMatch(operation -> isMeant(notification, event, operation));
     }
 
-    /** Where one agent is watched, the event names it, else its operations do. */
+    /** Matches one operation. The agent id is on the event if a single agent is watched, otherwise on the operation. */
     private static boolean isMeant(McpNotification notification, ReplayEvent event, Operation operation) {
         String agent = operation.getAgentId().isEmpty() ? event.getAgentId() : operation.getAgentId();
         return notification.getAgentId().equals(agent)
@@ -177,8 +187,9 @@ final class McpEvents implements Framing {
     }
 
     /**
-     * Where this node stops, the stream breaks off without a response, and the client goes on at another one. However else a
-     * watch ends that had begun, the client may subscribe again. One that never began was refused.
+     * Encodes the end of the stream. If this node is stopping, the stream ends without a response, so that the client
+     * resumes on another node. Any other end of a started watch sends the final response, and the client may subscribe
+     * again. A watch that failed before it started is reported as an error.
      */
     @Override
     public byte[] end(Status status, Metadata trailers) {
@@ -199,7 +210,11 @@ final class McpEvents implements Framing {
         return "\"id\":" + JsonWriter.text(DocumentBuilder.parse(json).node("id")) + ",";
     }
 
-    /** @param id its line, behind any others; empty = it has none */
+    /**
+     * Formats an event.
+     *
+     * @param id the id line, after any other fields; empty if there is none
+     */
     static String event(String id, String json) {
         return id + "data: " + json + "\n\n";
     }

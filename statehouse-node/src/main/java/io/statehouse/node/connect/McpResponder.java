@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The response to one message of the Model Context Protocol. */
+/** Writes the HTTP response to one MCP message. */
 final class McpResponder extends HttpResponder {
     private static final String JSON = "application/json";
     private static final int INTERNAL_ERROR = -32603;
@@ -19,8 +19,10 @@ final class McpResponder extends HttpResponder {
     private @Nullable McpResponse response;
 
     /**
-     * @param isStream whether the client reads a stream of events, whatever the response is
-     * @param subscriptions goes on with the exchange where the client subscribes
+     * Creates the responder.
+     *
+     * @param isStream whether the client expects an event stream, regardless of the response
+     * @param subscriptions takes over the exchange if the client subscribes
      */
     McpResponder(Exchange exchange, boolean isStream, Consumer<McpResponse> subscriptions) {
         super(exchange);
@@ -39,7 +41,7 @@ final class McpResponder extends HttpResponder {
         if (!status.isOk() || result == null) {
             ConnectError error = ConnectError.of(status, trailers);
             exchange.head(error.httpStatus(), JSON, Map.of());
-            // It names no request: what came may not have been read.
+            // The error has no request id, because the request may not have been read.
             exchange.write(true, (refusal("", error) + "\n").getBytes(StandardCharsets.UTF_8), listener::over);
         } else if (result.hasSubscription()) {
             listener.over(null);
@@ -54,9 +56,9 @@ final class McpResponder extends HttpResponder {
     }
 
     /**
-     * The response to a request that a node did not take.
+     * Returns the JSON-RPC error for a request that the node rejected.
      *
-     * @param id the member that names the request, with a comma behind it; empty = none
+     * @param id the JSON id member followed by a comma; empty if there is none
      */
     static String refusal(String id, ConnectError error) {
         return "{\"jsonrpc\":\"2.0\"," + id + "\"error\":{\"code\":" + INTERNAL_ERROR + ",\"message\":"

@@ -3,15 +3,15 @@ package io.statehouse.node.connect;
 import com.google.protobuf.Message;
 import io.statehouse.node.error.ServiceException;
 
-/** How messages are encoded in the bodies of requests and responses. */
+/** The encoding of messages in request and response bodies. */
 interface MessageForm {
-    /** As content types call it. */
+    /** Returns the encoding's name as used in content types. */
     String name();
 
     /**
-     * Reads a message of the type of the prototype.
+     * Parses a message of the prototype's type.
      *
-     * @throws ServiceException that says what cannot be read, and where
+     * @throws ServiceException if parsing fails, with the reason and the location
      */
     Message read(Message prototype, byte[] body);
 

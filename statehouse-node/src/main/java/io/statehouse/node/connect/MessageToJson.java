@@ -29,7 +29,7 @@ final class MessageToJson {
 
     private void append(Message message) {
         if (message instanceof Struct struct) {
-            // What is stored is not refused at its way out, however deep it is.
+            // No depth limit applies to a value that is already stored.
             out.append(new StructJson(Integer.MAX_VALUE).toJson(struct));
             return;
         }
@@ -127,7 +127,7 @@ final class MessageToJson {
         }
     }
 
-    /** Text that may end within a character, without that one. */
+    /** Decodes UTF-8, dropping a truncated final character. */
     private static String wholeCharacters(ByteString bytes) {
         int end = bytes.size();
         while (end > 0 && (bytes.byteAt(end - 1) & 0xC0) == 0x80) {
@@ -137,7 +137,7 @@ final class MessageToJson {
         return (isCut ? bytes.substring(0, end - 1) : bytes).toStringUtf8();
     }
 
-    /** One that a newer release has added is known by its number. */
+    /** Writes the constant's name, or its number if this version does not know it. */
     private void appendConstant(EnumValueDescriptor constant) {
         boolean isKnown = constant.getType().findValueByNumber(constant.getNumber()) != null;
         out.append(isKnown ? quoted(constant.getName()) : Integer.toString(constant.getNumber()));

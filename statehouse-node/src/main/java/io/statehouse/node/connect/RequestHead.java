@@ -13,14 +13,14 @@ import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed head of a request.
+ * The parsed headers and query parameters of a request.
  *
- * @param type of its messages: json or proto, behind {@code connect+} where each stands in an envelope
- * @param isPlain whether no Connect client asks, but a person or a script
- * @param compression of the request
- * @param accepted compressions of the answer
- * @param timeout in milliseconds; null = none
- * @param message null = in the body
+ * @param type the message encoding: json or proto, prefixed with {@code connect+} if messages are enveloped
+ * @param isPlain whether the caller is a person or a script instead of a Connect client
+ * @param compression the compression of the request
+ * @param accepted the compressions accepted for the response
+ * @param timeout in milliseconds; null if there is none
+ * @param message the message of a GET request; null if it is in the body
  */
 record RequestHead(
         String type,
@@ -38,7 +38,7 @@ record RequestHead(
     private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
     private static final Pattern GZIP = Pattern.compile("(^|[, ])(gzip|\\*)($|[, ]|; *q=(1|0\\.[0-9]*[1-9]))");
 
-    /** The one of a request with a body. */
+    /** Parses the head of a POST request. */
     static RequestHead post(Request request, boolean isStreamed) throws HttpRefusal {
         HttpFields headers = request.getHeaders();
         String version = headers.get("Connect-Protocol-Version");
@@ -46,7 +46,7 @@ record RequestHead(
                 .replaceFirst(";.*", "")
                 .strip()
                 .toLowerCase(Locale.ROOT);
-        // A script cannot take envelopes apart, so it gets lines.
+        // Scripts cannot easily parse envelopes, so they get JSON Lines.
         boolean isEnveloped = isStreamed && (version != null || !contentType.equals(UNARY + JSON));
         String encoding = isEnveloped ? "Connect-Content-Encoding" : HttpHeader.CONTENT_ENCODING.asString();
         String accepting = isEnveloped ? "Connect-Accept-Encoding" : HttpHeader.ACCEPT_ENCODING.asString();
@@ -78,7 +78,7 @@ record RequestHead(
                         + wanted);
     }
 
-    /** The one of a request that is all in its address. */
+    /** Parses a GET request, whose message is in the URL. */
     static RequestHead get(Request request) throws HttpRefusal {
         Fields query = Request.extractQueryParameters(request);
         String type = or(query.getValue("encoding"), JSON);
@@ -118,7 +118,7 @@ record RequestHead(
         return text == null || text.isEmpty() ? otherwise : text;
     }
 
-    /** Why the request cannot be answered; OK when it can. */
+    /** Returns why the request cannot be served, or OK if it can. */
     Status problem() {
         if (!compression.equals(IDENTITY) && !isCompressed()) {
             return Status.UNIMPLEMENTED.withDescription(
@@ -139,7 +139,7 @@ record RequestHead(
         return type.endsWith(JSON);
     }
 
-    /** Whether the request stands in an envelope, and each message of the answer does. */
+    /** Returns whether the request and each response message are wrapped in envelopes. */
     boolean isEnveloped() {
         return type.startsWith(ENVELOPED);
     }

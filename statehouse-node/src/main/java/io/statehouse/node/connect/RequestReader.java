@@ -18,10 +18,10 @@ import org.eclipse.jetty.io.Content;
 
 /** Reads the request of a call as it arrives, without a waiting thread, and passes it on when it is complete. */
 final class RequestReader implements Runnable {
-    /** What stands around a message in a body: an envelope, and what compression adds to what cannot be compressed. */
+    /** Allowance for a body's overhead: the envelope, and gzip's expansion of incompressible data. */
     private static final int AROUND_BYTES_MAX = 1 << 10;
 
-    /** So much is read and thrown away after a refusal: a caller who still sends would else not hear of it. */
+    /** Bytes to drain after a rejection, because a client that is still sending would otherwise miss the error. */
     private static final long DISCARDED_BYTES_MAX = 64L << 20;
 
     private static final Duration DISCARDING_MAX = Duration.ofSeconds(30);
@@ -36,15 +36,19 @@ final class RequestReader implements Runnable {
     private long discardingSinceNanos;
 
     /**
-     * In what form a request comes.
+     * The encoding of a request.
      *
-     * @param reader given the type of the message
-     * @param isEnveloped whether in an envelope
-     * @param bytesMax largest message
+     * @param reader parses the message, given its prototype
+     * @param isEnveloped whether the message is in an envelope
+     * @param bytesMax maximum message size
      */
     record Form(BiFunction<Message, byte[], Message> reader, boolean isEnveloped, boolean isCompressed, int bytesMax) {}
 
-    /** @param executor whose threads may wait */
+    /**
+     * Creates the reader.
+     *
+     * @param executor parses and dispatches the request, and must allow blocking
+     */
     RequestReader(Exchange exchange, HttpCall<?, ?> call, Form form, ServerStreamTracer bytes, Executor executor) {
         this.exchange = exchange;
         this.call = call;
@@ -53,7 +57,7 @@ final class RequestReader implements Runnable {
         this.executor = executor;
     }
 
-    /** Takes one that came with the head. */
+    /** Dispatches a message that arrived in the URL. */
     void take(ByteString message) {
         exchange.readOver();
         if (!call.isClosed()) {
@@ -62,21 +66,21 @@ final class RequestReader implements Runnable {
         }
     }
 
-    /** Takes the body. */
+    /** Starts reading the body. */
     void start() {
         long length = exchange.request().getLength();
         if (!call.isClosed() && length > form.bytesMax() + AROUND_BYTES_MAX) {
             call.refuse(tooLarge(length));
         }
         if (call.isClosed() && exchange.request().getHeaders().contains(HttpHeader.EXPECT)) {
-            // The caller waits to be told to send.
+            // The client is waiting for 100 Continue, so there is no body to drain.
             exchange.readOver();
             return;
         }
         run();
     }
 
-    /** Takes what there is, and is called again when there is more. */
+    /** Reads the available chunks, and registers to run again when more arrive. */
     @Override
     public void run() {
         while (true) {
@@ -122,7 +126,7 @@ final class RequestReader implements Runnable {
         byte[] copy = new byte[size];
         part.get(copy);
         body.writeBytes(copy);
-        // The caller may be refused for it.
+        // Charging these bytes may close the call.
         bytes.inboundWireSize(size);
         if (body.size() > form.bytesMax() + AROUND_BYTES_MAX) {
             call.refuse(tooLarge(body.size()));
@@ -143,7 +147,7 @@ final class RequestReader implements Runnable {
         }
     }
 
-    /** What is in the one envelope of a stream. */
+    /** Extracts the message from the single envelope of a streaming call's request. */
     private byte[] opened(byte[] received) {
         ByteBuffer rest = ByteBuffer.wrap(received);
         if (received.length == 0) {
@@ -194,7 +198,7 @@ final class RequestReader implements Runnable {
         }
     }
 
-    /** In the words of our own limits, and with the code and without the details that gRPC has for it. */
+    /** Returns the error for an oversized request: our limit message, but gRPC's status code and no details. */
     private StatusRuntimeException tooLarge(long actual) {
         return Status.RESOURCE_EXHAUSTED
                 .withCause(new RequestTooLarge())

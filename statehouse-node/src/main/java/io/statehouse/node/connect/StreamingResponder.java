@@ -9,14 +9,14 @@ import java.util.Map;
 import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Any number of messages, and the end of the call. What the connection does not take waits here, so senders look whether it is ready. */
+/** Writes a streaming response. Output is buffered until the connection accepts it, so senders must check isReady. */
 final class StreamingResponder extends HttpResponder {
-    /** As much as gRPC lets wait. */
+    /** Matches gRPC's ready threshold. */
     private static final int READY_BYTES = 32 << 10;
 
     private final Framing framing;
 
-    // Guarded by this, as all below.
+    // This field and all below are guarded by this.
     private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
     private boolean hasBegun;
     private boolean hasNews;
@@ -68,7 +68,7 @@ final class StreamingResponder extends HttpResponder {
         isEnding = isLast;
     }
 
-    /** Writes all that waits, unless a write is under way, which will. */
+    /** Writes all buffered output, unless a write is in flight, whose completion will do so. */
     private void write() {
         byte[] part;
         boolean isLast;
@@ -87,7 +87,7 @@ final class StreamingResponder extends HttpResponder {
 
     private void taken(int bytes, boolean isLast, @Nullable Throwable loss) {
         if (isLast || loss != null) {
-            // After a loss it stays as if a write were under way: there is no other.
+            // isWriting stays set after a failure, which prevents further writes.
             listener.over(loss);
             return;
         }

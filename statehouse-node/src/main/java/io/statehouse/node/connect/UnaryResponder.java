@@ -10,7 +10,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
-/** One message, or an error with a status of HTTP that says the same. */
+/** Writes a unary response: one message, or an error with the matching HTTP status. */
 final class UnaryResponder extends HttpResponder {
     private final MessageForm form;
     private final boolean isGzipTaken;

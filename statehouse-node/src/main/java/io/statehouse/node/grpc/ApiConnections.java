@@ -24,19 +24,19 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts the connections of the API, closes at once those beyond their host's share, and later those without calls. */
+/** Accepts API connections, rejects those that exceed their host's fair share, and closes idle ones. */
 final class ApiConnections implements AutoCloseable {
-    /** How long a connection without calls keeps its place; a client that comes back connects again. */
+    /** A connection without calls is closed after this time; the client reconnects when it needs to. */
     static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
     private static final long STOP_SECONDS_MAX = 2;
 
-    /** On Linux its own way to wait for sockets takes fewer calls of the system than Java's. */
+    /** On Linux, Netty's native epoll transport makes fewer system calls than Java NIO. */
     private static final boolean IS_NATIVE = Epoll.isAvailable();
 
     private final EventLoopGroup accepting = group("statehouse-api-accept", 1);
 
-    /** As many threads as Netty thinks right. */
+    /** A thread count of 0 selects Netty's default. */
     private final EventLoopGroup connected = group("statehouse-api", 0);
 
     private final FairShareLimiter shares;
@@ -54,7 +54,7 @@ final class ApiConnections implements AutoCloseable {
                 IS_NATIVE ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
-    /** Has the server accept its connections here. */
+    /** Configures the server to accept its connections through this object. */
     NettyServerBuilder serve(NettyServerBuilder builder) {
         return builder.maxConnectionIdle(idleMax.toMillis(), TimeUnit.MILLISECONDS)
                 .channelFactory(this::listening)
@@ -68,14 +68,14 @@ final class ApiConnections implements AutoCloseable {
         return channel;
     }
 
-    /** After the server has ended. */
+    /** Stops the event loops. Call it after the server has terminated. */
     @Override
     public void close() {
         var unused = accepting.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
         unused = connected.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /** Stands before what gRPC does with a new connection. */
+    /** Admits or rejects a new connection before gRPC sees it. */
     private static final class Admission extends ChannelDuplexHandler {
         private final FairShareLimiter shares;
 
@@ -84,8 +84,8 @@ final class ApiConnections implements AutoCloseable {
         }
 
         /**
-         * The name is looked up when it is needed: when the server was made, it may not have resolved yet. An address that
-         * cannot be had is told as Java tells it, whatever the kind of the channel.
+         * Resolves the host name at bind time, because it may not have been resolvable when the server was built.
+         * Reports I/O failures as a BindException, as Java NIO does, for either channel type.
          */
         @Override
         public void bind(ChannelHandlerContext context, SocketAddress address, ChannelPromise bound) {

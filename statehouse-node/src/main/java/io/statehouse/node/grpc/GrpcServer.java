@@ -55,10 +55,10 @@ public final class GrpcServer implements AutoCloseable {
     private final Server server;
     private @Nullable InProcessServer inProcess;
 
-    /** From now on each tick ends the streams that callers have opened since. */
+    /** Once set, each tick ends the streams that were opened since the previous tick. */
     private volatile boolean isDraining;
 
-    /** How the server is set up. */
+    /** The server's configuration. */
     public record Setup(
             HostPort address,
             @Nullable ApiTls tls,
@@ -101,12 +101,12 @@ public final class GrpcServer implements AutoCloseable {
                 .build();
     }
 
-    /** Its calls, for other transports. */
+    /** Returns the served methods, for use by other transports. */
     public ServedMethods served() {
         return served;
     }
 
-    /** Fails when there is no rule who may make a call. */
+    /** Fails if a method of the service has no access rule. */
     private static ServerServiceDefinition ruled(ServerServiceDefinition service) {
         service.getMethods()
                 .forEach(method ->
@@ -149,9 +149,9 @@ public final class GrpcServer implements AutoCloseable {
         server.start();
     }
 
-    /** Also serves clients in this JVM, who reach it without a socket by the address that it listens on. */
+    /** Also serves clients in this JVM without a socket, under the address that the server listens on. */
     public void startInProcess(HostPort listening) throws IOException {
-        // Its calls wait for nothing on the thread of their caller.
+        // Agent calls never block the calling thread.
         List<ServerServiceDefinition> agents = served.services().stream()
                 .filter(service -> service.getServiceDescriptor().getName().equals(AgentServiceGrpc.SERVICE_NAME))
                 .toList();
@@ -167,7 +167,9 @@ public final class GrpcServer implements AutoCloseable {
         return server.getPort();
     }
 
-    /** Tells watchers of the health service what has changed, and ends late requests and late streams; a timer calls it. */
+    /**
+     * Refreshes the health status, times out stalled requests and, while draining, ends new streams. Called by a timer.
+     */
     public void tick() {
         health.refresh();
         calls.awaited().endLate();
@@ -176,7 +178,9 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    /** Tells watchers that this node will not serve again; those of commits are to go on elsewhere. */
+    /**
+     * Reports to health watchers that this node is stopping, and ends watches and streams so that clients fail over.
+     */
     public void stopping() {
         health.stopping();
         endStreams();
@@ -188,10 +192,10 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Takes no new calls and lets those under way finish within the time; then ends them.
+     * Stops accepting calls, gives in-flight calls the grace period to finish, and then cancels them.
      *
-     * <p>Callers whose streams were ended open others: by gRPC until their connections have heard that the server stops, and by
-     * HTTP until that port is closed, which is later. So the timer must go on until then.
+     * <p>Clients whose streams were ended open new ones: over gRPC until their connection learns of the shutdown, and
+     * over HTTP until that port closes, which happens later. The timer must keep calling tick until then.
      */
     public void drain(Duration grace) throws InterruptedException {
         if (inProcess != null) {
@@ -215,7 +219,7 @@ public final class GrpcServer implements AutoCloseable {
 
     @Override
     public void close() {
-        // The name goes before the port, which another node may take at once.
+        // Release the in-process name first: another node may bind the port as soon as it is free.
         if (inProcess != null) {
             inProcess.close();
         }

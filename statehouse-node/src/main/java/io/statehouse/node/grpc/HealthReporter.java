@@ -6,7 +6,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.statehouse.node.service.NodeHealth;
 import io.statehouse.proto.v1.StatehouseServiceGrpc;
 
-/** Tells grpc.health.v1 whether this node can serve, as a whole and for the published service. */
+/** Reports readiness through grpc.health.v1, both for the whole node and for StatehouseService. */
 final class HealthReporter {
     private final HealthStatusManager manager = new HealthStatusManager();
     private final NodeHealth health;
@@ -20,14 +20,14 @@ final class HealthReporter {
         return manager.getHealthService();
     }
 
-    /** Watchers hear of a change at the next refresh; a timer calls it. */
+    /** Updates the reported status. Called by a timer, so watchers see a change at the next refresh. */
     void refresh() {
         ServingStatus status = health.whyNotReady() == null ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         manager.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
         manager.setStatus(StatehouseServiceGrpc.SERVICE_NAME, status);
     }
 
-    /** Not serving, and never again. */
+    /** Reports NOT_SERVING permanently. */
     void stopping() {
         manager.enterTerminalState();
     }

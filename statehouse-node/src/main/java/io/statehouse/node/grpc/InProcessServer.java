@@ -13,19 +13,21 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The services of an embedded node for clients in its own JVM, who reach it by the name that its address is.
+ * Serves an embedded node to clients in the same JVM, using the node's address as the in-process name.
  *
- * <p>Messages are handed over as they are. Calls that wait for nothing on the thread of their caller need no transport either
- * ({@link LocalServices}): waking another thread costs more than most of them. Code in this JVM reaches it without TLS,
- * so a daemon, which may run the reducers of others, has none.
+ * <p>Messages are passed without serialization. Calls that never block the calling thread also bypass the transport
+ * ({@link LocalServices}), because waking another thread costs more than most of them do. In-process access does not
+ * use TLS, so a daemon, which may run third-party reducers, has no in-process server.
  */
 record InProcessServer(Server server, LocalServices local, ScheduledExecutorService deadlines)
         implements AutoCloseable {
     private static final long DUE_EVERY_MILLIS = 200;
 
     /**
-     * @param atOnce those of them whose calls wait for nothing there
-     * @param arrivals finds out which threads work for a call
+     * Starts the server.
+     *
+     * @param atOnce the services whose calls never block the calling thread
+     * @param arrivals runs the step that selects the executor for a call
      */
     static InProcessServer start(
             String address,
@@ -43,7 +45,10 @@ record InProcessServer(Server server, LocalServices local, ScheduledExecutorServ
         return new InProcessServer(server.build().start(), LocalServices.offer(address, atOnce), deadlines);
     }
 
-    /** Ends calls in time. Something is due soon at any time, since a timer wakes its thread for what is due first. */
+    /**
+     * Creates the timer for call deadlines. A periodic no-op keeps the head of the queue due soon, so scheduling a
+     * deadline rarely has to wake the timer thread.
+     */
     private static ScheduledExecutorService timer() {
         var timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("statehouse-in-process").daemon().factory());

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * The calls that a server answers, for transports beside gRPC's own.
+ * The methods that a server serves, exposed for transports other than gRPC.
  *
- * @param services with the interceptors that admit, limit, count and trace each call
- * @param accounts tells whom a call will be charged to, by what comes before its request
- * @param bytes makes for each call what its transport tells of the bytes that come and go, so that the caller is charged
- * @param requestBytesMax largest request
- * @param jsonDepthMax deepest nesting of a value
+ * @param services including the interceptors that admit, limit, count and trace each call
+ * @param accounts determines from a call's headers and attributes which account is charged
+ * @param bytes creates the tracer to which the transport reports a call's bytes, so that the caller is charged
+ * @param requestBytesMax maximum request size
+ * @param jsonDepthMax maximum nesting depth of a value
  */
 public record ServedMethods(
         List<ServerServiceDefinition> services,

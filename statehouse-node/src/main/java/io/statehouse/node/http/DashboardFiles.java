@@ -106,7 +106,7 @@ final class DashboardFiles {
             "vendor/preact.js",
             "vendor/preact.module.js");
 
-    /** No resources of other origins, no inline code, no markup from strings, no framing. */
+    /** The content security policy: no cross-origin resources, inline code, markup from strings or framing. */
     static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'; trusted-types 'none'";
@@ -136,7 +136,11 @@ final class DashboardFiles {
         }
     }
 
-    /** @param isReadOnly whether the page must hide its actions */
+    /**
+     * Loads the files.
+     *
+     * @param isReadOnly whether the page must hide its actions
+     */
     DashboardFiles(boolean isReadOnly) {
         Map<String, byte[]> contents = new LinkedHashMap<>();
         NAMES.forEach(name -> contents.put(name, content(name)));

@@ -33,7 +33,7 @@ final class HttpConnections implements SelectorManager.AcceptListener {
         }
     }
 
-    /** Jetty finds it closed, and forgets it. */
+    /** Closes a rejected connection. Jetty notices that it is closed and drops it. */
     private static void close(SelectableChannel connection) {
         try {
             connection.close();

@@ -39,7 +39,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP port of a node: whether it lives, whether it is ready, what it counts, the dashboard, and calls: by the Connect protocol, by MCP and by JSON-RPC. */
+/** Serves a node's HTTP port: liveness, readiness, metrics, the dashboard, and Connect, MCP and JSON-RPC calls. */
 public final class HttpServer implements AutoCloseable {
     private static final int THREADS_MAX = 16;
 
@@ -90,8 +90,8 @@ public final class HttpServer implements AutoCloseable {
         SslContextFactory.Server tls = new SslContextFactory.Server();
         tls.setSslContext(door.certificates().context());
         tls.setNeedClientAuth(door.wantsClientCertificate());
-        // Jetty would refuse a Host that the certificate lacks, such as the address at which Kubernetes probes a pod.
-        // By which names pages may call is decided by BrowserOriginPolicy.
+        // Disable the SNI host check, which rejects a Host that is not in the certificate, such as the pod IP that
+        // Kubernetes probes use. BrowserOriginPolicy decides which host names are allowed.
         http.getHttpConfiguration().addCustomizer(new SecureRequestCustomizer(false));
         return new ConnectionFactory[] {new SslConnectionFactory(tls, http.getProtocol()), http};
     }
@@ -115,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** What is no page of its own is a call; a browser that comes without one is shown the dashboard. */
+    /** Routes requests to the probes, the metrics, the dashboard or one of the API protocols. */
     private static final class Pages extends Handler.Abstract {
         private final NodeConfig config;
         private final Services services;
@@ -154,9 +154,8 @@ public final class HttpServer implements AutoCloseable {
             switch (path) {
                 case "/healthz" -> RpcPage.respondText(response, callback, HttpStatus.OK_200, "ok\n");
                 case "/readyz", "/health" -> respondReady(response, callback);
-                // They ask the state, which waits while a snapshot replaces it. However many ask, the threads that
-                // answer
-                // probes stay free, and so does a processor for others.
+                // Metrics query the state, which blocks while a snapshot is installed. The waiter threads keep the
+                // probe threads and one processor free, however many scrapes arrive.
                 case "/metrics" ->
                     services.agents()
                             .waiters()
@@ -219,7 +218,10 @@ public final class HttpServer implements AutoCloseable {
             }
         }
 
-        /** Refuses callers that may not read the metrics; names of namespaces are shown only to callers that may read all of them. */
+        /**
+         * Returns whether the caller may see namespace names, which requires read access to all namespaces. Throws if
+         * the caller may not read metrics at all.
+         */
         private boolean mayNameNamespaces(Request request) {
             String shown = request.getHeaders().get(HttpHeader.AUTHORIZATION);
             AccessPolicy policy = node.policy();

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JSON-RPC 2.0: a text of one request or a batch of them becomes a text of answers. */
+/** Executes a JSON-RPC 2.0 request or batch and returns the response text. */
 record JsonRpc(AgentEngine engine, Place place, int depthMax) {
     static final int BATCH_MAX = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonRpc.class);
-    /** After so much in the answers of a batch its other requests are not run. */
+    /** Once the responses of a batch are this long, its remaining requests are not run. */
     static final int RESPONSES_CHARS_MAX = 8 << 20;
 
     private static final int PARSE_ERROR = -32700;
@@ -38,16 +38,20 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
     private static final int APPLICATION_ERROR = -32603;
 
     /**
-     * What the requests are about.
+     * The namespace and timeline that the requests address.
      *
-     * @param timeline its name; empty = main
+     * @param timeline the timeline's name; empty for main
      */
     record Place(String namespace, String timeline) {}
 
-    /** What is sent back; null = nothing, because the request is a notification. */
+    /** The response to send. The text is null if there is none, as for a notification. */
     record Reply(boolean isReadable, @Nullable String text) {}
 
-    /** @param callers makes the caller of a request, by whether it may change state, or refuses it */
+    /**
+     * Executes the request or batch in the body.
+     *
+     * @param callers authenticates the caller, given whether the request may write, or throws
+     */
     Reply respond(byte[] body, Function<Boolean, CallContext> callers) {
         JsonNode parsed;
         try {
@@ -64,7 +68,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
                     + batch.items().size();
             return new Reply(true, JsonWriter.text(error(new JsonNull(), INVALID_REQUEST, "Invalid Request", why)));
         }
-        // Each is text as soon as it is there: what a value takes in memory is many times its text.
+        // Serialize each response immediately: a parsed value takes many times the memory of its text.
         var responses = new StringBuilder();
         for (JsonNode request : batch.items()) {
             JsonNode response = one(request, callers, responses.length());
@@ -76,7 +80,11 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
                 true, responses.isEmpty() ? null : responses.append(']').toString());
     }
 
-    /** @param charsSoFar how many characters the answers before this one in the batch have */
+    /**
+     * Executes one request and returns its response, or null for a notification.
+     *
+     * @param charsSoFar total length of the batch's earlier responses
+     */
     private @Nullable JsonNode one(JsonNode request, Function<Boolean, CallContext> callers, int charsSoFar) {
         if (!(request instanceof JsonObject object)) {
             return error(new JsonNull(), INVALID_REQUEST, "Invalid Request", "a request must be an object");
@@ -94,7 +102,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             return error(id, INVALID_REQUEST, "Invalid Request", "method is not a string");
         }
         JsonNode params = object.members().getOrDefault("params", new JsonNull());
-        // What is not run changes nothing; it can be asked again in a batch of its own.
+        // A skipped request changes nothing and can be resent in another batch.
         JsonNode response = charsSoFar > RESPONSES_CHARS_MAX
                 ? error(id, Refusals.limitExceeded("answersCharsMax", RESPONSES_CHARS_MAX, charsSoFar))
                 : run(id, method.value(), params, callers);
@@ -113,8 +121,7 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
             JsonNode result = engine.run(caller, call, mayWrite);
             return respond(id).with("result", result).toNode();
         } catch (RuntimeException | Error e) {
-            // An error of a method, such as one that a reducer throws, is answered too, or its caller would wait for
-            // nothing.
+            // Also catch Errors, such as one that a reducer throws, or the caller would never get a response.
             return error(id, Refusals.of(e));
         }
     }

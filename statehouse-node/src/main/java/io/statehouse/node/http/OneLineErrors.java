@@ -9,7 +9,7 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** Answers what Jetty itself refuses, and what a page did not expect, with one line instead of a stack trace. */
+/** Reports Jetty's own rejections and unexpected handler failures in one line instead of a stack trace. */
 final class OneLineErrors implements Request.Handler {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {

@@ -8,7 +8,7 @@ import java.net.SocketTimeoutException;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 
-/** The body of a request, charged to its caller as it comes and until it is closed. */
+/** A request body whose memory is charged to the caller from its arrival until it is closed. */
 final class RequestBody implements AutoCloseable {
     private static final int PART_BYTES = 64 << 10;
 
@@ -22,8 +22,8 @@ final class RequestBody implements AutoCloseable {
     }
 
     /**
-     * Reads all of it; false when it is too large. A caller who sends a byte now and then is waited for no longer than a call may
-     * last.
+     * Reads the whole body, and returns false if it is too large. The call's deadline applies, so a client cannot keep
+     * the request open by trickling bytes.
      */
     boolean read(Request request, long deadlineNanos) throws IOException {
         byte[] part = new byte[PART_BYTES];

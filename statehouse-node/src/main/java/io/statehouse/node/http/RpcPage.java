@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JSON-RPC over HTTP: POST to any path that is no page of its own. */
+/** Serves JSON-RPC over HTTP: a POST to any path that no other handler serves. */
 record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits limits) {
     static final int BODY_BYTES_MAX = 10 << 20;
 
@@ -63,13 +63,13 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
         take(request, response, callback);
     }
 
-    /** Answers on a thread that may wait. */
+    /** Hands the request to a thread that may block. */
     private void take(Request request, Response response, Callback callback) {
         if (request.getHeaders().getLongField(HttpHeader.CONTENT_LENGTH) > BODY_BYTES_MAX) {
             tooLarge(response, callback);
             return;
         }
-        // A call may take longer than a connection may idle.
+        // A call may outlast the connection's idle timeout.
         request.addIdleTimeoutListener(late -> false);
         agents.waiters().execute(() -> respond(request, response, callback));
     }
@@ -82,7 +82,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
     private void respond(Request request, Response response, Callback callback) {
         try {
             long deadline = System.nanoTime() + limits.callTimeout().toNanos();
-            // A caller without a token is refused before its request is read.
+            // Authenticate before reading the body.
             String caller = callers(request, deadline).apply(false).authority().account();
             try (var body = new RequestBody(node.shares().requestBytes(), caller)) {
                 if (!body.read(request, deadline)) {
@@ -94,7 +94,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                 agents.waiters().work(caller, () -> respond(exchange, caller, received, deadline));
             }
         } catch (ServiceException | LogException e) {
-            // Tokens lie in the state, which is not open while a node starts.
+            // Tokens are stored in the state, which is not open while the node starts.
             refuse(response, callback, Refusals.of(e));
         } catch (SocketTimeoutException e) {
             refuseUnread(response, callback, HttpStatus.REQUEST_TIMEOUT_408, e.getMessage() + "\n");
@@ -108,7 +108,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
 
     private record Exchange(Request request, Response response, Callback callback) {}
 
-    /** Takes a place only now that the request has come. */
+    /** Executes the request. The call slot is taken only now that the body has arrived. */
     private void respond(Exchange exchange, String caller, byte[] body, long deadline) {
         NodeLimiters shares = node.shares();
         shares.responseBytes().requireRoom(caller);
@@ -127,7 +127,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
             exchange.callback().succeeded();
             return;
         }
-        // What was done must be told, so it is charged without asking.
+        // The request has been executed, so its response is charged even if that exceeds the limit.
         long bytes = text.length();
         shares.responseBytes().add(caller, bytes);
         Callback sent =
@@ -180,7 +180,7 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
                 "the body exceeds " + BODY_BYTES_MAX + " bytes (bodyBytesMax)\n");
     }
 
-    /** Says that the connection ends: what is left of the body is not read, and a next request on it would be lost. */
+    /** Responds and closes the connection: the body is left unread, so a further request on it would be lost. */
     static void refuseUnread(Response response, Callback callback, int status, String text) {
         response.getHeaders().put(HttpHeader.CONNECTION, "close");
         respondText(response, callback, status, text);

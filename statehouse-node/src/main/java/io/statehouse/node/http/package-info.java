@@ -1,4 +1,4 @@
-/** The HTTP surface of a node: health, readiness and metrics. */
+/** The HTTP server of a node: probes, metrics, the dashboard, JSON-RPC, and routing to Connect and MCP. */
 @NullMarked
 package io.statehouse.node.http;
 

@@ -22,16 +22,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The state of agents as resources: each agent is one, and so is each of its keys. */
+/** Exposes each agent, and each of its keys, as an MCP resource. */
 final class AgentResources {
     private static final int AGENTS_PER_PAGE = 100;
 
-    /** An agent with more is read key by key. */
+    /** An agent with more keys than this must be read key by key. */
     private static final int KEYS_MAX = 1_000;
 
     private static final long BYTES_MAX = 1 << 20;
 
-    /** A client that has missed more is faster when it reads the resources. */
+    /** A client that has missed more commits than this catches up faster by rereading the resources. */
     private static final long MISSED_COMMITS_MAX = 1_000_000;
 
     private static final String JSON = "application/json";
@@ -42,7 +42,7 @@ final class AgentResources {
         this.state = state;
     }
 
-    /** The agents of the namespace, without those that the agent layer has for itself. */
+    /** Lists the agents of the namespace, excluding the agent layer's internal ones. */
     DocumentBuilder list(McpServer.RequestContext context) {
         String cursor = context.params().text("cursor");
         ListPage<String> page = read(
@@ -98,7 +98,7 @@ final class AgentResources {
         }
         ListPage<NamedEntry> page = view.scan(agent, new PageRequest("", null, KEYS_MAX, BYTES_MAX));
         if (page.next() != null) {
-            // A part would look like the whole.
+            // A partial result would look complete.
             throw page.items().size() == KEYS_MAX
                     ? Refusals.limitExceeded("keys of a resource (read them one by one)", KEYS_MAX, KEYS_MAX + 1L)
                     : Refusals.limitExceeded("bytes of a resource (read its keys)", BYTES_MAX, BYTES_MAX + 1);
@@ -111,7 +111,11 @@ final class AgentResources {
         return page.items().isEmpty() ? null : all.toText();
     }
 
-    /** @param instead what to do when the value alone is too large */
+    /**
+     * Parses a value, or throws if it is stored in parts.
+     *
+     * @param instead the remedy to suggest in that error
+     */
     private static JsonNode node(JsonBytes value, String instead) {
         if (value.isInParts()) {
             throw Refusals.limitExceeded("bytes of a resource (" + instead + ")", BYTES_MAX, value.size());
@@ -119,7 +123,7 @@ final class AgentResources {
         return DocumentBuilder.node(value);
     }
 
-    /** Refuses to go on with a subscription from a commit that this store has not come to, or has left far behind. */
+    /** Refuses to resume a subscription from a commit that is in the future or too far in the past. */
     void requireRecent(McpServer.RequestContext context, long next) throws McpError {
         long latest = read(context, view -> view.at().value());
         if (!isRecent(next, latest)) {

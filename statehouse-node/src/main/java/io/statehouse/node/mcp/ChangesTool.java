@@ -23,15 +23,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what has changed. */
+/** The MCP tool {@code changes}, which lists the changes to an agent's keys. */
 record ChangesTool(HistoryService history) {
     private static final int COMMITS_DEFAULT = 20;
     private static final int COMMITS_MAX = 200;
 
-    /** After so long a search is answered with what it has found; many clients give up after a minute. */
+    /** After this time a search returns its partial results, because many clients time out after a minute. */
     private static final Duration SEARCH_MAX = Duration.ofSeconds(30);
 
-    /** After a moment the oldest come first, so that the next call goes on behind them; without one the newest are looked for. */
+    /**
+     * Lists the changes after {@code since}, oldest first, so that the next call can continue from there. Without
+     * {@code since}, searches backward for the most recent changes.
+     */
     JsonNode changes(MethodCall ask, Params params) {
         Agent agent = ToolParams.agent(ask, params);
         CommitTs latest = ask.look(ReadPoint.NOW, StateView::at);
@@ -59,19 +62,19 @@ record ChangesTool(HistoryService history) {
         boolean hasTime = true;
         while (!cursor.isDone() && !found.isEnough() && hasTime) {
             long began = System.nanoTime();
-            // The disk is read by the threads that are there for it.
+            // Run disk reads on the caller's call executor.
             ask.await(
                     CompletableFuture.runAsync(
                             () -> cursor.advance(found::add), ask.caller().threads()),
                     false);
-            // The next page may be twice as large. One is read in any case, so that the next call comes further.
+            // The next page may be twice as large. At least one page is read, so every call makes progress.
             long now = System.nanoTime();
             hasTime = now + 2 * (now - began) - end < 0;
         }
         return found.answer(latest, found.isEnough() ? null : cursor.next());
     }
 
-    /** Where a list of changes goes on: with a commit, of which so many changes were told before. */
+    /** The position at which a listing continues: a commit, and how many of its changes were already returned. */
     record Place(CommitTs commit, int told) {
         private static Place of(MethodCall ask, Params params) {
             CommitTs since = ask.look(ToolParams.point(ask, params, "since"), StateView::at);
@@ -79,14 +82,14 @@ record ChangesTool(HistoryService history) {
             return told == ToolParams.ALL ? new Place(since.next(), 0) : new Place(since, told);
         }
 
-        /** As a caller names it. */
+        /** Returns the form that callers pass as {@code since}. */
         @Override
         public String toString() {
             return commit + "/" + told;
         }
     }
 
-    /** What was found so far, and how much of an answer that is. */
+    /** Accumulates the changes found and the size of the result. */
     private static final class Found {
         private final MethodCall ask;
         private final int commitsMax;
@@ -96,7 +99,7 @@ record ChangesTool(HistoryService history) {
         private int commits;
         private int chars;
 
-        /** Up to where the last commit was told, and how many of its changes were not. */
+        /** The position reached in the last commit; the next field counts that commit's omitted changes. */
         private Place last = new Place(CommitTs.ZERO, 0);
 
         private int left;
@@ -112,7 +115,7 @@ record ChangesTool(HistoryService history) {
             return commits >= commitsMax || chars >= ShownValue.ANSWER_BYTES_MAX;
         }
 
-        /** Of a page that was read, what is too much is left for the next call. */
+        /** Adds as many of a commit's changes as fit, leaving the rest for the next call. */
         private void add(CommittedTransaction commit) {
             if (isEnough()) {
                 return;
@@ -129,7 +132,11 @@ record ChangesTool(HistoryService history) {
             left = events.size() - told;
         }
 
-        /** @param next the first commit that there was no time to look at; null = there is none */
+        /**
+         * Builds the result.
+         *
+         * @param next the first commit not searched before the timeout; null if the search finished
+         */
         private JsonNode answer(CommitTs latest, @Nullable CommitTs next) {
             if (isFromEnd) {
                 Collections.reverse(changes);
@@ -143,7 +150,7 @@ record ChangesTool(HistoryService history) {
                 return answer.with("until", (isAll ? latest : last.commit()).toString())
                         .toNode();
             }
-            // From the end the first ones of the commit are missing, so all of it is told again.
+            // A backward search omits the commit's first changes, so the next call returns the whole commit.
             Place rest = isFromEnd ? new Place(last.commit(), 0) : last;
             return answer.with("until", isFromEnd ? latest.toString() : rest.toString())
                     .with(
@@ -170,7 +177,7 @@ record ChangesTool(HistoryService history) {
         }
     }
 
-    /** What a commit did to a key. */
+    /** Describes a commit's change to one key. */
     static DocumentBuilder shown(MethodCall ask, CommittedTransaction commit, KeyEvent event) {
         DocumentBuilder change = DocumentBuilder.empty()
                 .with("key", event.key().name())

@@ -17,27 +17,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id of an event in the stream of a subscription. Any node can go on behind the event with it, so no node remembers streams.
+ * The id of an event in a subscription stream, with which any node can resume the stream without stored state.
  *
- * @param next the first commit of which the client may not have heard
- * @param sent how many notifications, in the order of the subscription, are settled for that commit
- * @param stream what the client has subscribed to, as {@link #stream(int, String, String)} writes it
+ * @param next the first commit that the client may have missed
+ * @param sent how many notifications, in subscription order, are already handled for that commit
+ * @param stream the subscription, as encoded by {@link #stream(int, String, String)}
  */
 public record EventId(long next, int sent, String stream) {
-    /** A client sends it back in a header, and a node takes 8 KiB of headers. */
+    /** Clients send the id back in a header, so it is kept well under the common limit of 8 KiB of headers. */
     private static final int STREAM_CHARS_MAX = 4_000;
 
     private static final String SEPARATOR = "-";
     private static final int FIELDS = 3;
 
-    /** Before the resources of a stream: the namespace, and the id of the request that subscribed. The cluster follows. */
+    /** Number of items before the cluster id and the resources: the namespace and the subscribe request's id. */
     private static final int HEAD_ITEMS = 2;
 
     /**
-     * Writes what a client has subscribed to.
+     * Encodes a subscription.
      *
-     * @param timeline its number, which comes first unless it is 0, main
-     * @return null when that is too long for an id
+     * @param timeline the timeline number, which is the first item unless it is 0 (main)
+     * @return null if the encoding is too long for an id
      */
     public static @Nullable String stream(int timeline, String namespace, String acknowledgment) {
         JsonBytes json = JsonBytes.ofTrusted(acknowledgment.getBytes(StandardCharsets.UTF_8));
@@ -57,9 +57,9 @@ public record EventId(long next, int sent, String stream) {
         return stream.length() <= STREAM_CHARS_MAX ? stream : null;
     }
 
-    /** Reads an id; null when no node has written it. */
+    /** Parses an id, or returns null if it is malformed. */
     public static @Nullable EventId parse(String text) {
-        // The last field may have separators in it.
+        // The last field may contain the separator.
         String[] fields = text.split(SEPARATOR, FIELDS);
         if (fields.length < FIELDS) {
             return null;
@@ -78,13 +78,13 @@ public record EventId(long next, int sent, String stream) {
         }
     }
 
-    /** The number of the subscription's timeline; 0 = main. */
+    /** Returns the number of the subscription's timeline; 0 is main. */
     public int timeline() {
         List<JsonNode> all = decoded();
         return !all.isEmpty() && all.getFirst() instanceof JsonNumber number ? Integer.parseInt(number.text()) : 0;
     }
 
-    /** The items that follow the timeline. */
+    /** Returns the items that follow the timeline. */
     private List<JsonNode> items() {
         List<JsonNode> all = decoded();
         return all.subList(timeline() == 0 ? 0 : 1, all.size());
@@ -100,12 +100,12 @@ public record EventId(long next, int sent, String stream) {
         }
     }
 
-    /** The one of the subscription, as the client named it. */
+    /** Returns the subscription's namespace, as the client specified it. */
     public String namespace() {
         return items().getFirst() instanceof JsonString namespace ? namespace.value() : "";
     }
 
-    /** The request that subscribes to the same again. */
+    /** Returns the request that recreates the subscription. */
     public String request() {
         List<JsonNode> items = items();
         List<JsonNode> rest = items.subList(HEAD_ITEMS, items.size());
@@ -125,12 +125,12 @@ public record EventId(long next, int sent, String stream) {
                 .toText();
     }
 
-    /** Else it is the cluster, which ids of earlier releases do not have. */
+    /** Distinguishes a resource from the cluster id, which is absent from ids in the older format. */
     private static boolean isResource(JsonNode item) {
         return item instanceof JsonString text && text.value().startsWith(ResourceUri.START);
     }
 
-    /** As it stands in the stream, and comes back in a header. */
+    /** Returns the id as it appears in the stream and in the Last-Event-ID header. */
     @Override
     public String toString() {
         return next + SEPARATOR + sent + SEPARATOR + stream;

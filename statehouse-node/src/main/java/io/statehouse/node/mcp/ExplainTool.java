@@ -26,11 +26,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells why something is as it is. */
+/** The MCP tool {@code explain}, which reports what a version was based on and which later writes read it. */
 record ExplainTool(ProvenanceService provenance) {
     private static final int LATER_MAX = 10;
 
-    /** Of each later transaction. */
+    /** Maximum number of keys listed for each later transaction. */
     private static final int KEYS_OF_LATER_MAX = 10;
 
     JsonNode explain(MethodCall call, Params params) {
@@ -73,11 +73,11 @@ record ExplainTool(ProvenanceService provenance) {
     }
 
     /**
-     * Where an explanation goes on.
+     * The position at which an explanation continues.
      *
-     * @param version that is explained; 0 = nothing was told yet
-     * @param reads so many of those that it was based on were told
-     * @param later where the later transactions go on
+     * @param version the version being explained; 0 on the first page
+     * @param reads how many of its recorded reads were already returned
+     * @param later the position in the list of later transactions
      */
     private record Rest(long version, int reads, Provenance.Position later) {
         private static final Pattern TEXT = Pattern.compile("(\\d{1,18})/(\\d{1,9})/(\\d{1,9})/(\\d{1,18})");
@@ -97,14 +97,14 @@ record ExplainTool(ProvenanceService provenance) {
                     new Provenance.Position(Integer.parseInt(text.group(3)), after));
         }
 
-        /** As a caller names it. */
+        /** Returns the form that callers pass as {@code after}. */
         @Override
         public String toString() {
             return version + "/" + reads + "/" + later.event() + "/" + later.after();
         }
     }
 
-    /** As many as an answer holds. */
+    /** Converts as many reads as fit in one result. */
     private static List<JsonNode> shown(MethodCall call, List<Provenance.Read> reads) {
         List<JsonNode> shown = new ArrayList<>();
         int chars = 0;

@@ -7,7 +7,7 @@ import io.statehouse.statemachine.json.JsonNode;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Why a request has no result, as JSON-RPC says it. */
+/** A JSON-RPC error in response to an MCP request. */
 final class McpError extends Exception {
     static final int PARSE_ERROR = -32700;
     static final int INVALID_REQUEST = -32600;
@@ -25,7 +25,7 @@ final class McpError extends Exception {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
 
-    /** These are about what was asked, all others about who asked or about this node. */
+    /** Error kinds caused by the request's parameters. All others concern the caller or this node. */
     private static final Set<ErrorKind> OF_PARAMS =
             Set.of(ErrorKind.INVALID_REQUEST, ErrorKind.LIMIT_EXCEEDED, ErrorKind.NOT_FOUND, ErrorKind.FUTURE_POINT);
 
@@ -42,7 +42,7 @@ final class McpError extends Exception {
         this.data = data;
     }
 
-    /** A message that breaks the protocol. */
+    /** Returns the error for a message that violates the protocol. */
     static McpError malformed(int code, String text) {
         return new McpError(code, true, text, null);
     }
@@ -51,12 +51,12 @@ final class McpError extends Exception {
         return new McpError(code, true, text, data);
     }
 
-    /** A sound request for what there is not. */
+    /** Returns the error for a well-formed request that refers to something unavailable. */
     static McpError invalid(String text, DocumentBuilder data) {
         return new McpError(INVALID_PARAMS, false, text, data);
     }
 
-    /** A request for a resource that does not exist. */
+    /** Returns the error for a resource that does not exist. */
     static McpError noResource(String text, DocumentBuilder data) {
         return new McpError(RESOURCE_NOT_FOUND, false, text, data);
     }
@@ -69,12 +69,16 @@ final class McpError extends Exception {
         return new McpError(code, false, refusal.text(), data);
     }
 
-    /** The status that goes with it over HTTP. */
+    /** Returns the HTTP status for this error. */
     int httpStatus() {
         return code == METHOD_NOT_FOUND ? NOT_FOUND : isOfProtocol ? BAD_REQUEST : OK;
     }
 
-    /** @param isOlder whether the client speaks a revision with a handshake */
+    /**
+     * Returns the JSON-RPC error object.
+     *
+     * @param isOlder whether the client uses a revision with a handshake
+     */
     JsonNode toNode(boolean isOlder) {
         int shown = code == RESOURCE_NOT_FOUND && !isOlder ? INVALID_PARAMS : code;
         DocumentBuilder error = DocumentBuilder.empty().with("code", shown).with("message", text);

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The tools that models call. Each is described in {@code tools.json}, and runs as a method of the agent layer does. */
+/** The MCP tools. Each is described in {@code tools.json} and runs like a method of the agent layer. */
 final class McpTools {
     private static final String FILE = "/mcp/tools.json";
 
-    /** What a tool has written says so in the history. */
+    /** Prefix of the tools' method names, which identifies their writes in the history. */
     private static final String METHOD = "mcp.";
 
     private final JsonArray descriptions;
@@ -34,12 +34,18 @@ final class McpTools {
     private final AgentEngine engine;
     private final int depthMax;
 
-    /** @param arguments their schemas by name */
+    /**
+     * A tool's parameters and implementation.
+     *
+     * @param arguments the argument schemas by name
+     */
     private record Tool(Map<String, JsonNode> arguments, Method method) {}
 
     /**
-     * @param agents has what methods stand on
-     * @param depthMax deepest nesting of a value
+     * Creates the tools.
+     *
+     * @param agents the engine whose dependencies the tools share
+     * @param depthMax maximum nesting depth of a value
      */
     McpTools(AgentEngine agents, HistoryService history, ProvenanceService provenance, int depthMax) {
         this.descriptions = read();
@@ -77,12 +83,15 @@ final class McpTools {
         }
     }
 
-    /** What clients are told of them. */
+    /** Returns the tool descriptions that are sent to clients. */
     JsonArray descriptions() {
         return descriptions;
     }
 
-    /** Runs the tool that a request names. A refusal is a result too: the model reads it and does better. */
+    /**
+     * Runs the requested tool. A refusal is returned as a tool result, so that the model can read it and correct
+     * itself.
+     */
     DocumentBuilder call(McpServer.RequestContext context) throws McpError {
         String name = context.params().text("name");
         Tool tool = tools.get(name);

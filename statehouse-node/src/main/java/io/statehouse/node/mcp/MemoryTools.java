@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Puts values under keys, and reads them, now and as they were. */
+/** The MCP tools {@code remember} and {@code recall}, which write values and read current or historical ones. */
 final class MemoryTools {
     private static final int KEYS_DEFAULT = 50;
     private static final int KEYS_MAX = 500;
@@ -57,7 +57,7 @@ final class MemoryTools {
         long wanted = params.number("if_version");
         long version = Keys.version(view, key);
         if (version != wanted) {
-            // recall does not show what was forgotten.
+            // recall omits deleted keys, so the caller cannot learn this version from it.
             String advice = version > 0 && !Keys.hasValue(view, key)
                     ? "; it was forgotten; to save it again, pass if_version " + version
                     : "; recall it and decide again";
@@ -103,7 +103,7 @@ final class MemoryTools {
         int starts = 0;
         for (NamedEntry named : page.items()) {
             JsonBytes value = named.entry().value();
-            // In the store such a value is small, so the page has room for any number of them.
+            // A large value is stored as a small reference, so the page's byte limit does not bound their number.
             if (value != null && value.isInParts() && starts++ == ShownValue.STARTS_MAX) {
                 return result(entries, after);
             }

@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of an agent's state, or of one key of it. The namespace is that of the caller.
+ * The URI of an agent's state or of one of its keys, in the caller's namespace.
  *
- * @param key null = all keys
+ * @param key null for all keys
  */
 record ResourceUri(String agent, @Nullable String key) {
     static final String START = "statehouse://agents/";
 
-    /** Reads an address; null when it is none of this store. */
+    /** Parses a URI, or returns null if it is not a Statehouse resource URI. */
     static @Nullable ResourceUri parse(String uri) {
         if (!uri.startsWith(START)) {
             return null;
@@ -38,7 +38,7 @@ record ResourceUri(String agent, @Nullable String key) {
         return of(key.agent().id()) + "/" + encoded(key.name()).replace("%2F", "/");
     }
 
-    /** The encoder is that of forms, where a blank is a plus. */
+    /** Percent-encodes the text. URLEncoder is for HTML forms and would encode a space as a plus sign. */
     private static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells which revision of the protocol a request speaks: the newest, where each says so itself, or one that began with a handshake. */
+/**
+ * Determines a request's protocol revision: the newest, which each request declares, or an older one with a handshake.
+ */
 final class Revision {
-    /** Begins the names of what the protocol keeps in {@code _meta}. */
+    /** Prefix of the protocol's reserved names in {@code _meta}. */
     static final String META = "io.modelcontextprotocol/";
 
     static final String NEWEST = "2026-07-28";
@@ -19,7 +21,7 @@ final class Revision {
 
     private static final List<String> WITH_BATCHES = List.of("2025-03-26", "2024-11-05");
 
-    /** What the header Mcp-Name repeats, by the method. */
+    /** For each method, the parameter that the Mcp-Name header must repeat. */
     private static final Map<String, String> NAMED_BY =
             Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
 
@@ -33,15 +35,15 @@ final class Revision {
                 Stream.concat(Stream.of(NEWEST), WITH_HANDSHAKE.stream()).toList());
     }
 
-    /** The revision to speak with a client that shakes hands. */
+    /** Returns the revision to use with a client that performs a handshake. */
     static String agreed(String requested) {
         return WITH_HANDSHAKE.contains(requested) ? requested : WITH_HANDSHAKE.getFirst();
     }
 
     /**
-     * Whether a request speaks the newest revision; one that does so wrongly is refused.
+     * Returns whether a request uses the newest revision. Throws if it does so incorrectly.
      *
-     * @param headers null = it did not come over HTTP
+     * @param headers null if the request did not arrive over HTTP
      */
     static boolean isNewest(String method, DocumentBuilder params, McpServer.@Nullable Headers headers)
             throws McpError {
@@ -96,7 +98,7 @@ final class Revision {
         }
     }
 
-    /** What does not fit a header comes in base64. */
+    /** Decodes a header value, which is base64-encoded if it is not valid as a plain header. */
     private static String decoded(String header) {
         if (!header.startsWith(ENCODED) || !header.endsWith(ENCODED_END)) {
             return header;

@@ -7,22 +7,22 @@ import io.statehouse.statemachine.Key;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** What a tool shows of a value: all of it, or, of one that would fill the model's memory, how it begins and where the rest is. */
+/** Formats a value for a tool result: in full or, if it would fill the model's context, as a prefix and a reference. */
 final class ShownValue {
-    /** Longer ones are cut. */
+    /** Larger values are truncated. */
     static final int BYTES_MAX = 16 << 10;
 
-    /** After so many bytes of keys and values an answer ends. */
+    /** A result ends after this many bytes of keys and values. */
     static final int ANSWER_BYTES_MAX = 64 << 10;
 
     private static final int START_BYTES = 1 << 10;
 
-    /** So many beginnings fill an answer. */
+    /** Number of value prefixes that fill a result. */
     static final int STARTS_MAX = ANSWER_BYTES_MAX / START_BYTES;
 
     private ShownValue() {}
 
-    /** Adds the value of a key; null = it has none. */
+    /** Adds a key's value to a result. A null value means that the key is deleted. */
     static DocumentBuilder add(MethodCall call, DocumentBuilder to, Key key, @Nullable JsonBytes value) {
         if (value == null) {
             return to.with("forgotten", true);
@@ -32,7 +32,7 @@ final class ShownValue {
         }
         byte[] start = call.start(key, value, START_BYTES);
         if (start.length > 0) {
-            // A character that was cut in two is left out.
+            // Drop a truncated final character.
             to.with("start", new String(start, StandardCharsets.UTF_8).replaceFirst("\uFFFD$", ""));
         }
         to.with("bytes", value.size());

@@ -10,21 +10,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants to hear of. The transport watches the agents, and sends what is ready here.
+ * A client's subscription to resources. The transport watches the agents and sends the messages prepared here.
  *
- * @param timeline is watched
- * @param acknowledgment is sent first
+ * @param timeline the timeline to watch
+ * @param acknowledgment the first message to send
  */
 public record Subscription(TimelineId timeline, String acknowledgment, List<Notification> notifications) {
-    /** What a client subscribes by. */
     static final String METHOD = "subscriptions/listen";
 
-    /** The member of a filter that names them. */
+    /** The member of the notification filter that lists the resources. */
     static final String RESOURCES = "resourceSubscriptions";
 
     static final String SUBSCRIPTION_ID = Revision.META + "subscriptionId";
 
-    /** Names the cluster, which has other commits under the same numbers after a restore. */
+    /** Identifies the cluster. After a restore, the same commit numbers refer to different commits. */
     static final String CLUSTER_ID = "statehouse/clusterId";
 
     private static final int RESOURCES_MAX = 100;
@@ -34,13 +33,15 @@ public record Subscription(TimelineId timeline, String acknowledgment, List<Noti
     }
 
     /**
-     * Sent for each commit that writes to the agent.
+     * The message sent for each commit that writes to the agent.
      *
-     * @param key null = any of its keys
+     * @param key null for any of its keys
      */
     public record Notification(String agent, @Nullable String key, String json) {}
 
-    /** Takes what can be heard of here; of all else the client reads in the acknowledgment that it is not there. */
+    /**
+     * Subscribes to the supported resources. The acknowledgment lists only those, so the client sees what was ignored.
+     */
     static Subscription of(JsonNode id, McpServer.RequestContext context, String clusterId) {
         List<JsonNode> taken = new ArrayList<>();
         List<Notification> notifications = new ArrayList<>();
@@ -72,7 +73,7 @@ public record Subscription(TimelineId timeline, String acknowledgment, List<Noti
         return resources;
     }
 
-    /** Names the request that a message belongs to: several may share a connection. */
+    /** Tags a message with the id of its subscribe request, because several subscriptions may share a connection. */
     static DocumentBuilder tagged(JsonNode id, DocumentBuilder params) {
         return params.with("_meta", params.object("_meta").with(SUBSCRIPTION_ID, id));
     }

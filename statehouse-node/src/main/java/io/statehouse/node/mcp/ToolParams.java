@@ -25,27 +25,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the arguments of tools as models write them: some clients send everything as text, and models fill what they could leave out. */
+/** Parses tool arguments leniently: some clients send everything as strings, and models fill in optional arguments. */
 final class ToolParams {
-    /** The agent that holds what no agent is named for. */
+    /** The agent used when a call names none. */
     private static final String SHARED = "shared";
 
-    /** The number of a commit, and behind a slash how many of its changes were told before. */
+    /** A commit number, optionally followed by a slash and the number of its changes already returned. */
     private static final Pattern COMMIT = Pattern.compile("(\\d{1,18})(?:/(\\d{1,9}))?");
 
-    /** A whole number as clients write it that know floating-point numbers alone. */
+    /** An integer as written by clients that have only floating-point numbers, such as 3.0. */
     private static final Pattern WHOLE = Pattern.compile("(-?\\d+)\\.0+");
 
-    /** What {@link #told} says of a commit that is told whole. */
+    /** The result of {@link #told} when all changes of the commit were already returned. */
     static final int ALL = -1;
 
     private ToolParams() {}
 
     /**
-     * Arguments of the types that a tool asks for.
+     * Coerces arguments to the types in the tool's schema.
      *
-     * @param schemas of the arguments by name
-     * @param depthMax deepest nesting of what is read from text
+     * @param schemas the argument schemas by name
+     * @param depthMax maximum nesting depth of JSON parsed from a string
      */
     static JsonObject typed(JsonObject given, Map<String, JsonNode> schemas, int depthMax) {
         Map<String, JsonNode> typed = new LinkedHashMap<>();
@@ -82,25 +82,25 @@ final class ToolParams {
         return isStructure || !mayBeText ? meant : value;
     }
 
-    /** 3 for 3.0; any other number as it is. */
+    /** Converts 3.0 to 3, and leaves non-integers unchanged. */
     private static JsonNumber whole(JsonNumber number) {
         Matcher whole = WHOLE.matcher(number.text());
         return whole.matches() ? new JsonNumber(whole.group(1)) : number;
     }
 
-    /** A text; null when it is left out or empty. */
+    /** Returns a string argument, or null if it is absent or empty. */
     static @Nullable String text(Params params, String name) {
         String text = params.optionalText(name);
         return text == null || text.isEmpty() ? null : text;
     }
 
-    /** Whose memory is meant. */
+    /** Returns the agent that the call names, or the shared agent. */
     static Agent agent(MethodCall call, Params params) {
         String agent = text(params, "agent");
         return call.agent(agent == null ? SHARED : agent);
     }
 
-    /** The moment that a time or a commit number names; the present when it is left out. */
+    /** Returns the read point for a time or commit number argument, or the present if it is absent. */
     static ReadPoint point(MethodCall call, Params params, String name) {
         String text = text(params, name);
         return text == null
@@ -109,7 +109,7 @@ final class ToolParams {
                         ReadPoint.NOW.freshness(), moment(name, text, Instant.ofEpochMilli(call.clockMillis())));
     }
 
-    /** How many changes of the commit that is named were told before. */
+    /** Returns how many changes of the named commit were already returned. */
     static int told(Params params, String name) {
         Matcher commit = COMMIT.matcher(String.valueOf(text(params, name)));
         return commit.matches() && commit.group(2) != null ? Integer.parseInt(commit.group(2)) : ALL;

@@ -1,4 +1,4 @@
-/** The Model Context Protocol: what models and the programs around them may ask, over any transport. */
+/** The Model Context Protocol server, independent of the transport. */
 @NullMarked
 package io.statehouse.node.mcp;
 

@@ -14,7 +14,7 @@ import io.statehouse.statemachine.storage.StoreFigures;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster, the Raft log and the store as this node sees them, asked once for each collection. */
+/** Metrics of the cluster, the Raft log and the store as this node sees them, sampled once per scrape. */
 final class ClusterMetrics {
     private final MeterRegistry registry;
     private final ReplicatedLog log;
@@ -144,7 +144,7 @@ final class ClusterMetrics {
                 .register(registry);
     }
 
-    /** Asks the log how it is. One that does not run yet, or any more, leaves what was known. */
+    /** Samples the log. If it is not running, the cluster gauges become NaN and the others keep their last values. */
     void refresh() {
         try {
             ClusterView view = log.cluster();

@@ -17,11 +17,11 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * What namespaces with a quota take of it, asked once for each collection. Apart from all other metrics, because their names are
- * not for everybody.
+ * Quota usage per namespace, sampled once per scrape. These metrics have their own registry, because not every caller
+ * may see namespace names.
  */
 final class NamespaceMetrics {
-    /** So many are shown: those that are nearest to a bound. */
+    /** Maximum number of namespaces reported; those closest to a quota limit are chosen. */
     static final int SHOWN_MAX = 100;
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -47,7 +47,7 @@ final class NamespaceMetrics {
         return MultiGauge.builder(name).description(description).register(registry);
     }
 
-    /** In the text format of Prometheus; empty when the log does not run. */
+    /** Returns the metrics in the Prometheus text format, or an empty string if the log is not running. */
     String scrape() {
         try {
             show(log.query(StateMachine::usages));
@@ -62,7 +62,7 @@ final class NamespaceMetrics {
                 .filter(one -> !one.getValue().quota().equals(Quota.NONE))
                 .toList();
         bounded = all.size();
-        // Sorting keeps the order of names among equals, so that the same ones are shown each time.
+        // The sort is stable, so ties stay in name order and each scrape reports the same namespaces.
         var shown = all.stream()
                 .sorted(Comparator.comparingDouble(one -> -share(one.getValue())))
                 .limit(SHOWN_MAX)
@@ -74,7 +74,7 @@ final class NamespaceMetrics {
         operationsMax.register(bounds(shown, Quota::operationsPerSecondMax), true);
     }
 
-    /** How near a namespace is to a bound: 1 = there. */
+    /** Returns the larger of the used fractions of the byte quota and the agent quota; 1 means at the limit. */
     private static double share(Usage usage) {
         Quota quota = usage.quota();
         return Math.max(share(usage.bytes(), quota.bytesMax()), share(usage.agents(), quota.agentsMax()));

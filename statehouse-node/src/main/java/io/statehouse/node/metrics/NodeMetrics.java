@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Everything a node counts and times, under the names that dashboards know. Names of things, never values or keys. */
+/** All metrics of a node, under the names that dashboards depend on. Labels never contain values or keys. */
 public final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gc = new JvmGcMetrics();
@@ -85,22 +85,22 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    /** A transaction was decided and not applied. */
+    /** Counts a transaction that was refused. */
     public void refused() {
         refused.increment();
     }
 
-    /** A staged transaction was given up by its client. */
+    /** Counts a staged transaction that its client aborted. */
     public void aborted() {
         aborted.increment();
     }
 
-    /** Staged transactions ran out of time. */
+    /** Counts staged transactions that timed out. */
     public void expired(int count) {
         expired.increment(count);
     }
 
-    /** A commit was sent and never answered. */
+    /** Counts a commit that was sent but got no response. */
     public void outcomeUnknown() {
         unknown.increment();
     }
@@ -144,7 +144,7 @@ public final class NodeMetrics implements AutoCloseable {
         return logMetrics;
     }
 
-    /** Shows the cluster, the Raft log, the store and what namespaces take as this node sees them. */
+    /** Registers the metrics of the cluster, the Raft log, the store and namespace usage. */
     public void watchLog(ReplicatedLog log) {
         cluster = new ClusterMetrics(registry, log);
         namespaces = new NamespaceMetrics(log);
@@ -167,7 +167,7 @@ public final class NodeMetrics implements AutoCloseable {
                 () -> reserveBytes);
     }
 
-    /** Shows what keeps this node from serving; all 0 when nothing does. */
+    /** Registers one gauge for each reason why the node may not be ready; all are 0 when it is ready. */
     public void watchReadiness(Supplier<@Nullable NotReady> obstacle) {
         for (NotReady.Reason reason : NotReady.Reason.values()) {
             Gauge.builder("statehouse.not.ready", () -> {
@@ -180,12 +180,14 @@ public final class NodeMetrics implements AutoCloseable {
         }
     }
 
-    /** Shows until when the certificates in use are valid; 0 for files that cannot be used, so that an alert tells of them. */
+    /**
+     * Reports the expiry times of the certificates in use. Unusable files report 0, which triggers the expiry alert.
+     */
     public void watchCertificates(Supplier<Map<String, @Nullable Instant>> ends) {
         certificateEnds = ends;
     }
 
-    /** A stream was opened, or, with -1, ended. */
+    /** Adjusts the number of open streams: 1 when one opens, -1 when one ends. */
     public void streams(String rpc, int change) {
         openStreams.computeIfAbsent(rpc, this::streamGauge).addAndGet(change);
     }
@@ -214,7 +216,7 @@ public final class NodeMetrics implements AutoCloseable {
         Gauge.builder(name, value).description(description).register(registry);
     }
 
-    /** All metrics that name no namespace, in the text format of Prometheus. */
+    /** Returns all metrics that do not name a namespace, in the Prometheus text format. */
     public String scrape() {
         ClusterMetrics watched = cluster;
         if (watched != null) {
@@ -229,7 +231,7 @@ public final class NodeMetrics implements AutoCloseable {
         return registry.scrape();
     }
 
-    /** Those that do: what namespaces with a quota take of it. */
+    /** Returns the per-namespace quota metrics, in the Prometheus text format. */
     public String scrapeNamespaces() {
         NamespaceMetrics watched = namespaces;
         return watched == null ? "" : watched.scrape();

@@ -1,4 +1,4 @@
-/** What a node counts and times. */
+/** The Prometheus metrics of a node. */
 @NullMarked
 package io.statehouse.node.metrics;
 

@@ -28,24 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit: administrative calls and refused ones, never with a value, a key or a token.
+ * Records administrative and denied calls in the audit log, never including a value, a key or a token.
  *
- * <p>Each call that may change something gets a line. A denied caller can repeat its call without limit, so repetitions get one
- * line and later another that counts them; the number of calls that are counted apart is bounded. The same holds for repeated
- * reads.
+ * <p>Every call that may change something gets its own line. A denied caller can retry without limit, so repeated
+ * denials get one line at first and later another with their count. The number of distinct denials tracked is bounded.
+ * Repeated reads are aggregated in the same way.
  */
 final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("statehouse.audit");
 
-    /** Repetitions within so long are one line. */
+    /** Repeated calls within this window are aggregated. */
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** So many things denied are told apart within a window; those beyond are counted together. */
+    /** Maximum number of distinct denials tracked in a window; further ones share one counter. */
     static final int DENIED_MAX = 256;
 
     private static final int TXN_ID_CHARS_MAX = 128;
 
-    /** Well within a line of the files. */
+    /** Keeps an entry well within the line limit of the audit files. */
     private static final int SUBJECT_CHARS_MAX = 6 << 10;
 
     private static final String MORE = "more than " + DENIED_MAX + " kinds";
@@ -56,16 +56,16 @@ final class AuditLog {
     private final Consumer<String> refused;
     private final LongSupplier nanoTime;
 
-    /** Null until {@link #keep}, and where nothing is on a disk. */
+    /** Null until {@link #keep} is called, and always null if there is no on-disk audit log. */
     private volatile @Nullable Kept kept;
 
-    /** What was denied in its window, the oldest first. Guarded by this. */
+    /** Denials in their current window, oldest first. Guarded by this. */
     private final Map<String, Repeated> denied = new LinkedHashMap<>();
 
     private static final class Repeated {
         private final long sinceNanos;
 
-        /** Completes when the first of them is written down. */
+        /** Completes when the line for the first occurrence is written. */
         private final CompletableFuture<Void> written;
 
         private long left;
@@ -78,28 +78,28 @@ final class AuditLog {
 
     private record Kept(AuditWriter admitted, AuditFile denied) {}
 
-    /** What was read by whom in its window, the oldest first. Guarded by this. */
+    /** Reads in their current window, oldest first. Guarded by this. */
     private final Map<String, Repeated> read = new LinkedHashMap<>();
 
     AuditLog() {
         this(LOG::info, LOG::warn, System::nanoTime);
     }
 
-    /** One that writes its lines elsewhere. */
+    /** Creates an audit log that sends its lines to the given consumers instead of the logger. */
     AuditLog(Consumer<String> admitted, Consumer<String> refused, LongSupplier nanoTime) {
         this.admitted = admitted;
         this.refused = refused;
         this.nanoTime = nanoTime;
     }
 
-    /** From now on lines are kept on the disk too, each bound to those before it. */
+    /** Starts also writing lines to hash-chained files on disk. */
     void keep(AuditPlace place, InstantSource clock) throws IOException {
         kept = new Kept(
                 new AuditWriter(AuditFile.open(place, AuditStream.ADMITTED, clock)),
                 AuditFile.open(place, AuditStream.DENIED, clock));
     }
 
-    /** Writes down what is still held back. What is admitted afterwards is refused, as it cannot be written down. */
+    /** Flushes pending counts and closes the files. Later audited calls fail, because they cannot be recorded. */
     void close() {
         flush(Duration.ZERO);
         Kept open = kept;
@@ -113,10 +113,10 @@ final class AuditLog {
     }
 
     /**
-     * Completes when the line would survive the end of the machine: only then may be done what it is about. Fails with a
-     * {@link io.statehouse.node.error.ServiceException} when it would not.
+     * Records an admitted call, which may proceed only when the future completes and the line is durable. Fails with a
+     * {@link io.statehouse.node.error.ServiceException} if the line cannot be stored.
      *
-     * @param isRead whether it changes nothing: repeated reads get one line, and later another that counts them
+     * @param isRead whether the call changes nothing; repeated reads get one line, and later another with their count
      */
     CompletableFuture<Void> admitted(String who, AccessPolicy.Arrival arrival, boolean isRead) {
         String line = "admitted who=" + printable(who) + " rpc=" + arrival.rpc() + " peer=" + arrival.peer() + " trace="
@@ -142,7 +142,7 @@ final class AuditLog {
         }
     }
 
-    /** The next one is tried anew, for the disk may be well again. */
+    /** Drops the entry if its write fails, so that the next read retries; the disk may have recovered. */
     private void forgetUnwritten(String what, Repeated known) {
         var unused = known.written.exceptionally(failure -> {
             synchronized (this) {
@@ -152,7 +152,7 @@ final class AuditLog {
         });
     }
 
-    /** The same of a request that has been read: under which id it is done, and what it changes. */
+    /** Records a parsed administrative request with its transaction id and what it changes. Completes when durable. */
     CompletableFuture<Void> administered(
             String who, AccessPolicy.Arrival arrival, @Nullable TxnId id, Subject subject) {
         String text = subject.text();
@@ -177,7 +177,7 @@ final class AuditLog {
         return Refusals.unwrap(failure) instanceof UncheckedIOException disk ? Refusals.unaudited(disk) : failure;
     }
 
-    /** What is denied is denied, whether it could be written down or not. */
+    /** Records a denial. A write failure is only logged, because the call is denied either way. */
     private void refuse(String line) {
         Kept open = kept;
         if (open == null) {
@@ -192,7 +192,7 @@ final class AuditLog {
         }
     }
 
-    /** Each call may come from another port, which is therefore not told. */
+    /** Records a denied call. The peer's port is omitted, because each repetition may use a different one. */
     void denied(String who, AccessPolicy.Arrival arrival, String missing, AccessPolicy.About about) {
         String what = "who=" + printable(who) + " rpc=" + arrival.rpc() + " peer="
                 + HostPort.withoutPort(arrival.peer()) + " missing=\"" + printable(missing) + "\"";
@@ -201,7 +201,10 @@ final class AuditLog {
         }
     }
 
-    /** The id and the key of the first of those that are counted together. Keys are hashed: a known key can be found, none can be read. */
+    /**
+     * Describes the transaction id and key of the first denial in a group. The key is hashed, so that a known key can
+     * be searched for but the log does not reveal keys.
+     */
     private static String describe(AccessPolicy.About about) {
         TxnId id = about.txnId();
         Key key = about.key();
@@ -213,7 +216,7 @@ final class AuditLog {
         return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** It was not looked at yet. */
+    /** Sanitizes and truncates an id, which has not been validated yet. */
     private static String shortened(TxnId id) {
         String text = printable(id.value()).replace(' ', '?');
         return text.length() <= TXN_ID_CHARS_MAX ? text : text.substring(0, TXN_ID_CHARS_MAX);
@@ -233,7 +236,7 @@ final class AuditLog {
         return false;
     }
 
-    /** Writes down what was held back and is over its window; a timer calls it. */
+    /** Writes the counts whose window has ended. Called by a timer. */
     void flush() {
         flush(WINDOW);
     }
@@ -259,7 +262,9 @@ final class AuditLog {
         }
     }
 
-    /** A namespace may hold anything; a line must stay a line. */
+    /**
+     * Replaces unprintable characters and quotes, because a namespace may contain anything and must not break the line.
+     */
     private static String printable(String text) {
         return text.isEmpty() ? "nobody" : text.replaceAll("[^\\x20-\\x21\\x23-\\x7e]", "?");
     }

@@ -32,12 +32,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads who may make a call from the {@code option (access)} beside it in its {@code .proto} file.
+ * Reads each RPC's access rule from its {@code option (access)} in the {@code .proto} file.
  *
- * <p>A call without a rule is not served: the node does not start.
+ * <p>The node does not start if a served RPC has no rule.
  */
 public final class ProtoAccessRules {
-    /** Reading what the node counts, over HTTP: no call of the contract, and asked for like one. */
+    /** The pseudo-method name under which HTTP requests for metrics are authorized like an RPC. */
     public static final String METRICS = "http/metrics";
 
     private static final Rule METRICS_RULE = new Rule(Role.READER, Scope.ANYWHERE, true);
@@ -45,7 +45,7 @@ public final class ProtoAccessRules {
     /** The list of services is open to every caller with a token. */
     private static final String REFLECTION = "grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
 
-    /** One message of each file of the contract that has a service. */
+    /** The API's {@code .proto} files that define a service, each found through one of its messages. */
     private static final List<FileDescriptor> CONTRACT = List.of(
             CreateTokenRequest.getDescriptor().getFile(),
             GetActivityRequest.getDescriptor().getFile(),
@@ -69,19 +69,19 @@ public final class ProtoAccessRules {
 
     /** Where the caller must have the role. */
     public enum Scope {
-        /** In each namespace that the request is about. */
+        /** In each namespace that the request accesses. */
         NAMESPACE,
-        /** In some namespace; the answer shows no more than the caller may see. */
+        /** In at least one namespace; the response includes only what the caller may see. */
         ANYWHERE,
-        /** In all namespaces: the call is about the whole store. */
+        /** In all namespaces, because the call concerns the whole store. */
         EVERYWHERE
     }
 
     /**
-     * What a call asks for.
+     * The access requirements of an RPC.
      *
-     * @param role null = nothing, not even a token
-     * @param isRead whether it changes nothing, however often it is made
+     * @param role the required role; null if not even a token is required
+     * @param isRead whether the RPC has no side effects
      */
     public record Rule(@Nullable Role role, Scope scope, boolean isRead) {}
 
@@ -114,10 +114,10 @@ public final class ProtoAccessRules {
     }
 
     /**
-     * What a call asks for.
+     * Returns the access rule of an RPC.
      *
-     * @param rpc the full name of its method
-     * @throws IllegalStateException when its {@code .proto} has no access rule
+     * @param rpc the full method name
+     * @throws IllegalStateException if its {@code .proto} has no access rule
      */
     public static Rule of(String rpc) {
         Rule rule = METRICS.equals(rpc) ? METRICS_RULE : RULES.get(rpc);
@@ -127,7 +127,7 @@ public final class ProtoAccessRules {
         return rule;
     }
 
-    /** All calls there are rules for. */
+    /** Returns the names of all RPCs that have a rule. */
     public static SortedSet<String> calls() {
         return new TreeSet<>(RULES.keySet());
     }

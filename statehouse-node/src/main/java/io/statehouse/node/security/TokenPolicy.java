@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requires tokens: a call is allowed only if its token grants it.
  *
- * <p>Tokens are rows of the replicated state. They are looked up at each question and not remembered, so that one that is
- * revoked is worth nothing at the next, in the middle of a stream too.
+ * <p>Tokens are stored in the replicated state. They are looked up on every check and never cached, so a revoked token
+ * fails the next check, even in the middle of a stream.
  */
 public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP = "bootstrap";
@@ -46,12 +46,12 @@ public final class TokenPolicy implements AccessPolicy {
     private volatile boolean hasStarted;
 
     /**
-     * With the tokens of a log.
+     * Creates a policy that uses the tokens in the log's state.
      *
-     * @param bootstrap a secret that may make and revoke tokens; empty = there is none
-     * @param ownerSecret the admin token of a node in local mode; empty = there is none
-     * @param clock dates the audit
-     * @param place where the audit is kept; null = in the log of the process alone
+     * @param bootstrap a secret that may create and revoke tokens; empty if there is none
+     * @param ownerSecret the admin token of a node in local mode; empty if there is none
+     * @param clock provides the timestamps of audit lines
+     * @param place the location of the audit files; null to audit only to the process log
      */
     public TokenPolicy(
             ReplicatedLog log, String bootstrap, String ownerSecret, InstantSource clock, @Nullable AuditPlace place) {
@@ -71,7 +71,7 @@ public final class TokenPolicy implements AccessPolicy {
             return new Authority("", NO_SECRET, "", arrival);
         }
         if (!hasStarted) {
-            // HTTP is served before the audit can be kept.
+            // The HTTP port opens before the audit log does.
             throw new LogException.Unavailable("this node is starting", null);
         }
         Authority authority = authenticate(arrival);
@@ -84,7 +84,7 @@ public final class TokenPolicy implements AccessPolicy {
         return authority;
     }
 
-    /** Calls without a known token are their host's, however many connections it has. */
+    /** Returns the token's account. Calls without a valid token share their host's account across all connections. */
     @Override
     public String account(Arrival arrival) {
         Authority authority = authenticate(arrival);
@@ -107,19 +107,22 @@ public final class TokenPolicy implements AccessPolicy {
         }
         AccessToken token = log.query(machine -> Optional.ofNullable(machine.token(shown.name())))
                 .orElse(null);
-        // Without a token of the name, as long is compared.
+        // Compare even if no token has this name, so that the check takes the same time.
         boolean isKnown = isSame(token == null ? NO_SECRET : token.secretSha256(), shown.secretSha256());
         return isKnown && token != null && isActive(token)
                 ? new Authority(shown.name(), shown.secretSha256(), shown.text(), arrival)
                 : null;
     }
 
-    /** By log time: a node whose own clock is wrong neither refuses good tokens nor takes expired ones. */
+    /**
+     * Checks expiry by log time, so that a node with a wrong clock neither rejects valid tokens nor accepts expired
+     * ones.
+     */
     private boolean isActive(AccessToken token) {
         return token.expiresMillis() == 0 || token.isActive(log.logTime().millis());
     }
 
-    /** In a time that does not depend on where they differ. */
+    /** Compares in constant time. */
     private static boolean isSame(String kept, String shown) {
         byte[] secret = kept.getBytes(StandardCharsets.US_ASCII);
         return MessageDigest.isEqual(secret, shown.getBytes(StandardCharsets.US_ASCII)) && secret.length > 0;
@@ -206,7 +209,7 @@ public final class TokenPolicy implements AccessPolicy {
         if (authority.name().equals(OWNER) && isSame(owner.secretSha256(), authority.secretSha256())) {
             return owner;
         }
-        // Another token may have taken the name since.
+        // The name may have been reused by another token since authentication.
         return log.query(machine -> Optional.ofNullable(machine.token(authority.name())))
                 .filter(token -> isSame(token.secretSha256(), authority.secretSha256()))
                 .orElse(null);

@@ -6,16 +6,16 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token as it is shown: {@code sh1.NAME.SECRET}; anything else is a secret without a name.
+ * A token as presented by a caller: {@code sh1.NAME.SECRET}; any other text is a secret without a name.
  *
- * @param text all of it
+ * @param text the complete token
  */
 record TokenText(String name, String secretSha256, String text) {
     private static final String BEARER = "Bearer ";
     private static final String FORMAT = "sh1.";
     private static final int CHARACTERS_MAX = 512;
 
-    /** What a header shows; null when it shows nothing. */
+    /** Parses an Authorization header, or returns null if it holds no well-formed bearer token. */
     static @Nullable TokenText parse(@Nullable String authorization) {
         if (authorization == null
                 || authorization.length() > CHARACTERS_MAX
@@ -36,7 +36,7 @@ record TokenText(String name, String secretSha256, String text) {
         return HexFormat.of().formatHex(Sha256.of(secret.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Never the token. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "token " + name;

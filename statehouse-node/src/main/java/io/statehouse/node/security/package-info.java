@@ -1,4 +1,4 @@
-/** Who may come in, and what they may do here. */
+/** Authentication, authorization, audit logging and the API's TLS configuration. */
 @NullMarked
 package io.statehouse.node.security;
 

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a span for each call to an OpenTelemetry collector, in the background. What the collector does not take in time is
- * dropped: no call waits for it.
+ * Exports a span for each call to an OpenTelemetry collector in the background. Spans are dropped if the collector
+ * cannot keep up, so calls never wait for it.
  */
 public final class SpanExport implements AutoCloseable {
     private static final int QUEUED_MAX = 2_048;
@@ -154,7 +154,7 @@ public final class SpanExport implements AutoCloseable {
         span.end();
     }
 
-    /** Sends what waits, within a few seconds. */
+    /** Flushes queued spans, waiting a few seconds at most. */
     @Override
     public void close() {
         provider.shutdown().join(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Gives every call the trace its caller sent, or one of its own; and a span, where spans are exported. */
+/** Assigns each call its caller's trace or a new one, and a span if spans are exported. */
 public final class Tracing implements AutoCloseable {
     private static final long MIX_FIRST = 0xbf58476d1ce4e5b9L;
     private static final long MIX_SECOND = 0x94d049bb133111ebL;
@@ -19,9 +19,9 @@ public final class Tracing implements AutoCloseable {
     private final @Nullable SpanExport export;
 
     /**
-     * With or without an export.
+     * Creates the tracer, with an optional span export.
      *
-     * @param random asked here and never again: ids of this node differ by a count from then on
+     * @param random used only for seeding; this node's trace ids are then derived from a counter
      */
     public Tracing(RandomGenerator random, @Nullable SpanExport export) {
         this.node = random.nextLong() | 1;
@@ -32,10 +32,10 @@ public final class Tracing implements AutoCloseable {
     /**
      * A call being served.
      *
-     * @param trace what the call and all that is done for it is called
+     * @param trace identifies the call and all work done for it
      */
     public record Served(Trace trace, @Nullable Span span) {
-        /** It has ended, with the name of a gRPC status. */
+        /** Ends the span, if there is one, with the name of a gRPC status. */
         public void end(String status) {
             if (span != null) {
                 SpanExport.end(span, status);
@@ -44,10 +44,10 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * A call begins.
+     * Starts tracing a call.
      *
-     * @param rpc the full name of its method
-     * @param traceparent the header of that name; null = there is none
+     * @param rpc the full method name
+     * @param traceparent the traceparent header; null if it is absent
      */
     public Served begin(String rpc, @Nullable String traceparent) {
         Trace sent = Trace.parse(traceparent);
@@ -64,8 +64,8 @@ public final class Tracing implements AutoCloseable {
     }
 
     /**
-     * Spreads a count over all bits, as SplittableRandom does. A collector that samples by the id's last bits must get a fair share, also of
-     * calls that take turns: in equal steps, however large, each kind of them would have last bits of its own.
+     * Mixes a counter's bits, as SplittableRandom does, so that a collector that samples by an id's low bits gets an
+     * unbiased sample. With any fixed increment, kinds of calls that alternate would each have their own low bits.
      */
     private static long mixed(long count) {
         long mixed = (count ^ (count >>> SHIFT_FIRST)) * MIX_FIRST;

@@ -1,4 +1,4 @@
-/** Which request something was done for, and the export of that to OpenTelemetry where it is wished. */
+/** Trace ids that link work to its request, and optional span export to OpenTelemetry. */
 @NullMarked
 package io.statehouse.node.tracing;
 

@@ -22,7 +22,7 @@ final class AuditedListener<Q> extends SimpleForwardingServerCallListener<Q> {
     private final ArrayDeque<Runnable> later = new ArrayDeque<>(1);
     private boolean isWaiting;
 
-    /** Around a handler that begins at the half-close; the refusal ends the call when the audit fails. */
+    /** Wraps a handler that starts at half-close. If the audit write fails, {@code refusal} ends the call. */
     AuditedListener(
             ServerCall.Listener<Q> handler,
             Supplier<CompletableFuture<Void>> audit,

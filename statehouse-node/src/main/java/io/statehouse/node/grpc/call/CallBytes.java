@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges a caller for the memory of one call: for its requests from their first byte on, and for its answers until the caller
- * has taken them. Small messages are not charged; the number of calls bounds them.
+ * Charges a caller for the memory of one call: requests from their first byte, and responses until the caller has
+ * consumed them. Small messages are not charged, because the limit on calls bounds them.
  */
 public final class CallBytes extends ServerStreamTracer {
     static final int SMALL = 4 << 10;
@@ -22,33 +22,33 @@ public final class CallBytes extends ServerStreamTracer {
 
     private final NodeLimiters shares;
 
-    // Guarded by this, as all below.
+    // This field and all below are guarded by this.
     private @Nullable String account;
     private FairShareLimiter requests;
     private Consumer<ServiceException> refusing = refusal -> {};
-    /** Requests are not worked on any more. */
+    /** True once the call has been answered and its requests are no longer processed. */
     private boolean hasResponded;
 
-    /** The caller has all, or has gone. */
+    /** True once the caller has received everything or has disconnected. */
     private boolean isOver;
 
     private long received;
 
-    /** A whole request has come. */
+    /** True once a complete request has arrived. */
     private boolean hasRequest;
 
-    /** Bytes of the request that is just coming, and what of them is charged. */
+    /** Bytes received so far of the current request; the next field is the part already charged. */
     private long coming;
 
     private long comingCharged;
 
-    /** What is charged for each request that has come and was not handed to its handler yet. */
+    /** The charge for each complete request that has not yet been passed to the handler. */
     private final ArrayDeque<Long> complete = new ArrayDeque<>(1);
 
     private long requestsCharged;
     private long responsesCharged;
 
-    /** Bytes of answers that a stream has ready, and what of them is charged. */
+    /** Bytes of responses queued in a stream; the next field is the part already charged. */
     private long waiting;
 
     private long waitingCharged;
@@ -67,7 +67,7 @@ public final class CallBytes extends ServerStreamTracer {
         };
     }
 
-    /** That of the call which the current context belongs to; null when it came without a connection. */
+    /** Returns the instance for the current call, or null if the call did not arrive over a connection. */
     public static @Nullable CallBytes current() {
         return KEY.get();
     }
@@ -78,10 +78,10 @@ public final class CallBytes extends ServerStreamTracer {
     }
 
     /**
-     * The caller is known from now on.
+     * Starts charging the caller, once it has been identified.
      *
-     * @param isOfMany whether the call has many requests, for which its handler charges once it has them
-     * @param refused hears why the call must end, on a thread of the connection
+     * @param isOfMany whether the call streams requests; its handler then takes over the charge for each one
+     * @param refused receives the reason why the call must end, on a connection thread
      */
     synchronized void chargeTo(String caller, boolean isOfMany, Consumer<ServiceException> refused) {
         account = caller;
@@ -127,7 +127,7 @@ public final class CallBytes extends ServerStreamTracer {
         return hasRequest;
     }
 
-    /** A stream's handler has the oldest request now, and charges for it itself. */
+    /** Releases the charge for the oldest request, which the stream's handler now holds and charges for itself. */
     synchronized void handedOver() {
         Long charged = complete.poll();
         if (charged != null && charged > 0 && requestsCharged >= charged) {
@@ -136,7 +136,7 @@ public final class CallBytes extends ServerStreamTracer {
         }
     }
 
-    /** The call is answered: nothing is kept of its requests. */
+    /** Releases the charge for the call's requests, which are not retained once the call is answered. */
     synchronized void onResponse() {
         release(requests, requestsCharged);
         requestsCharged = 0;
@@ -146,9 +146,9 @@ public final class CallBytes extends ServerStreamTracer {
     }
 
     /**
-     * An answer is sent.
+     * Charges for a response that is being sent.
      *
-     * @throws ServiceException when the caller has too many that it does not take, and this one may be refused
+     * @throws ServiceException if the caller has too many unconsumed responses and this one may be refused
      */
     synchronized void onResponding(long bytes, boolean mayRefuse) {
         if (bytes <= SMALL || account == null || isOver) {
@@ -162,13 +162,13 @@ public final class CallBytes extends ServerStreamTracer {
         responsesCharged += bytes;
     }
 
-    /** The caller has taken all answers so far. */
+    /** Releases the charge for all responses sent so far, which the caller has consumed. */
     synchronized void taken() {
         release(shares.responseBytes(), responsesCharged);
         responsesCharged = 0;
     }
 
-    /** A stream has more answers ready that are not sent yet, or, with a negative number, fewer. */
+    /** Adjusts the charge for a stream's queued, unsent responses by a positive or negative number of bytes. */
     public synchronized void waiting(long change) {
         if (account == null || isOver) {
             return;
@@ -183,7 +183,7 @@ public final class CallBytes extends ServerStreamTracer {
         waitingCharged = charged;
     }
 
-    /** Refuses a caller who does not take its answers. */
+    /** Throws if the caller has too many unconsumed responses. */
     public synchronized void requireRoom() {
         if (account != null) {
             shares.responseBytes().requireRoom(account);

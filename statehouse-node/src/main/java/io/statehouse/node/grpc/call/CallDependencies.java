@@ -11,8 +11,8 @@ import io.statehouse.raft.ReplicatedLog;
 /**
  * The parts of a node that every transport needs to serve calls.
  *
- * @param threads run calls
- * @param feeds run watches and replays, so that no call waits behind them
+ * @param threads runs calls
+ * @param feeds runs watches and replays, so that they cannot delay other calls
  */
 public record CallDependencies(
         ReplicatedLog log,

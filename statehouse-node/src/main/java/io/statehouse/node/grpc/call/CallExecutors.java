@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 
 /** Chooses the threads of a call from its headers. */
 public record CallExecutors(AccessPolicy policy, FairExecutor threads) implements ServerCallExecutorSupplier {
-    /** They say what is wrong with a cluster, or with this node. */
+    /** Services used to diagnose the cluster or this node. */
     private static final Set<String> DIAGNOSES =
             Set.of(ClusterServiceGrpc.SERVICE_NAME, MemberServiceGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME);
 
@@ -28,22 +28,22 @@ public record CallExecutors(AccessPolicy policy, FairExecutor threads) implement
         return threads(call.getMethodDescriptor(), account(call, headers));
     }
 
-    /** Those that work for the calls of a method. */
+    /** Returns the executor for an account's calls of a method. */
     Executor threads(MethodDescriptor<?, ?> method, String account) {
         return isAdmin(method) ? threads.urgent(account) : threads.of(account);
     }
 
-    /** Whom a call will be charged to. Nothing is refused here. */
+    /** Returns the account that a call will be charged to. Never rejects the call. */
     public String account(ServerCall<?, ?> call, Metadata headers) {
         try {
             return policy.account(arrival(call, headers, Trace.NONE));
         } catch (RuntimeException e) {
-            // The state cannot be asked, which the caller hears when the call is admitted.
+            // The state is unreadable. The caller gets that error when the call is admitted.
             return FairShareLimiter.host(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         }
     }
 
-    /** Whether a call must be taken when all others are refused: those of admins, and those that say what is wrong. */
+    /** Returns whether a call must be accepted even when all others are rejected: admin and diagnostic calls. */
     static boolean isAdmin(MethodDescriptor<?, ?> method) {
         if (DIAGNOSES.contains(String.valueOf(method.getServiceName()))) {
             return true;
@@ -60,7 +60,10 @@ public record CallExecutors(AccessPolicy policy, FairExecutor threads) implement
                 trace);
     }
 
-    /** The origin of a call; for a forwarded one, the origin that the forwarding node names. With tokens, the header is ignored. */
+    /**
+     * Returns the caller's address, or for a forwarded call the address that the forwarding node reports. The header is
+     * ignored when tokens are required.
+     */
     private String origin(ServerCall<?, ?> call, Metadata headers) {
         String forwarded = headers.get(Calls.ORIGIN);
         return forwarded != null && policy.equals(AccessPolicy.OPEN)

@@ -42,13 +42,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The interceptor of all calls: authentication, limits, metrics, and their end in an answer or an error. */
+/** Intercepts every call to authenticate it, enforce limits, record metrics and send its response or error. */
 public final class Calls implements ServerInterceptor {
-    /** Set by a node that sends a call on to the leader; holds its name. */
+    /** Set by a node that forwards a call to the leader; holds that node's id. */
     public static final Metadata.Key<String> TO_LEADER =
             Metadata.Key.of("statehouse-forwarded", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Set by a node that sends a call on to the home of its transaction; holds its name. */
+    /** Set by a node that forwards a call to the home node of its transaction; holds the sender's id. */
     public static final Metadata.Key<String> TO_HOME =
             Metadata.Key.of("statehouse-forwarded-home", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -56,7 +56,7 @@ public final class Calls implements ServerInterceptor {
     public static final Metadata.Key<String> FORWARDING_KEY =
             Metadata.Key.of("statehouse-forwarding-key", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Set to 1 by a client that wants to hear who leads instead. */
+    /** Set to 1 by a client that wants to be told the leader instead of having its call forwarded. */
     private static final Metadata.Key<String> NO_FORWARD =
             Metadata.Key.of("statehouse-no-forward", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -64,23 +64,23 @@ public final class Calls implements ServerInterceptor {
     public static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Holds the trace that the call belongs to, as W3C writes it. */
+    /** Holds the call's W3C trace context. */
     public static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Where a call that a node sends on came from. */
+    /** Holds the address of the original caller of a forwarded call. */
     public static final Metadata.Key<String> ORIGIN =
             Metadata.Key.of("statehouse-forwarded-origin", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** What stands before the token there. */
+    /** The prefix of the token in the authorization header. */
     public static final String BEARER = "Bearer ";
 
-    /** With at most so many calls in flight, the thread that brings an answer may also send it. */
+    /** With at most this many calls in flight, the thread that produces a response may also send it. */
     public static final int FEW = 4;
 
     private static final Context.Key<CallContext> CALLER = Context.key("statehouse-caller");
 
-    /** Every gRPC library names itself there. */
+    /** Identifies the caller's gRPC library. */
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -97,7 +97,7 @@ public final class Calls implements ServerInterceptor {
     private final PendingRequests awaited;
     private final FairExecutor feeds;
 
-    /** Calls under way that end with one answer. */
+    /** Number of unary calls in flight. */
     private final AtomicInteger unaryInFlight = new AtomicInteger();
 
     public Calls(NodeLimits limits, CallDependencies dependencies) {
@@ -113,28 +113,29 @@ public final class Calls implements ServerInterceptor {
         metrics.watchCalls(shares.calls()::taken);
     }
 
-    /** As many calls as one caller may have, and as many watches. */
+    /** Returns the per-connection call limit: room for one caller's maximum of calls plus as many watches. */
     public static int callsOnAConnectionMax(NodeLimits limits) {
         return (int) Math.min(Integer.MAX_VALUE, 2L * limits.callsMax());
     }
 
     /**
-     * How deeply messages may nest in an answer to the caller whom this thread works for.
+     * Returns the maximum message nesting depth of a response to the current caller.
      *
-     * <p>Python's protobuf, which the published client stands on, ends a call that nests deeper with "Exception deserializing
-     * response", and gives no caller a way to raise it for one call. Others read what they are set to.
+     * <p>Python's protobuf, which the published client uses, fails a deeper response with "Exception deserializing
+     * response", and its limit cannot be raised per call. Other libraries accept whatever depth they are configured
+     * for.
      */
     public static int messagesDeepMax() {
         String library = LIBRARY.get();
         return library != null && library.startsWith("grpc-python") ? PYTHON_MESSAGES_DEEP_MAX : Integer.MAX_VALUE;
     }
 
-    /** Who makes the call that this thread works for. */
+    /** Returns the context of the current call. */
     public static CallContext caller() {
         return Objects.requireNonNull(CALLER.get(), "outside of a call");
     }
 
-    /** What the call that this thread works for is called in the logs. */
+    /** Returns the trace that identifies the current call in logs. */
     static Trace trace() {
         CallContext caller = CALLER.get();
         return caller == null ? Trace.NONE : caller.authority().arrival().trace();
@@ -210,7 +211,7 @@ public final class Calls implements ServerInterceptor {
                 isHere ? null : awaited);
     }
 
-    /** What sends watches and replays to the caller whom this thread works for. */
+    /** Returns the executor for the current caller's watches and replays. */
     public Executor feeds() {
         return feeds.of(caller().authority().account());
     }
@@ -223,7 +224,7 @@ public final class Calls implements ServerInterceptor {
         return awaited;
     }
 
-    /** Whose turn it is when a call is worked on. */
+    /** Returns the selector that assigns each call to its caller's fair executor. */
     public CallExecutors turns() {
         return turns;
     }
@@ -240,7 +241,7 @@ public final class Calls implements ServerInterceptor {
                 turns.threads(method, authority.account()));
     }
 
-    /** What gRPC knows of the end of a call. */
+    /** Adapts gRPC's cancellation of a call to a HangUp. */
     static CallContext.HangUp hangUp(Context call) {
         return new CallContext.HangUp() {
             @Override
@@ -285,10 +286,10 @@ public final class Calls implements ServerInterceptor {
         respond(observer, work, response -> response);
     }
 
-    /** The same, for what becomes a message only where it is sent. */
+    /** Responds with the result of the work, which is converted to a message on the sending thread. */
     public <T, R extends MessageLite> void respond(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> work, Function<T, R> form) {
-        // Without a handler an answer to a caller who has gone would be thrown back at us.
+        // Without a cancel handler, responding to a caller that has disconnected would throw.
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
         CompletableFuture<T> future;
         try {
@@ -299,7 +300,7 @@ public final class Calls implements ServerInterceptor {
         }
         Context context = Context.current();
         Executor threads = caller().threads();
-        // A future that waits is completed by a thread that belongs to the log.
+        // A pending future is completed on one of the log's threads.
         var unused = future.isDone()
                 ? future.whenComplete((result, failure) -> finish(observer, form, result, failure))
                 : future.whenComplete((result, failure) ->
@@ -307,8 +308,8 @@ public final class Calls implements ServerInterceptor {
     }
 
     /**
-     * A lone answer is sent by the thread that brings it, which spares waking another: sending only puts it before the
-     * connection. Where there are many, that thread has the others' to bring.
+     * Chooses the thread that sends a response. Under light load the completing thread sends it, which only enqueues it
+     * on the connection and saves a wake-up. Under heavier load that thread has other responses to complete.
      */
     private Executor sender(Executor threads) {
         return unaryInFlight.get() <= FEW ? Runnable::run : threads;
@@ -339,7 +340,7 @@ public final class Calls implements ServerInterceptor {
         observer.onCompleted();
     }
 
-    /** One value is answered whole: there is no smaller piece to ask for. */
+    /** A single value is exempt from the response limit, because the caller cannot request less. */
     private static boolean isOneValue(MessageLite response) {
         return response instanceof GetStateResponse || response instanceof GetStateAtVersionResponse;
     }

@@ -10,7 +10,7 @@ import io.statehouse.node.caller.Trace;
 import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.limit.NodeLimiters;
 
-/** Bounds the calls of grpc.health.v1, which are asked for no token: a host is charged for them. */
+/** Limits grpc.health.v1 calls, which need no token and are therefore charged to the caller's host. */
 public record HealthCalls(NodeLimiters shares, PendingRequests awaited) implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

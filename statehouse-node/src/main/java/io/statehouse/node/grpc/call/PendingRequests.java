@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The calls that have begun and whose request has not come yet. They hold no place that others need: each is ended when its
- * time is over. When there are too many, a call of the caller that has the most of them is ended.
+ * Tracks calls that have started but whose request has not arrived. They hold no call slot, and each is ended when it
+ * times out. If there are too many, a call of the caller that has the most is ended.
  */
 public final class PendingRequests {
-    /** A request that comes more slowly than this in the time it has is not waited for any longer. */
+    /** A call times out if fewer bytes of its request than this arrive within one timeout period. */
     static final long PROGRESS_BYTES = 64 << 10;
 
-    /** So many of the oldest calls are looked at for the caller that has the most; one with a single call is spared. */
+    /** Number of oldest calls searched for the caller that has the most, so that a caller with one call is spared. */
     private static final int COMPARED_MAX = 64;
 
     private final LimitLog crowded = new LimitLog("requestsAwaitedMax");
@@ -34,12 +34,14 @@ public final class PendingRequests {
         this.time = time;
     }
 
-    /** For a call that will be added. It must know its number before another thread can end it. */
+    /**
+     * Returns the number for a call about to be added. The call must store it before another thread can end the call.
+     */
     long nextNumber() {
         return numbers.incrementAndGet();
     }
 
-    /** Waits for the request of a call, until it is removed by its number. */
+    /** Tracks a call until it is removed by its number. */
     void add(long number, ServedCall<?, ?> call) {
         calls.put(number, call);
         byCaller.merge(call.account(), 1, Integer::sum);
@@ -51,7 +53,7 @@ public final class PendingRequests {
         }
     }
 
-    /** The request has come, or the call has ended. */
+    /** Stops tracking a call whose request has arrived or that has ended. */
     void remove(long number) {
         ServedCall<?, ?> call = calls.remove(number);
         if (call != null) {
@@ -60,7 +62,7 @@ public final class PendingRequests {
         }
     }
 
-    /** Ends those whose time is over; a timer calls it. */
+    /** Ends the calls that have timed out. Called by a timer. */
     public void endLate() {
         for (ServedCall<?, ?> call : calls.values()) {
             if (call.isStalled(time)) {

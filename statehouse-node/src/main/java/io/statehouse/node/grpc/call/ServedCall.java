@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call from its arrival to its end. It takes a place from its caller's share when its request has come, and gives it back
- * when it is answered, fails or is cancelled, whichever is first.
+ * Tracks a call from arrival to completion. The call takes a slot from its caller's fair share when its request has
+ * arrived, and releases it as soon as it is answered, fails or is canceled.
  */
 final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private static final Metadata.Key<String> TRACE =
@@ -35,47 +35,48 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     /**
-     * Guards what is sent: this node may end a call while its handler answers, and a call is for one thread at a time. A thread
-     * that holds it must not wait for the monitor of {@link CallBytes}, which ends calls from within.
+     * Serializes sends: the node may end a call while its handler responds, and a ServerCall is not thread-safe. A
+     * thread that holds this lock must not wait for the monitor of {@link CallBytes}, which ends calls while holding
+     * it.
      */
     private final Object sending = new Object();
-    /** Ended by this node after its handler had begun, who hears of it as of a call that was cancelled. */
+    /** True if the node ended the call after its handler started. The handler sees this as a cancellation. */
     private volatile boolean isCutOff;
 
     private final @Nullable CallBytes bytes = CallBytes.current();
 
-    /** Set before the call is handed on, as the number is. */
+    /** Set, like awaitedNumber, before the call is published to other threads. */
     private @Nullable Charge charge;
 
     private long awaitedNumber;
 
-    // Only for the timer.
+    // Accessed only by the timer.
     private long movedNanos = arrivedNanos;
     private long movedBytes;
 
     private enum Phase {
         AWAITING_REQUEST,
         SERVED,
-        /** Ended by this node before its handler heard of a request. */
+        /** Ended by this node before the handler received a request. */
         TURNED_AWAY
     }
 
-    /** Counts what becomes of a call. */
+    /** Receives the events of a call for metrics. */
     interface Count {
-        /** An answer is sent. */
+        /** Called for each response that is sent. */
         default void onResponse() {}
 
-        /** The call has ended; heard once. */
+        /** Called once, when the call ends. */
         default void ended(Status.Code code, long arrivedNanos) {}
     }
 
     /**
-     * Who is charged, and for what.
+     * The account and the limits that a call is charged to.
      *
-     * @param account of the caller
-     * @param places where the call takes one
-     * @param mayRefuseResponses whether nothing is lost when an answer is refused
-     * @param awaited where the call waits for its request; null = the request comes with it
+     * @param account the caller's account
+     * @param places the limiter from which the call takes a slot
+     * @param mayRefuseResponses whether a response can be refused without losing anything
+     * @param awaited tracks the call until its request arrives; null if the request arrives with the call
      */
     record Charge(
             String account,
@@ -83,7 +84,11 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             boolean mayRefuseResponses,
             @Nullable PendingRequests awaited) {}
 
-    /** @param trace what the call is called in the logs; told to a caller whose call failed, but for {@link Trace#NONE} */
+    /**
+     * Wraps a call.
+     *
+     * @param trace identifies the call in logs; returned to the caller on failure unless it is {@link Trace#NONE}
+     */
     ServedCall(ServerCall<Q, R> call, Trace trace, Count count) {
         super(call);
         this.type = call.getMethodDescriptor().getType();
@@ -91,7 +96,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         this.count = count;
     }
 
-    /** The caller is known: what the call takes is charged to it. */
+    /** Starts charging the call's resources to its caller, once the caller has been identified. */
     void charge(Charge to) {
         charge = to;
         PendingRequests awaited = to.awaited();
@@ -104,12 +109,12 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    /** The listener of this call, which hands on what it hears while the call is served. */
+    /** Returns a listener that passes events to the handler unless the call has been rejected. */
     ServerCall.Listener<Q> listening(ServerCall.Listener<Q> handler) {
         return new ServedListener(handler);
     }
 
-    /** Takes a place for the call, whose request has come; false when it was turned away, or its caller has gone. */
+    /** Takes a slot once the request has arrived. Returns false if the call was rejected or canceled. */
     boolean begin() {
         if (phase.get() != Phase.AWAITING_REQUEST) {
             return phase.get() == Phase.SERVED;
@@ -132,14 +137,17 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return true;
     }
 
-    /** Ends a call that waits for its request; any thread may ask for it. */
+    /** Ends the call if it is still waiting for its request. May be called from any thread. */
     void endUnlessBegun(ServiceException refusal) {
         if (phase.compareAndSet(Phase.AWAITING_REQUEST, Phase.TURNED_AWAY)) {
             close(refusal);
         }
     }
 
-    /** Of a stream some requests may have been done, so its caller must not hear that nothing was. */
+    /**
+     * Ends a call that exceeds its byte limit. A stream may have executed some requests, so its status must not imply
+     * that nothing was done.
+     */
     private void endForBytes(ServiceException refusal) {
         endUnlessBegun(refusal);
         if (type == MethodType.BIDI_STREAMING && phase.get() == Phase.SERVED) {
@@ -156,7 +164,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return phase.get() == Phase.TURNED_AWAY;
     }
 
-    /** Whether a whole request has come; it may still wait for its turn. */
+    /** Returns whether a complete request has arrived; it may still be queued for a thread. */
     boolean hasRequest() {
         return bytes != null && bytes.hasRequest();
     }
@@ -165,7 +173,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - arrivedNanos);
     }
 
-    /** Whether too little of the request came in the time; a timer asks. */
+    /** Returns whether too little of the request arrived within the given time. Called by the timer. */
     boolean isStalled(Duration time) {
         long now = System.nanoTime();
         if (now - movedNanos < time.toNanos()) {
@@ -213,7 +221,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
     }
 
-    /** The first end counts: the node may end a call at the same time as its handler. */
+    /** Closes the call. Only the first close takes effect, because the node and the handler may race. */
     @Override
     public void close(Status status, Metadata trailers) {
         if (!isClosed.compareAndSet(false, true)) {
@@ -221,7 +229,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         end(status.getCode());
         if (!status.isOk() && !trace.equals(Trace.NONE)) {
-            // A call that was sent on has come back with the other node's word for it, which is the same.
+            // A forwarded call may already carry the other node's trailer, which holds the same trace id.
             trailers.discardAll(TRACE);
             trailers.put(TRACE, trace.id());
         }
@@ -236,7 +244,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         leaveAwaited();
         Charge to = charge;
-        // A request that comes now finds the call over.
+        // The phase change ensures that a request arriving now is not served.
         if (!phase.compareAndSet(Phase.AWAITING_REQUEST, Phase.TURNED_AWAY) && !isTurnedAway() && to != null) {
             to.places().release(to.account(), 1);
         }
@@ -258,7 +266,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             super(handler);
         }
 
-        /** Of a stream this begins the work; a single request has come only when its caller says that no other follows. */
+        /** Starts a bidirectional stream. A call with a single request starts only at half-close. */
         @Override
         public void onMessage(Q request) {
             boolean isOfMany = type == MethodType.BIDI_STREAMING;
@@ -293,12 +301,12 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             super.onCancel();
         }
 
-        /** A call whose request could not be read ends without its handler. */
+        /** Also ends a call whose request could not be parsed, which is closed without reaching its handler. */
         @Override
         public void onComplete() {
             end(Status.Code.INVALID_ARGUMENT);
             if (isTurnedAway() || isCutOff) {
-                // What the handler keeps for the call is not needed any more.
+                // Cancel, so that the handler releases its state for the call.
                 super.onCancel();
             } else {
                 super.onComplete();

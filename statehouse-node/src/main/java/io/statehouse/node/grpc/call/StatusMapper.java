@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts failures to gRPC statuses with a {@link StatehouseError} in their details, and back for answers of other nodes. */
+/**
+ * Converts failures to gRPC statuses with a {@link StatehouseError} in their details, and converts the error responses
+ * of other nodes back.
+ */
 public final class StatusMapper {
     private static final Logger LOG = LoggerFactory.getLogger(StatusMapper.class);
 
-    /** Texts hold keys, and all of an error must fit the 8 KiB of trailers that clients accept. */
+    /** Messages can contain keys, and the whole error must fit in the 8 KiB of trailers that clients accept. */
     private static final int MESSAGE_BYTES_MAX = 384;
 
     private static final int DETAIL_BYTES_MAX = 512;
@@ -37,7 +40,7 @@ public final class StatusMapper {
 
     private StatusMapper() {}
 
-    /** They are called alike but for one. */
+    /** Maps by name; only NOT_FOUND has a different name on the wire. */
     private static ErrorCode errorCode(ErrorKind kind) {
         return kind == ErrorKind.NOT_FOUND ? ErrorCode.KEY_NOT_FOUND : ErrorCode.valueOf(kind.name());
     }
@@ -60,7 +63,9 @@ public final class StatusMapper {
         };
     }
 
-    /** What a client is told of a failure. A fault of this node is logged here, once; a refusal is not. */
+    /**
+     * Converts a failure to the status sent to the client. Faults of this node are logged here, once; refusals are not.
+     */
     public static StatusRuntimeException toStatus(Throwable failure) {
         ServiceException refusal = toException(failure);
         StatehouseError error = toError(refusal);
@@ -71,13 +76,13 @@ public final class StatusMapper {
                 .build());
     }
 
-    /** As what a call would end with an error of ours. */
+    /** Returns the gRPC status code that corresponds to an error. */
     public static Status.Code codeOf(StatehouseError error) {
         ErrorKind kind = KINDS.get(error.getCode());
         return kind == null ? Status.Code.UNKNOWN : status(kind);
     }
 
-    /** The same for a call that goes on. */
+    /** Converts a failure to an error message, for a stream that stays open. Logs faults as toStatus does. */
     public static StatehouseError toError(Throwable failure) {
         return toError(toException(failure));
     }
@@ -99,7 +104,7 @@ public final class StatusMapper {
         return error.build();
     }
 
-    /** What another node answered; null when the failure is not an answer but a broken connection. */
+    /** Returns the error that another node responded with, or null if the failure is a broken connection. */
     public static @Nullable ServiceException fromPeer(StatusRuntimeException failure) {
         com.google.rpc.Status status = StatusProto.fromThrowable(failure);
         List<Any> details = status == null ? List.of() : status.getDetailsList();
@@ -110,7 +115,7 @@ public final class StatusMapper {
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            // It tells no more than a broken connection.
+            // Treat unparsable details like a broken connection.
         }
         return null;
     }
@@ -126,7 +131,7 @@ public final class StatusMapper {
             return text;
         }
         int end = bytesMax - CUT.length();
-        // Bytes that continue a character go with it.
+        // Do not cut inside a UTF-8 sequence.
         while ((utf8[end] & 0xC0) == 0x80) {
             end--;
         }

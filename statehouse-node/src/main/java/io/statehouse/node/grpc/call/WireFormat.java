@@ -20,11 +20,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads messages as deep as values may be, and turns bytes that are no message into an answer.
+ * Parses messages to the nesting depth that values allow, and responds to unparsable requests with a proper error.
  *
- * <p>Protobuf's own recursion limit of 100 ends at a JSON depth of 33. And a message that gRPC cannot parse ends a call
- * with an unknown error before any of our code is asked; so parsing is carried in the message type, and its failure is
- * answered where the handler would start.
+ * <p>Protobuf's default recursion limit of 100 allows a JSON depth of only 33. When gRPC cannot parse a request, it
+ * fails the call with an unknown error before any of our code runs. The marshaller therefore returns either the message
+ * or the parse failure, and the failure is reported where the handler would have started.
  */
 public final class WireFormat {
     /** A level of JSON is at most three messages deep: Struct, its map entry, Value. */
@@ -43,11 +43,11 @@ public final class WireFormat {
         return jsonDepthMax * MESSAGES_PER_LEVEL + MESSAGES_AROUND;
     }
 
-    /** A request, or why it could not be read. */
+    /** A parsed request, or the reason why parsing failed. */
     private record Incoming<Q>(
             @Nullable Q message, @Nullable Throwable failure) {}
 
-    /** The same service, reading its requests here. */
+    /** Returns a copy of the service whose requests are parsed by this class. */
     public ServerServiceDefinition reading(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
         service.getMethods().forEach(method -> methods.add(reading(method)));
@@ -69,7 +69,7 @@ public final class WireFormat {
         return ServerMethodDefinition.create(descriptor, handler(plain, method.getServerCallHandler()));
     }
 
-    /** The same method for a client, with responses as deep as values may be. */
+    /** Returns a copy of a client method that parses responses to the nesting depth that values allow. */
     public <Q, R> MethodDescriptor<Q, R> deep(MethodDescriptor<Q, R> method) {
         return method.toBuilder(method.getRequestMarshaller(), deep(method.getResponseMarshaller()))
                 .build();
@@ -156,11 +156,11 @@ public final class WireFormat {
         }
     }
 
-    /** The call as its handler knows it: with plain requests. */
+    /** Presents the call to its handler with the original request type. */
     private static final class PlainCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final MethodDescriptor<Q, R> method;
 
-        @SuppressWarnings("unchecked") // a call itself never handles a request, and its method is given here
+        @SuppressWarnings("unchecked") // a call never handles requests, and its method is overridden here
         private PlainCall(MethodDescriptor<Q, R> method, ServerCall<?, R> call) {
             super((ServerCall<Q, R>) call);
             this.method = method;

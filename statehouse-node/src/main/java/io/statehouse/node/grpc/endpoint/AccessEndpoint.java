@@ -24,7 +24,7 @@ import io.statehouse.statemachine.command.CreateToken;
 import io.statehouse.statemachine.command.RevokeToken;
 import java.util.List;
 
-/** The calls about who may do what. */
+/** Handles the RPCs that create, revoke and list access tokens. */
 record AccessEndpoint(Calls calls, LeaderCalls leader, TokenService tokens) implements AccessServiceGrpc.AsyncService {
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> observer) {

@@ -21,7 +21,7 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 
-/** The calls about the times and authors of commits, without values. */
+/** Handles the RPCs that report the times and authors of commits, without values. */
 record ActivityEndpoint(Calls calls, ActivityService activity, ProvenanceService provenance)
         implements ActivityServiceGrpc.AsyncService {
     @Override

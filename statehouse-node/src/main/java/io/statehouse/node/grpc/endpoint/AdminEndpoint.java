@@ -13,7 +13,7 @@ import io.statehouse.proto.v1.AdminServiceGrpc;
 import io.statehouse.proto.v1.BackupChunk;
 import io.statehouse.proto.v1.BackupRequest;
 
-/** The calls that copy a node's state for operators. */
+/** Handles the backup RPC. */
 record AdminEndpoint(BackupService backups, NodeLimits limits, FairExecutor threads)
         implements AdminServiceGrpc.AsyncService {
     @Override

@@ -17,7 +17,7 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.json.JsonNode;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of the agent layer, by name. */
+/** Dispatches RPCs to agent-layer methods by name. */
 record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThreads waiters)
         implements AgentServiceGrpc.AsyncService {
     /** Queries never commit, so they share one id instead of generating a random one. */

@@ -10,7 +10,7 @@ import io.statehouse.proto.v1.GetCallerResponse;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.AccessToken;
 
-/** Tells callers who they are. */
+/** Reports the caller's own identity. */
 record CallerEndpoint(Calls calls, AccessPolicy policy, ReplicatedLog log) implements CallerServiceGrpc.AsyncService {
     @Override
     public void getCaller(GetCallerRequest request, StreamObserver<GetCallerResponse> observer) {

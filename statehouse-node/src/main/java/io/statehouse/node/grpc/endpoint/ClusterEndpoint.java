@@ -27,7 +27,7 @@ import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
 import java.util.TreeMap;
 
-/** The calls of operators. */
+/** Handles the cluster administration RPCs. */
 record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, String version)
         implements ClusterServiceGrpc.AsyncService {
     @Override

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The call that carries many commits. */
+/** Handles the bidirectional stream that multiplexes commits. */
 record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams streams)
         implements CommitStreamServiceGrpc.AsyncService {
     @Override

@@ -23,7 +23,7 @@ import io.statehouse.statemachine.TxnId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of {@code ErasureService}. */
+/** Handles the RPCs of {@code ErasureService}. */
 record ErasureEndpoint(Calls calls, LeaderCalls leader, ErasureService erasures)
         implements ErasureServiceGrpc.AsyncService {
     @Override

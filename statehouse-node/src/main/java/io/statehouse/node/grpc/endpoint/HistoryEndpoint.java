@@ -32,7 +32,7 @@ import io.statehouse.proto.v1.SetRetentionResponse;
 import io.statehouse.proto.v1.VerifyRequest;
 import io.statehouse.proto.v1.VerifyResponse;
 
-/** The calls about the past; each line says what a call means. */
+/** Handles the history RPCs: versions, diff, revert, explain, retention and verification. */
 record HistoryEndpoint(
         Calls calls,
         LeaderCalls leader,
@@ -74,7 +74,7 @@ record HistoryEndpoint(
     @Override
     public void explain(ExplainRequest request, StreamObserver<ExplainResponse> observer) {
         calls.respond(observer, () -> {
-            // The reads and writes of a transaction come whole, so a caller cannot ask for fewer.
+            // A transaction's reads and writes are not paged, so the caller cannot request fewer.
             ValueForm form = ValueForm.of(request.getOptions().getFormat(), starts.atMost(ReadCost.PARTS_MAX));
             return past.provenance()
                     .explain(Calls.caller(), ProvenanceMapper.query(request))

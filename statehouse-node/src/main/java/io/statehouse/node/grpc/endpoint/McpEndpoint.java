@@ -19,7 +19,7 @@ import io.statehouse.statemachine.TxnId;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The call that carries messages of the Model Context Protocol. */
+/** Handles the RPC that carries Model Context Protocol messages. */
 record McpEndpoint(Calls calls, McpServer server, StateService state, WaiterThreads waiters)
         implements McpServiceGrpc.AsyncService {
     @Override

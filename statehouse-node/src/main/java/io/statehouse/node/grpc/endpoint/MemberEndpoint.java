@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The calls about all members: each member is asked for its own status. */
+/** Lists the cluster's members by querying each one for its own status. */
 record MemberEndpoint(
         Calls calls, ClusterEndpoint statuses, ClusterService cluster, NodeHealth health, PeerConnections peers)
         implements MemberServiceGrpc.AsyncService {
@@ -32,7 +32,7 @@ record MemberEndpoint(
         calls.respond(observer, () -> members(Calls.caller()));
     }
 
-    /** A node that another one asks speaks for itself alone. */
+    /** Collects the members' reports. For a request from another node, reports only this node. */
     private CompletableFuture<ListMembersResponse> members(CallContext caller) {
         ClusterView view = cluster.status(caller);
         List<CompletableFuture<MemberReport>> reports = Stream.concat(view.voters().stream(), view.listeners().stream())
@@ -60,7 +60,7 @@ record MemberEndpoint(
                 .build();
     }
 
-    /** One that listens on every address is reached at the host that clients know. */
+    /** Returns the HTTP address, replacing a wildcard host with the host advertised to clients. */
     private String httpAddress(Member self) {
         HostPort http = HostPort.parse(cluster.httpAddress());
         return ANY_HOST.contains(http.host())

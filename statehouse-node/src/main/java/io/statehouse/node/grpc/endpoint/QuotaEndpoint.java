@@ -16,7 +16,7 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.SetQuota;
 import io.statehouse.statemachine.state.Usage;
 
-/** The calls about how much a namespace may take. */
+/** Handles the RPCs that get and set namespace quotas. */
 record QuotaEndpoint(Calls calls, LeaderCalls leader, NamespaceService namespaces)
         implements QuotaServiceGrpc.AsyncService {
     @Override

@@ -12,7 +12,7 @@ import io.statehouse.proto.v1.ReadStreamServiceGrpc;
 import io.statehouse.proto.v1.StreamedRead;
 import io.statehouse.proto.v1.StreamedReadAnswer;
 
-/** The call that carries many reads. */
+/** Handles the bidirectional stream that multiplexes reads. */
 record ReadStreamEndpoint(StateService state, StateReads reads, OpenStreams streams)
         implements ReadStreamServiceGrpc.AsyncService {
     @Override

@@ -29,10 +29,10 @@ public record Services(
         TokenService tokens,
         AgentLayer agents,
         NodeHealth health) {
-    /** What is built on the state, and the threads on which its calls may wait. */
+    /** The agent engine, and the threads on which its calls may block. */
     public record AgentLayer(AgentEngine engine, WaiterThreads waiters) {}
 
-    /** What speaks of versions and moments. */
+    /** The services for history, retention and timelines. */
     public record Past(
             VersionService versions,
             DiffService diffs,

@@ -51,7 +51,7 @@ import io.statehouse.statemachine.TxnId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** The published calls and their native siblings; each line says what a call means. */
+/** Handles StatehouseService: the RPCs of the published contract and their native extensions. */
 record StateEndpoint(
         Calls calls, Services services, StateReads reads, ApiMapper api, HomeForwarding homes, VersionResponse version)
         implements StatehouseServiceGrpc.AsyncService {
@@ -131,7 +131,7 @@ record StateEndpoint(
     @Override
     public void abort(AbortRequest request, StreamObserver<AbortResponse> observer) {
         var call = staged(StatehouseServiceGrpc.getAbortMethod(), request, request.getTxnId());
-        // Aborting anything is fine, even what cannot be reached: it runs out of time by itself.
+        // Abort always succeeds: a transaction that cannot be reached expires by itself.
         calls.respond(
                 observer,
                 () -> homes.atHome(Calls.caller(), call, () -> {

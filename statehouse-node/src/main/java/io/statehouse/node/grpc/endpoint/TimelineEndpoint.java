@@ -37,7 +37,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The calls about timelines. */
+/** Handles the timeline RPCs. */
 record TimelineEndpoint(
         Calls calls, LeaderCalls leader, TimelineService timelines, MergeService merges, JsonGuard guard)
         implements TimelineServiceGrpc.AsyncService {
@@ -190,7 +190,7 @@ record TimelineEndpoint(
                 ApiMapper.origin(request.getOrigin()));
     }
 
-    /** Whether it says nothing of a key, but whose keys are merged. */
+    /** Returns whether the decision only selects the agent to merge, instead of deciding a key. */
     private static boolean isAgent(MergeDecision decision) {
         return decision.getKey().isEmpty() && decision.getHoldsCase() == MergeDecision.HoldsCase.HOLDS_NOT_SET;
     }

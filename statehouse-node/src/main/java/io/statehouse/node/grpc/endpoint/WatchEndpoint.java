@@ -20,11 +20,11 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls that follow new commits. */
+/** Handles the RPC that streams new commits. */
 public record WatchEndpoint(
         Calls calls, HistoryService history, NodeLimits limits, ValueStarts starts, Set<WatchStream> open)
         implements WatchServiceGrpc.AsyncService {
-    /** No less than what a response of a watch adds to the event in it. */
+    /** Upper bound on the bytes that a WatchResponse adds to its event. */
     private static final int WRAPPING_BYTES = 16;
 
     private static final int PROGRESS_MILLIS = 5_000;
@@ -59,7 +59,7 @@ public record WatchEndpoint(
         }
     }
 
-    /** Ends every watch, so that its reader goes on at another node. */
+    /** Ends every watch, so that clients resume on another node. */
     public void stop() {
         open.forEach(WatchStream::stop);
     }

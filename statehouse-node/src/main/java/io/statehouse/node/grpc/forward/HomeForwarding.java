@@ -21,20 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the calls of a staged transaction to its home node. If that cannot be reached, the transaction is aborted, so that
- * the error is definite.
+ * Forwards the calls of a staged transaction to its home node. If that node is unreachable, the transaction is aborted,
+ * so that the error is definite.
  */
 public record HomeForwarding(ReplicatedLog log, PeerConnections peers, TransactionService transactions) {
-    /** A call about a staged transaction: the method and its request, as they came. */
+    /** A call on a staged transaction, with its method and request as received. */
     public record Staged<Q extends Message, R>(MethodDescriptor<Q, R> method, Q request, String txnId) {}
 
-    /** Does the call here if the transaction lives here, or nowhere; else where it lives. */
+    /** Runs the call on the transaction's home node, or locally if that is this node or there is none. */
     public <Q extends Message, R> CompletableFuture<R> atHome(
             CallContext caller, Staged<Q, R> call, Supplier<CompletableFuture<R>> here) {
         return atHome(caller, call, here, lost -> end(caller, call, lost, fate -> refused(call, lost, fate)));
     }
 
-    /** The same for a call that only asks, and must not end what it asks about. */
+    /** Routes a read-only call to the home node. Does not abort the transaction if that node is unreachable. */
     public <Q extends Message, R> CompletableFuture<R> forwardToHome(
             CallContext caller, Staged<Q, R> call, Supplier<CompletableFuture<R>> here) {
         return atHome(
@@ -45,7 +45,10 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
                         Refusals.notReady("the transaction is staged on another node: " + lost.getMessage())));
     }
 
-    /** The same for a commit: one that came through before its home died is answered, for it was this one. */
+    /**
+     * Routes a commit to the home node. If that node is lost after the request was sent and the transaction turns out
+     * to be committed, it was this request that committed it, so the result is returned.
+     */
     public <Q extends Message> CompletableFuture<CommitResponse> commitAtHome(
             CallContext caller, Staged<Q, CommitResponse> call, Supplier<CompletableFuture<CommitResponse>> here) {
         return atHome(
@@ -78,7 +81,7 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
                             : CompletableFuture.failedFuture(cause);
                 });
     }
-    /** Ends the transaction for good unless it has ended, so that what its caller is told is definite. */
+    /** Aborts the transaction unless it has already ended, so that the caller gets a definite outcome. */
     private <R> CompletableFuture<R> end(
             CallContext caller,
             Staged<?, R> call,
@@ -87,7 +90,7 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
         if (lost.isLate()) {
             return CompletableFuture.failedFuture(lost.translate());
         }
-        // That nothing came of settling it says nothing of the call that was lost.
+        // A failure to resolve the transaction says nothing about the lost call, so report the original failure.
         return CompletableFuture.completedFuture(new TxnId(call.txnId()))
                 .thenCompose(id -> transactions.end(caller, id))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(lost.translate()))
@@ -100,7 +103,7 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
                 TransactionService.lost(new TxnId(call.txnId()), lost.peer().id(), fate));
     }
 
-    /** The other node on which a transaction lives; null when it lives here or its home is no member. */
+    /** Returns the transaction's home node, or null if that is this node or is not a member. */
     private @Nullable Member homeOf(String txnId) {
         String home = StagedTxnId.homeOf(txnId);
         if (home == null || home.equals(log.leadership().self().id())) {

@@ -10,16 +10,18 @@ import io.statehouse.node.service.StateService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Forwards a call to the leader as it was received, and returns the leader's answer. */
+/** Forwards a call unchanged to the leader and returns the leader's response. */
 public record LeaderCalls(Calls calls, StateService state, LeaderForwarding leader) {
-    /** The answer of this node, or of the leader when this node does not lead. What was sent is not sent again. */
+    /**
+     * Runs the call here, or on the leader if this node is not the leader. A request that was sent is never retried.
+     */
     public <Q extends Message, R> CompletableFuture<R> forward(
             MethodDescriptor<Q, R> method, Q request, Supplier<CompletableFuture<R>> here) {
         CallContext caller = Calls.caller();
         return state.onLeader(caller, here.get(), peer -> leader.call(peer, method, request, caller));
     }
 
-    /** Answers a request that has one effect however often it is sent: it is repeated until there is an answer. */
+    /** Responds to an idempotent request, retrying until there is a response. */
     public <Q extends Message, R extends Message> void respond(
             StreamObserver<R> observer, MethodDescriptor<Q, R> method, Q request, Supplier<CompletableFuture<R>> here) {
         CallContext caller = Calls.caller();
@@ -30,7 +32,7 @@ public record LeaderCalls(Calls calls, StateService state, LeaderForwarding lead
                         caller, () -> in(context, here), peer -> leader.call(peer, method, request, caller)));
     }
 
-    /** A later try is made by another thread, for the same caller. */
+    /** Runs an attempt in the call's context, because retries run on other threads. */
     private static <R> CompletableFuture<R> in(Context context, Supplier<CompletableFuture<R>> here) {
         Context before = context.attach();
         try {

@@ -45,11 +45,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards what only the leader can do, by the calls that clients use. One hop only. */
+/** Forwards leader-only operations through the client API, for at most one hop. */
 public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     private final PeerConnections peers;
 
-    /** With a door, the other nodes' APIs are reached by TLS, as this one is. */
+    /** Creates the forwarder. If {@code tls} is set, connections to peers use TLS. */
     public LeaderForwarding(String self, NodeLimits limits, @Nullable ApiTls tls, Executor executor) {
         peers = new PeerConnections(self, limits, tls, executor);
     }
@@ -79,7 +79,7 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
         peers.close();
     }
 
-    /** Sends a call on as it came. */
+    /** Forwards a call unchanged. */
     <Q extends Message, R> CompletableFuture<R> call(
             Member leader, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
         return call(new PeerConnections.Way(leader, Calls.TO_LEADER), method, request, caller);
@@ -95,7 +95,7 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
         return failure instanceof PeerConnections.PeerLost lost ? lost.translate() : failure;
     }
 
-    /** Leaves out what a caller may leave out: a request that came may be as large as any may be, and must not grow. */
+    /** Rebuilds the request without optional fields: the original may be at the size limit, so it must not grow. */
     private static CommitRequest request(CommitTransaction command) {
         Transaction.Builder transaction = Transaction.newBuilder();
         if (!command.origin().equals(CommitOrigin.NONE)) {

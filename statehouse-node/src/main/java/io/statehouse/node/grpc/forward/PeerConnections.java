@@ -39,12 +39,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to the other nodes' APIs, one per address, made when first needed and bounded by the members there are. */
+/** Holds the connections to other nodes' APIs: one per address, opened lazily, and so bounded by the membership. */
 public final class PeerConnections implements AutoCloseable {
-    /** A dead peer is noticed after this and the same again; calls under way then end as lost. */
+    /** Keepalive interval and timeout. A dead peer is detected after twice this time, and in-flight calls then fail. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
-    /** The largest value as a Struct, which may be five times its text, fits. */
+    /** Fits the largest value as a Struct, which can be five times the size of its JSON text. */
     private static final int VALUE_BYTES_MAX = 8 << 20;
 
     private final String self;
@@ -54,7 +54,11 @@ public final class PeerConnections implements AutoCloseable {
     private final Executor executor;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** @param tls null = without TLS */
+    /**
+     * Creates the pool.
+     *
+     * @param tls null for plaintext connections
+     */
     PeerConnections(String self, NodeLimits limits, @Nullable ApiTls tls, Executor executor) {
         this.self = self;
         this.limits = limits;
@@ -63,7 +67,9 @@ public final class PeerConnections implements AutoCloseable {
         this.executor = executor;
     }
 
-    /** The peer did not answer; what it may have done depends on whether the call was sent. */
+    /**
+     * Signals that a peer did not respond. Whether it may have executed the call depends on whether the call was sent.
+     */
     public static final class PeerLost extends RuntimeException {
         private static final TlsFault.Names NAMES = new TlsFault.Names("that node", "tls.ca", "tls.cert and tls.key");
 
@@ -79,7 +85,7 @@ public final class PeerConnections implements AutoCloseable {
             this.wasSent = wasSent;
         }
 
-        /** Such as that the connection was refused, or that the peer's name is not known. */
+        /** Describes the underlying cause, such as a refused connection or an unknown host. */
         private static String cause(StatusRuntimeException failure) {
             Throwable cause = failure.getStatus().getCause();
             if (cause == null) {
@@ -94,25 +100,25 @@ public final class PeerConnections implements AutoCloseable {
             return peer;
         }
 
-        /** Whether the peer may have done what it was asked for. */
+        /** Returns whether the peer may have executed the call. */
         boolean wasSent() {
             return wasSent;
         }
 
-        /** Whether the caller's time was over, and not the peer gone. */
+        /** Returns whether the caller's deadline expired, as opposed to the peer being unreachable. */
         boolean isLate() {
             return getCause() instanceof StatusRuntimeException cause
                     && cause.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
         }
 
-        /** What the caller is told if nothing better can be found out. */
+        /** Returns the error for the caller when the outcome cannot be determined any further. */
         ServiceException translate() {
             String reason = String.valueOf(getMessage());
             return wasSent ? Refusals.outcomeUnknown(reason) : Refusals.notReady(reason);
         }
     }
 
-    /** Where a call is sent on to, and the header that says why it must not go round in circles. */
+    /** The destination of a forwarded call, and the header that marks it as forwarded to prevent loops. */
     public record Way(Member peer, Metadata.Key<String> reason, OptionalLong forwardingKey) {
         public Way(Member peer, Metadata.Key<String> reason) {
             this(peer, reason, OptionalLong.empty());
@@ -125,10 +131,10 @@ public final class PeerConnections implements AutoCloseable {
         }
     }
 
-    /** Sends a call on. Fails with the peer's {@link ServiceException} or with {@link PeerLost}. */
+    /** Forwards a call. Fails with the peer's {@link ServiceException} or with {@link PeerLost}. */
     public <Q, R> CompletableFuture<R> call(Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
         if (request instanceof MessageLite message && message.getSerializedSize() > limits.requestBytesMax()) {
-            // The transport of the peer would refuse it, which looks like a connection that was lost after sending.
+            // The peer's transport would reject it, which would look like a connection lost after sending.
             return CompletableFuture.failedFuture(
                     Refusals.limitExceeded("requestBytesMax", limits.requestBytesMax(), message.getSerializedSize()));
         }
@@ -138,7 +144,7 @@ public final class PeerConnections implements AutoCloseable {
                 .withDeadlineAfter(caller.timeLeft().toNanos(), TimeUnit.NANOSECONDS)
                 .withExecutor(caller.threads())
                 .withStreamTracerFactory(sent);
-        // Not in the context of the call it serves: a client that hangs up must not take a sent commit with it.
+        // Use the root context, so that a client that disconnects does not cancel a commit that was already sent.
         Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
                 channel(way, caller).newCall(wire.deep(method), options), request, new StreamObserver<>() {
                     @Override
@@ -162,7 +168,7 @@ public final class PeerConnections implements AutoCloseable {
 
     private Channel channel(Way way, CallContext caller) {
         ManagedChannel channel = channels.computeIfAbsent(way.peer().apiAddress(), this::connect);
-        // A peer that was restarted must not wait for the back-off of the connection to its former life.
+        // Reconnect to a restarted peer immediately instead of waiting out the backoff.
         channel.resetConnectBackoff();
         Metadata headers = new Metadata();
         headers.put(way.reason(), self);
@@ -205,7 +211,7 @@ public final class PeerConnections implements AutoCloseable {
         channels.values().forEach(ManagedChannel::shutdownNow);
     }
 
-    /** Knows whether any byte of a call may have left this node. */
+    /** Records whether any byte of a call may have left this node. */
     private static final class SentFlag extends ClientStreamTracer.Factory {
         private volatile boolean isSet;
 

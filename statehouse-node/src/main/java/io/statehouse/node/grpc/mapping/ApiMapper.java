@@ -50,7 +50,7 @@ public final class ApiMapper {
         return name.isEmpty() ? Agent.DEFAULT_NAMESPACE : name;
     }
 
-    /** The timeline of a number; there is none of a number that is too large. */
+    /** Converts a wire timeline number, rejecting unsigned values that do not fit in an int. */
     public static TimelineId timeline(int number) {
         if (number < 0) {
             throw Refusals.invalid("timeline", "there is no timeline " + Integer.toUnsignedLong(number));
@@ -66,7 +66,7 @@ public final class ApiMapper {
         return agent(timeline, namespace, agentId).key(name);
     }
 
-    /** The time a transaction asked for; null when it asked for none. */
+    /** Returns the requested transaction timeout, or null if none is set. */
     public static @Nullable Duration timeout(BeginTransactionRequest request) {
         if (!request.hasTimeoutMs() || request.getTimeoutMs() == 0) {
             return null;
@@ -102,7 +102,7 @@ public final class ApiMapper {
                 origin(transaction.getOrigin()));
     }
 
-    /** Most transactions have one operation and nothing else, which a stream would cost more than the work on it. */
+    /** Maps a list. Avoids a stream for the common sizes 0 and 1, where it would cost more than the mapping. */
     private static <W, T> List<T> each(List<W> wire, Function<W, T> meaning) {
         return switch (wire.size()) {
             case 0 -> List.of();
@@ -196,20 +196,20 @@ public final class ApiMapper {
         return each(labels, label -> new CommitOrigin.Label(label.getName(), label.getValue()));
     }
 
-    /** Of a call that reads main alone. */
+    /** Returns the read point for a call that supports only the main timeline. */
     static ReadPoint readPoint(ReadOptions options) {
         requireMain(options);
         return readPointOnTimeline(options);
     }
 
-    /** A call that would pass over the timeline would answer of main. */
+    /** Rejects a timeline option, because a call that ignored it would silently read the main timeline. */
     private static void requireMain(ReadOptions options) {
         if (options.getTimeline() != 0) {
             throw Refusals.invalid("options.timeline", "this call supports only the main timeline");
         }
     }
 
-    /** Of a call that reads the timeline that its options name. */
+    /** Returns the read point for a call that supports the timeline option. */
     static ReadPoint readPointOnTimeline(ReadOptions options) {
         ReadPoint.Moment moment = switch (options.getAtCase()) {
             case COMMIT_TS -> new ReadPoint.Moment.AtCommit(commitTs(options.getCommitTs()));
@@ -219,13 +219,13 @@ public final class ApiMapper {
         return new ReadPoint(freshnessOnTimeline(options), moment);
     }
 
-    /** Of a call that reads main alone, or what its request names elsewhere. */
+    /** Returns the freshness for a call that reads only the main timeline or takes its timeline from another field. */
     public static ReadPoint.Freshness freshness(ReadOptions options) {
         requireMain(options);
         return freshnessOnTimeline(options);
     }
 
-    /** Of a call that reads the timeline that its options name. */
+    /** Returns the freshness for a call that supports the timeline option. */
     public static ReadPoint.Freshness freshnessOnTimeline(ReadOptions options) {
         return switch (options.getConsistency()) {
             case CONSISTENCY_LINEARIZABLE -> new ReadPoint.Freshness.Linearizable();
@@ -272,14 +272,14 @@ public final class ApiMapper {
         return scope(timeline, request.getNamespace(), "");
     }
 
-    /** An agent, or all of a namespace where none is named. */
+    /** Returns the scope of one agent, or of the whole namespace if the agent id is empty. */
     public static JournalQuery.Scope scope(int timeline, String namespace, String agentId) {
         return agentId.isEmpty()
                 ? new JournalQuery.Scope.OfNamespace(timeline(timeline), namespace(namespace))
                 : new JournalQuery.Scope.OfAgent(agent(timeline, namespace, agentId));
     }
 
-    /** Where a watch begins; null = at what comes next. */
+    /** Returns the commit at which a watch starts, or null to start at the next commit. */
     public static @Nullable CommitTs start(WatchRequest request) {
         return request.hasStartTs() ? commitTs(Math.max(1, unsigned(request.getStartTs()))) : null;
     }
@@ -305,7 +305,7 @@ public final class ApiMapper {
         return new CommitTs(unsigned(value));
     }
 
-    /** Counters on the wire have 64 bits, ours 63: what lies beyond stands for "further than anything". */
+    /** Converts an unsigned 64-bit wire value, saturating at Long.MAX_VALUE. */
     public static long unsigned(long value) {
         return value < 0 ? Long.MAX_VALUE : value;
     }

@@ -12,19 +12,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes with their type as a JSON value: the string that is their data URL.
+ * Represents bytes and their media type as a JSON string that holds a data URL.
  *
- * <p>So bytes are no kind of value beside JSON, and a string that a caller wrote in this form means the same.
+ * <p>Binary data is therefore not a separate kind of value, and a string that a caller writes in this form is
+ * equivalent.
  */
 final class DataUrl {
     private static final String BEGIN = "\"data:";
     private static final String BASE64 = ";base64,";
     private static final String ANY_BYTES = "application/octet-stream";
 
-    /** The longest that is looked for in a value. */
+    /** Maximum length of a media type that is accepted or recognized in a value. */
     private static final int TYPE_CHARS_MAX = 255;
 
-    /** A media type with parameters, of characters that JSON does not escape. */
+    /** Matches a media type with parameters, using only characters that JSON does not escape. */
     private static final Pattern TYPE =
             Pattern.compile("[\\w.+!#$&^-]+/[\\w.+!#$&^-]+( ?; ?[\\w.+!#$&^-]+=[\\w.+!#$&^:/-]+)*");
 
@@ -44,7 +45,7 @@ final class DataUrl {
                 .array());
     }
 
-    /** The bytes that a value stands for; null when it is another value. */
+    /** Decodes the value, or returns null if it is not a data URL. */
     static @Nullable Data toData(JsonBytes value) {
         byte[] json = value.utf8();
         int headMax = Math.min(json.length, BEGIN.length() + TYPE_CHARS_MAX + BASE64.length());
@@ -63,7 +64,7 @@ final class DataUrl {
                     .setContent(ByteString.copyFrom(content))
                     .build();
         } catch (IllegalArgumentException e) {
-            // A string that only begins like one.
+            // The string has a data URL's prefix but is not valid base64.
             return null;
         }
     }

@@ -12,18 +12,21 @@ import io.statehouse.statemachine.event.KeyEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts events of the history to messages that a client accepts. */
+/** Converts committed transactions to messages that fit a client's limits. */
 public record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytesMax) {
-    /** The tag and the length of an operation or a read, and those of {@code part_of}. */
+    /** Bytes reserved for the tag and length of an operation, a read or {@code part_of}. */
     private static final int FIELD_BYTES = 12;
 
-    /** One message, or several when the commit is too large for one. Only a single value as JSON text is ever larger. */
+    /**
+     * Converts a commit to one message, or to several if it is too large. A message exceeds the limit only if it holds
+     * a single value as JSON text.
+     */
     public List<ReplayEvent> events(CommittedTransaction transaction) {
         ReplayEvent whole = whole(transaction);
         return whole.getSerializedSize() <= messageBytesMax ? List.of(whole) : parts(whole);
     }
 
-    /** All of a commit, however large. */
+    /** Converts a commit to a single message, regardless of size. */
     ReplayEvent whole(CommittedTransaction transaction) {
         ReplayEvent.Builder message = head(transaction);
         transaction.readSet().forEach(read -> message.addReadSet(readRecord(read)));
@@ -55,7 +58,7 @@ public record EventMapper(boolean isOfOneAgent, ValueForm form, int messageBytes
         return parts.stream().map(ReplayEvent.Builder::build).toList();
     }
 
-    /** A Struct that has no room in a message of its own gives way to the reason. */
+    /** Replaces a Struct that is too large even for a message of its own with an error. */
     private Operation fitting(Operation operation, int bytesMax) {
         if (!operation.hasValue() || operation.getSerializedSize() <= bytesMax) {
             return operation;

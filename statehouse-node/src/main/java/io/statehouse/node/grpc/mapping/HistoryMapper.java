@@ -32,11 +32,11 @@ import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.state.StoredEntry;
 import org.jspecify.annotations.Nullable;
 
-/** Requests and answers about the past, in the words of the service and of the wire. */
+/** Converts history requests and responses between wire messages and service types. */
 public final class HistoryMapper {
     private static final int VERSIONS_PER_PAGE = 100;
 
-    /** Room for what a message says besides its items. */
+    /** Bytes reserved for the fields of a response other than its items. */
     private static final int HEAD_BYTES = 16 << 10;
 
     private HistoryMapper() {}
@@ -57,7 +57,7 @@ public final class HistoryMapper {
         return new VersionService.Query(key, pointOf(token.at()), number(token.after()), versionsMax);
     }
 
-    /** Later pages look at the commit the first one looked at. */
+    /** Pins later pages to the commit at which the first page was read. */
     private static ReadPoint pointOf(CommitTs at) {
         return new ReadPoint(new ReadPoint.Freshness.AtLeast(at), new ReadPoint.Moment.AtCommit(at));
     }

@@ -10,11 +10,11 @@ import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
 
-/** Changes of members between the wire and what the log takes. */
+/** Converts membership change requests to the log's types. */
 public final class MembershipMapper {
     private MembershipMapper() {}
 
-    /** Fields that are left out are filled in from the members there are. */
+    /** Converts a request, filling in omitted fields from the current membership. */
     public static MembershipChange change(ChangeMembersRequest request, ClusterView cluster) {
         return switch (request.getChangeCase()) {
             case REPLACE -> replace(request.getReplace(), cluster);

@@ -5,14 +5,14 @@ import io.statehouse.statemachine.CommitTs;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** The position of a listing: a name, and the commit that all its pages read at. Opaque to clients. */
+/** The position of a listing: the last name, and the commit at which all its pages are read. Opaque to clients. */
 record PageToken(CommitTs at, String after, long left) {
     private static final String SEPARATOR = ":";
 
-    /** Begins a token that says how many more are wanted; no commit begins so. */
+    /** Prefix of a token that carries the remaining item limit. It cannot be confused with a commit number. */
     private static final String LEFT = "left ";
 
-    /** In a listing without a limit. */
+    /** Creates a token for a listing without a limit. */
     PageToken(CommitTs at, String after) {
         this(at, after, Selection.NO_LIMIT);
     }

@@ -18,27 +18,27 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** How one listing is cut into pages that fit a message. */
+/** Splits a listing into pages that each fit in a message. */
 record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageLimits room, Selection selection) {
-    /** Room for what a message says besides its items. */
+    /** Bytes reserved for the fields of a response other than its items. */
     static final int HEAD_BYTES = 16 << 10;
 
     /** An item's tag and length. */
     static final int ITEM_OVERHEAD_BYTES = 6;
 
-    /** What a page says besides its items, where it is one of many: mostly the token of the next one. */
+    /** Bytes reserved for each page that shares a response, mostly for its next-page token. */
     static final int PAGE_BYTES = 2 << 10;
 
-    /** The place before the first name. */
+    /** The position before the first name. */
     private static final String START = "";
 
     private static final int BYTES_PER_CHAR_MAX = 3;
 
     /**
-     * The same as one of several that share a message.
+     * Returns this listing limited to its share of a response that holds several listings.
      *
-     * @param bytesLeft for this one and those after it
-     * @param listingsLeft this one and those after it
+     * @param bytesLeft bytes available for this listing and the following ones
+     * @param listingsLeft number of remaining listings, including this one
      */
     PagedListing sharing(long bytesLeft, int listingsLeft, ReadCost cost) {
         PageLimits shared = isWhole()
@@ -47,12 +47,12 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
         return new PagedListing(prefix, pageSize, from, shared, selection);
     }
 
-    /** Whether its caller does not page, and gets all or an error. */
+    /** Returns whether the caller does not page, and so gets either the complete listing or an error. */
     private boolean isWhole() {
         return pageSize == 0 && selection.isAll();
     }
 
-    /** For a value as a Struct, when it has a page to itself. */
+    /** Returns the maximum size of a Struct value that has a page to itself. */
     private long valueBytesMax() {
         return Math.max(1, room.messageBytes() - 2L * HEAD_BYTES);
     }
@@ -75,7 +75,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
         return (int) Math.min(pageSize <= 0 ? Integer.MAX_VALUE : pageSize, left);
     }
 
-    /** Later pages look at the commit the first one looked at. */
+    /** Returns the read point. Later pages are pinned to the commit at which the first page was read. */
     ReadPoint point(ReadOptions options) {
         return from == null
                 ? ApiMapper.readPointOnTimeline(options)
@@ -88,7 +88,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
                 : read(view, overlay, agent, NamedEntry::name, name -> (long) BYTES_PER_CHAR_MAX * name.length());
     }
 
-    /** Ends the page earlier when its values are larger on the wire than in the store. */
+    /** Reads a page of entries, ending it early if the values are larger on the wire than in the store. */
     ScanPrefixResponse scan(StateView view, Overlay overlay, Agent agent, ValueForm form) {
         ListPage<StateEntry> page = read(
                 view, overlay, agent, named -> entry(agent.namespace(), named, form), StateEntry::getSerializedSize);
@@ -120,7 +120,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
         return value != null && value.isInParts();
     }
 
-    /** Where much of what is read is left out, one page reads on, a bounded way. */
+    /** Reads one page. If filters drop many entries, keeps scanning within the ReadCost budget. */
     private <T> ListPage<T> read(
             StateView view, Overlay overlay, Agent agent, Function<NamedEntry, T> itemOf, ToLongFunction<T> bytesOf) {
         List<T> items = new ArrayList<>();
@@ -164,7 +164,7 @@ record PagedListing(String prefix, int pageSize, @Nullable PageToken from, PageL
         return page.next() == null || left <= 0 ? "" : new PageToken(view.at(), page.next(), left).encode();
     }
 
-    /** A caller that does not page gets all or an error, never a part that looks like all. */
+    /** Throws if an unpaged listing is incomplete, so that a partial result is never mistaken for a full one. */
     void requireWhole(@Nullable String next) {
         if (next != null) {
             requireRoom(-1, room.messageBytes());

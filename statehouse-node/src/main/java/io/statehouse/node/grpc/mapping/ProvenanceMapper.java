@@ -15,7 +15,7 @@ import io.statehouse.statemachine.journal.Provenance;
 import io.statehouse.statemachine.state.StoredEntry;
 import org.jspecify.annotations.Nullable;
 
-/** Questions about decisions and their answers, in the words of the service and of the wire. */
+/** Converts provenance requests and responses between wire messages and service types. */
 public final class ProvenanceMapper {
     private static final int READERS_PER_PAGE = 100;
 
@@ -58,13 +58,13 @@ public final class ProvenanceMapper {
                 return new Provenance.Position(event, token.at());
             }
         } catch (NumberFormatException e) {
-            // It is refused like a number that no token has.
+            // Rejected below, like a negative number.
         }
         throw Refusals.invalid("downstream_page_token", "invalid page token");
     }
 
     public static ExplainResponse response(ValueForm form, ProvenanceService.Explanation explanation) {
-        // One message only: an explanation that does not fit one is refused by its size.
+        // The event is never split: an explanation that exceeds the response limit is rejected.
         EventMapper events = new EventMapper(false, form, Integer.MAX_VALUE);
         ExplainResponse.Builder response = ExplainResponse.newBuilder().setEvent(events.whole(explanation.commit()));
         explanation.reads().forEach(read -> response.addReads(read(form, read)));

@@ -5,12 +5,12 @@ import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.state.StoredEntry;
 import org.jspecify.annotations.Nullable;
 
-/** The work of one request whose filters drop much of what it reads, summed over all its listings. */
+/** Bounds the read work of one request, summed over all its listings, when filters drop much of what is read. */
 public final class ReadCost {
     private static final long BYTES_MAX = 32L << 20;
     private static final int STEPS_MAX = 16;
 
-    /** Many beginnings of large values fit a page, and for each a part of 256 KiB is read. */
+    /** Limits part reads: many value prefixes fit in a page, and each prefix of a large value reads a 256 KiB part. */
     public static final int PARTS_MAX = 128;
 
     private long bytes;
@@ -25,14 +25,14 @@ public final class ReadCost {
         parts++;
     }
 
-    /** Counts the part that is read where a form has of a value how it begins. */
+    /** Counts the part that must be read to return the prefix of a large value. */
     void readStart(@Nullable JsonBytes value, ValueForm form) {
         if (value != null && value.isInParts() && form.isStart()) {
             readPart();
         }
     }
 
-    /** The same for callers that get all or an error. */
+    /** Counts like readStart, but throws above the limit. For unpaged reads, which return everything or fail. */
     void readStartOfMany(@Nullable StoredEntry entry, ValueForm form) {
         readStart(entry == null ? null : entry.value(), form);
         if (parts > PARTS_MAX) {
@@ -40,12 +40,12 @@ public final class ReadCost {
         }
     }
 
-    /** Whether a page ends although there is room for more. */
+    /** Returns whether the page must end even though it has room for more. */
     boolean hasReadManyParts() {
         return parts >= PARTS_MAX;
     }
 
-    /** Whether a listing may take one more step through the names; its first one is free. */
+    /** Returns whether a listing may scan another batch, and counts that batch. Its first batch is not counted. */
     boolean mayContinue() {
         return bytes <= BYTES_MAX && steps++ < STEPS_MAX;
     }

@@ -50,7 +50,10 @@ public final class ResultMapper {
                 .toList();
     }
 
-    /** The same among others: a value that the caller cannot take gives way to the reason, and ends nothing. */
+    /**
+     * Converts one result of a multi-key read. A large value that the caller cannot receive is replaced by an error
+     * description instead of failing the request.
+     */
     static GetStateResponse oneOfMany(StateView view, Key key, @Nullable StoredEntry entry, ValueForm form) {
         JsonBytes value = entry == null ? null : entry.value();
         if (entry == null || value == null || !value.isInParts() || form.takesParts() || form.isStart()) {
@@ -96,7 +99,7 @@ public final class ResultMapper {
                 .build();
     }
 
-    /** Copies an answer to a message that has the same fields. */
+    /** Copies a message into a builder of another type that has the same fields. */
     private static <B extends Message.Builder> B alike(Message result, B copy) {
         result.getAllFields()
                 .forEach((field, value) ->
@@ -104,7 +107,11 @@ public final class ResultMapper {
         return copy;
     }
 
-    /** @param bytesMax room for the value */
+    /**
+     * Converts an entry of a listing.
+     *
+     * @param bytesMax maximum size of the value as a Struct
+     */
     static StateEntry entry(String namespace, NamedEntry named, ValueForm form, long bytesMax) {
         StoredEntry entry = named.entry();
         StateEntry.Builder response = StateEntry.newBuilder()
@@ -162,7 +169,7 @@ public final class ResultMapper {
         };
     }
 
-    /** The value's own bytes: they never change. */
+    /** Wraps the value's bytes without copying, which is safe because they never change. */
     public static ByteString bytes(JsonBytes value) {
         return UnsafeByteOperations.unsafeWrap(value.utf8());
     }

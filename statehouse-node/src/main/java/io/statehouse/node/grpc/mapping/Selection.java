@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which entries a listing has, in which order, how many, and how much of each. */
+/** The options of a listing: its filter, order and limit, and how much of each value it returns. */
 final class Selection {
-    /** More than any listing has, and never counted down. */
+    /** The limit of an unlimited listing. It is never decremented. */
     static final long NO_LIMIT = Long.MAX_VALUE;
 
     private static final int CONDITIONS_MAX = 16;
@@ -43,7 +43,7 @@ final class Selection {
         }
     }
 
-    /** Whether it is the whole listing in the order of keys, as it was before one could choose. */
+    /** Returns whether no option is set, which selects all entries in key order. */
     boolean isAll() {
         return options.equals(ListOptions.getDefaultInstance());
     }
@@ -76,7 +76,7 @@ final class Selection {
         return options.getLimit() == 0 ? NO_LIMIT : ApiMapper.unsigned(options.getLimit());
     }
 
-    /** Whether entries are answered with their whole values. */
+    /** Returns whether entries include their complete values. */
     boolean isWhole() {
         return !options.hasStartBytes();
     }
@@ -86,12 +86,12 @@ final class Selection {
         return value == null ? 0 : value.length();
     }
 
-    /** Whether entries are answered with some bytes of their values, for which the first parts of large ones are read. */
+    /** Returns whether entries include a value prefix, which requires reading the first parts of large values. */
     boolean inspectsValues() {
         return options.getStartBytes() != 0;
     }
 
-    /** An entry with the beginning of its value only. */
+    /** Converts an entry, including only a prefix of its value. */
     StateEntry start(String namespace, NamedEntry named, ValueStarts starts) {
         StateEntry.Builder entry = StateEntry.newBuilder()
                 .setKey(named.name())
@@ -106,7 +106,7 @@ final class Selection {
         return entry.build();
     }
 
-    /** Whether an entry meets all conditions; a value that is too large for a message meets none. */
+    /** Returns whether an entry meets all conditions. A large value that is stored in parts meets none. */
     boolean holds(NamedEntry named) {
         JsonBytes value = named.entry().value();
         if (conditions.isEmpty() || value == null) {

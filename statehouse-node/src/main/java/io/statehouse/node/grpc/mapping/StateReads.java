@@ -57,17 +57,17 @@ public record StateReads(
                 view -> ResultMapper.state(view, place.key(), overlay.find(view, place.key()), place.form()));
     }
 
-    /** What a read of one key asks for. */
+    /** The key and the value format of a single-key read. */
     public record Place(Key key, ValueForm form) {}
 
-    /** What a request asks for, if that can be asked. */
+    /** Validates a request and returns its key and value format. */
     public Place place(GetStateRequest request) {
         Key key = checked(ApiMapper.key(
                 request.getOptions().getTimeline(), request.getNamespace(), request.getAgentId(), request.getKey()));
         return new Place(key, ValueForm.of(request.getOptions(), starts));
     }
 
-    /** The entry of a key in a view, if the caller may read it; for callers that read many keys of one view. */
+    /** Checks read permission and looks up a key in the view. For callers that read many keys from one view. */
     public GetStateResponse find(CallContext caller, Place place, StateView view) {
         state.requireReader(caller, place.key().agent().namespace());
         return ResultMapper.state(view, place.key(), view.find(place.key()), place.form());
@@ -116,7 +116,7 @@ public record StateReads(
                 view -> listing.scan(view, overlay, agent, form));
     }
 
-    /** Reads everything that a request names at one moment. */
+    /** Reads all requested keys and scans at a single commit. */
     public CompletableFuture<GetStatesResponse> getAll(CallContext caller, GetStatesRequest request) {
         LimitGuard.atMost("getStatesKeysMax", GETS_MAX, request.getGetsCount());
         LimitGuard.atMost("getStatesScansMax", SCANS_MAX, request.getScansCount());
@@ -136,7 +136,7 @@ public record StateReads(
         scans.forEach(scan -> namespaces.add(scan.agent().namespace()));
         namespaces.forEach(namespace -> state.requireReader(caller, namespace));
         return state.read(caller, null, ApiMapper.readPointOnTimeline(request.getOptions()), view -> {
-            // What was granted before the wait may have been revoked during it.
+            // Check again: access may have been revoked while the read waited.
             namespaces.forEach(namespace -> state.requireReader(caller, namespace));
             GetStatesResponse.Builder response =
                     GetStatesResponse.newBuilder().setReadTs(view.at().value());

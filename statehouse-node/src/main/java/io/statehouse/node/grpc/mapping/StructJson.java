@@ -18,17 +18,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The two views of one value: the published {@link Struct} and the stored JSON text.
+ * Converts a value between the published {@link Struct} representation and the stored JSON text.
  *
- * <p>Struct to text and back is exact. Text to Struct is as good as doubles are: a number beyond their range becomes the
- * largest finite one, because published clients cannot read infinity. Names are written in order, so that one Struct is one
- * text however its map was laid out on the wire.
+ * <p>A Struct round-trips exactly. Converting text to a Struct has double precision, and a number out of range becomes
+ * the largest finite double, because published clients cannot read infinity. Members are written sorted by name, so a
+ * Struct always produces the same text regardless of its map order on the wire.
  */
 public record StructJson(int depthMax) {
-    /** Under which name a value that is not an object is shown to readers of Structs. */
+    /** The Struct field that wraps a value that is not an object. */
     static final String WRAPPER = "value";
 
-    /** Whole numbers up to here are exact in a double and are written without a fraction. */
+    /** Integers up to this magnitude are exact in a double and are written without a fraction. */
     private static final double WHOLE_MAX = 1L << 53;
 
     public JsonBytes toJson(Struct struct) {
@@ -80,7 +80,7 @@ public record StructJson(int depthMax) {
         return struct(members(json));
     }
 
-    /** How deeply messages nest in the Struct of a value, the Struct itself counted. */
+    /** Returns the message nesting depth of a value's Struct, including the Struct itself. */
     static int messagesDeep(JsonBytes json) {
         return messagesDeep(members(json));
     }
@@ -90,7 +90,7 @@ public record StructJson(int depthMax) {
         return switch (node) {
             case JsonNode.JsonObject object -> {
                 for (JsonNode member : object.members().values()) {
-                    // The entry of the map and the Value.
+                    // Add 2 for the map entry and the Value.
                     deepest = Math.max(deepest, 2 + messagesDeep(member));
                 }
                 yield deepest + 1;
@@ -111,7 +111,7 @@ public record StructJson(int depthMax) {
     private static JsonNode.JsonObject members(JsonBytes json) {
         JsonNode node;
         try {
-            // It was checked at its way in; nothing of it is refused at its way out.
+            // The value was validated when it was written, so no depth limit applies when it is read.
             node = JsonParser.parse(json.utf8(), Integer.MAX_VALUE);
         } catch (JsonSyntaxException e) {
             throw new IllegalStateException("a stored value is not JSON", e);

@@ -19,27 +19,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form in which a caller reads values, and how much of a Struct the caller can take.
+ * The format in which a caller reads values, and the caller's limits on Structs.
  *
- * <p>A Struct can be five times as large as its JSON text, and nests three messages for each level. One that the caller cannot
- * take is refused where it was asked for alone. Among others it is replaced by the reason, so that one value does not end a
- * listing or a replay for good.
+ * <p>A Struct can be five times as large as its JSON text, and nests three messages per JSON level. A Struct that
+ * exceeds the caller's limits fails a single-key read. In a listing or a replay it is replaced by an error description,
+ * so that one value cannot block the rest permanently.
  *
- * @param messagesDeepMax how deeply messages may nest for the caller's library, the answer itself not counted
- * @param takesParts whether a value that is too large for a message and asked for alone is answered by its parts
- * @param starts reads how values begin, where no more of them is wanted
+ * @param messagesDeepMax maximum message nesting that the caller's library accepts, excluding the response itself
+ * @param takesParts whether a single-key read of a value too large for a message returns references to its parts
+ * @param starts reads value prefixes
  */
 public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesParts, ValueStarts starts) {
-    /** The only field of a Struct that says why the value is not there. */
+    /** The only field of a Struct that replaces a value; it holds the reason. */
     static final String ERROR_FIELD = "statehouse.error";
 
-    /** Between the answer and a Struct that is one of many stands one message, such as an operation. */
+    /** In a listing or a replay, one message, such as an operation, lies between the response and the Struct. */
     private static final int MESSAGES_BETWEEN = 1;
 
-    /** How much is answered of a value of which only the beginning is wanted. */
+    /** Length of the prefix returned when only the start of a value is requested. */
     private static final int START_BYTES = 1_024;
 
-    /** The form that a request asks for, as the caller of this thread can take it. */
+    /** Returns the requested format with the current caller's limits. */
     public static ValueForm of(ValueFormat format, ValueStarts starts) {
         return switch (format) {
             case VALUE_FORMAT_STRUCT -> new ValueForm(format, Calls.messagesDeepMax(), false, starts);
@@ -49,7 +49,7 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
         };
     }
 
-    /** The same for values that are asked for alone. */
+    /** Returns the requested format, including the option to receive large values as parts. */
     static ValueForm of(ReadOptions options, ValueStarts starts) {
         ValueForm form = of(options.getFormat(), starts);
         return new ValueForm(form.format, form.messagesDeepMax, options.getParts(), starts);
@@ -63,20 +63,20 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
         return format == ValueFormat.VALUE_FORMAT_START;
     }
 
-    /** How a value of a namespace begins. */
+    /** Returns a prefix of the value. */
     ByteString start(String namespace, JsonBytes value) {
         return UnsafeByteOperations.unsafeWrap(starts.of(namespace, value, START_BYTES));
     }
 
-    /** What is answered as bytes; null = the JSON text is. */
+    /** Returns the value as binary data, or null if it is to be returned as JSON text. */
     @Nullable
     Data data(JsonBytes value) {
         return format == ValueFormat.VALUE_FORMAT_DATA ? DataUrl.toData(value) : null;
     }
 
-    /** A Struct among others; with an error it holds the reason and not the value. */
+    /** A value in a listing or a replay. If there is an error, the Struct holds the reason instead of the value. */
     record Listed(Struct struct, @Nullable StatehouseError error) {
-        /** The same as JSON text. */
+        /** Returns the Struct as JSON text. */
         JsonBytes text() {
             return new StructJson(1).toJson(struct);
         }
@@ -86,7 +86,7 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
         }
     }
 
-    /** A value that was asked for alone, as a Struct of any size. */
+    /** Converts the value of a single-key read to a Struct of any size. Throws if it nests too deeply. */
     Struct alone(JsonBytes value) {
         int depth = depth(value);
         if (depth > messagesDeepMax) {
@@ -95,19 +95,19 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
         return StructJson.toStruct(value);
     }
 
-    /** A value among others, as a Struct of any size. */
+    /** Converts a listed value to a Struct of any size, or to a placeholder if it nests too deeply. */
     Listed listed(JsonBytes value) {
         int depth = depth(value) + MESSAGES_BETWEEN;
         return depth > messagesDeepMax ? instead(tooDeep(depth)) : new Listed(StructJson.toStruct(value), null);
     }
 
-    /** The same, no larger than there is room. */
+    /** Converts a listed value to a Struct, or to a placeholder if it is too deep or too large. */
     Listed listed(JsonBytes value, long bytesMax) {
         Listed listed = listed(value);
         return listed.struct().getSerializedSize() > bytesMax ? tooLarge(listed.struct(), bytesMax) : listed;
     }
 
-    /** What stands for a Struct that there is no room for. */
+    /** Returns the placeholder for a Struct that is too large. */
     static Listed tooLarge(Struct struct, long bytesMax) {
         int bytes = struct.getSerializedSize();
         return instead(refused(
@@ -119,12 +119,12 @@ public record ValueForm(ValueFormat format, int messagesDeepMax, boolean takesPa
                 bytes));
     }
 
-    /** What stands among others for a value that is too large for a message. */
+    /** Returns the placeholder for a listed value that is stored in parts. */
     static Listed inParts(JsonBytes value) {
         return instead(Refusals.inParts(value.size()));
     }
 
-    /** Only looked at for callers who have a limit. */
+    /** Returns the nesting depth, or 0 without parsing the value if the caller has no limit. */
     private int depth(JsonBytes value) {
         return messagesDeepMax == Integer.MAX_VALUE ? 0 : StructJson.messagesDeep(value);
     }

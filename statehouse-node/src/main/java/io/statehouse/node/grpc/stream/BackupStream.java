@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.concurrent.Executor;
 
-/** Sends a backup; what it holds in memory is one piece. */
+/** Streams a backup, holding one piece in memory at a time. */
 public final class BackupStream extends HoldingStream<BackupService.Backup, BackupChunk> {
     private static final int PIECE_BYTES_MAX = 1 << 20;
 

@@ -18,20 +18,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call with many requests: takes them only as far ahead of its answers as its bound allows, and sends answers as they
- * come, as many at once as there are.
+ * Multiplexes requests over one bidirectional call, bounding the requests in flight and sending responses in batches as
+ * they become ready.
  */
 public final class CallStream<Q, A extends MessageLite> implements StreamObserver<Q> {
-    /** Requests taken and not answered; the caller's further ones wait in its own memory. */
+    /** Maximum number of unanswered requests. Further requests stay buffered in the client. */
     static final int IN_FLIGHT_MAX = 4_096;
 
-    /** No less than the memory that a request takes until it is answered, without its texts: however small, so many are held. */
+    /**
+     * Upper bound on the memory that a request holds until it is answered, excluding its payload. Even the smallest
+     * request is charged this much.
+     */
     public static final int REQUEST_BYTES = 1 << 10;
 
-    /** Requests are asked for ahead, so many at once: to ask for each wakes the thread of the connection. */
+    /** Flow-control credit is granted in batches of this size, because each grant wakes the connection's thread. */
     private static final int REQUEST_BATCH = IN_FLIGHT_MAX / 4;
 
-    /** Answers that a thread sends before it leaves the rest to the executor: the thread that applies entries may be the one. */
+    /**
+     * Maximum number of responses that a thread sends before it hands over to the executor. The sender may be the
+     * thread that applies log entries.
+     */
     static final int SENT_AT_ONCE_MAX = 256;
 
     private final ServerCallStreamObserver<A> observer;
@@ -42,25 +48,25 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     private final AtomicInteger inFlight = new AtomicInteger();
     private final @Nullable CallBytes bytes = CallBytes.current();
 
-    /** Above zero while answers are sent or waited to be; so that one thread sends, and no answer is left behind. */
+    /** Positive while a send is running or scheduled, so that only one thread sends and no wake-up is lost. */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
-    /** Since requests were asked for; only the thread that sends has it. */
+    /** Responses sent since credit was last granted. Accessed only by the sending thread. */
     private int responded;
 
     private volatile Runnable onOver = () -> {};
     private volatile boolean isEnding;
     private volatile boolean isOver;
 
-    /** Does what requests ask for. */
+    /** Executes the requests of a stream. */
     public interface Handler<Q, A extends MessageLite> {
-        /** Takes a request, and answers it once; must not throw. */
+        /** Accepts a request, to which it must respond exactly once. Must not throw. */
         void take(Q request, CallStream<Q, A> stream);
 
-        /** All answers so far are sent. */
+        /** Called when all queued responses have been sent. */
         default void sent(CallStream<Q, A> stream) {}
 
-        /** The caller no longer waits for answers. */
+        /** Called when the caller no longer waits for responses. */
         default void over() {}
     }
 
@@ -70,7 +76,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         this.executor = executor;
     }
 
-    /** Must be called before the call's handler returns; the action runs when the caller no longer waits for answers. */
+    /** Starts the stream. Must be called before the call's handler returns; the action runs when the stream ends. */
     void start(Runnable onOver) {
         this.onOver = onOver;
         observer.disableAutoRequest();
@@ -94,7 +100,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         wake();
     }
 
-    /** The same, sent by this thread if no other is at it. */
+    /** Queues the responses and sends them on this thread, unless another thread is already sending. */
     public void respondInline(Collection<A> ready) {
         add(ready);
         if (wakeUps.getAndIncrement() == 0) {
@@ -103,8 +109,8 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     }
 
     /**
-     * Whether the thread that brings an answer may send it, which spares waking another: few answers are awaited, and the
-     * caller is not in this JVM, where callbacks could run in that thread.
+     * Returns whether the thread that produces a response may also send it, which saves a wake-up. This requires that
+     * few requests are in flight and that the caller is not in this JVM, where its callbacks could run on that thread.
      */
     public boolean isQuiet() {
         return bytes != null && inFlight.get() <= Calls.FEW;
@@ -122,26 +128,25 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         }
     }
 
-    /** Refuses a caller who does not take its answers, on this stream or on others. */
+    /** Throws if the caller has too many unconsumed responses, on this stream or on others. */
     void requireRoom() throws ServiceException {
         if (bytes != null) {
             bytes.requireRoom();
         }
     }
 
-    /** How much was answered that the caller has not taken yet. */
+    /** Returns the size of the responses that are queued but not yet sent. */
     long responseBytes() {
         return responseBytes.get();
     }
 
-    /** Why nothing new is begun; asked by handlers before they begin. */
+    /** Throws if the stream is ending. Handlers call this before they start new work. */
     public void requireNotEnding() throws ServiceException {
         if (isEnding) {
             throw Refusals.notReady("this node is stopping");
         }
     }
 
-    /** The caller sends no more. */
     @Override
     public void onCompleted() {
         stop();
@@ -152,7 +157,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         forget();
     }
 
-    /** The caller has gone, and with it the reason to keep anything. */
+    /** Discards all state after the caller has disconnected. */
     private void forget() {
         isOver = true;
         responses.clear();
@@ -160,7 +165,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         onOver.run();
     }
 
-    /** Takes nothing new, and ends when everything taken is answered. */
+    /** Rejects new requests, and ends the stream once all accepted requests are answered. */
     void stop() {
         isEnding = true;
         wake();
@@ -188,7 +193,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         try {
             sendWhatIsThere();
         } catch (IllegalStateException e) {
-            // The reader of the call's messages has closed it, so these answers are no longer needed.
+            // The call was closed while a request was being read, so these responses are no longer needed.
             forget();
         }
     }
@@ -228,7 +233,7 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
         } while (wakeUps.addAndGet(-seen) != 0);
     }
 
-    /** Called only by the thread that sends. */
+    /** Ends the call. Must be called only by the sending thread. */
     private void end(Status status) {
         if (isOver) {
             return;

@@ -22,13 +22,13 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Groups the reads of one stream: while one group waits for the leader to be confirmed, the next one forms.
+ * Batches the reads of one stream: while one batch waits for leadership confirmation, the next one accumulates.
  *
- * <p>So a lone read goes at once, and many share one wait, one look at the state and one change of threads. Only reads of the
- * present that see everything acknowledged before them are taken; the others gain nothing from company.
+ * <p>A single read starts immediately, and concurrent reads share one wait, one view of the state and one thread
+ * handoff. Only linearizable reads of the latest state are accepted, because other reads gain nothing from batching.
  */
 public final class GatheredReads implements CallStream.Handler<StreamedRead, StreamedReadAnswer> {
-    /** Answers that a caller does not take; at so many bytes the rest waits until it has taken them. */
+    /** Reading pauses when this many bytes of responses are queued, until the caller consumes them. */
     static final long RESPONSE_BYTES_MAX = 4L << 20;
 
     private final StateService state;
@@ -36,12 +36,16 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     private final OpenStreams streams;
     private final CallContext caller;
 
-    // Guarded by this. No more than the call takes ahead, and nothing of a request but what is kept here.
+    // Guarded by this. Bounded by the stream's in-flight limit; the request messages themselves are not retained.
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private boolean isAsking;
     private boolean isOver;
 
-    /** @param bytes charged to the caller until the read is answered */
+    /**
+     * A queued read.
+     *
+     * @param bytes charged to the caller until the read is answered
+     */
     private record Waiting(long number, StateReads.Place place, CallContext caller, long arrivedNanos, long bytes) {}
 
     public GatheredReads(StateService state, StateReads reads, OpenStreams streams, CallContext caller) {
@@ -95,7 +99,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         }
     }
 
-    /** The caller has taken its answers: there is room for more. */
+    /** Resumes reading, because the response queue has drained. */
     @Override
     public void sent(CallStream<StreamedRead, StreamedReadAnswer> stream) {
         readNext(stream);
@@ -113,7 +117,10 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
                 .release(account(), reads.stream().mapToLong(Waiting::bytes).sum());
     }
 
-    /** One question at a time: what comes while one is under way needs a later one, since it may ask for what was written since. */
+    /**
+     * Starts the next batch unless one is in flight. A read that arrives during a batch needs a later confirmation,
+     * because it must see writes that completed after that batch started.
+     */
     private void readNext(CallStream<StreamedRead, StreamedReadAnswer> stream) {
         List<Waiting> group;
         synchronized (this) {
@@ -148,7 +155,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         }
     }
 
-    /** What has failed may say so in a thread that has other waits to end. */
+    /** Fails a batch. Responds through the executor, because this thread may have other waits to complete. */
     private void refused(List<Waiting> group, Throwable failure, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         List<StreamedReadAnswer> responses =
                 group.stream().map(read -> failed(read.number(), failure)).toList();
@@ -157,7 +164,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         readNext(stream);
     }
 
-    /** The answers are those of the first of the group; the rest waits on. */
+    /** Completes the first reads of the batch, one per response. The others remain queued. */
     private void over(List<Waiting> group, List<StreamedReadAnswer> responses) {
         synchronized (this) {
             isAsking = false;
@@ -169,7 +176,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         }
     }
 
-    /** Those for whose answers there is no room wait on, before those that came later. */
+    /** Executes reads until the response buffer is full, and requeues the rest ahead of later reads. */
     private List<StreamedReadAnswer> response(
             List<Waiting> group, StateView view, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         List<StreamedReadAnswer> responses = new ArrayList<>(group.size());
@@ -192,13 +199,13 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         }
     }
 
-    /** What is no refusal is no answer either: a store that cannot be read ends this node. */
+    /** Executes one read. Only refusals become error responses: an unreadable store must stop the node. */
     private StreamedReadAnswer response(
             Waiting read, StateView view, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         try {
             stream.requireRoom();
             GetStateResponse response = reads.find(read.caller(), read.place(), view);
-            // A message that the caller does not take would end the call for all reads on it.
+            // A message above the client's size limit would fail the stream and all its reads.
             int bytesMax = streams.limits().responseBytesMax();
             if (response.getSerializedSize() > bytesMax) {
                 throw Refusals.limitExceeded("responseBytesMax", bytesMax, response.getSerializedSize());

@@ -10,13 +10,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a stream that holds something others wait for, a step per task and only while its reader is ready for more.
+ * Sends a stream that holds a contended resource, one step per task and only while the client is ready for more.
  *
- * <p>However it ends, what it holds is released: at its end, when the reader leaves, and when the reader takes nothing for too
- * long.
+ * <p>The resource is always released: on completion, on cancellation, and when the client stalls for too long.
  *
- * @param <H> what it holds
- * @param <M> its messages
+ * @param <H> the resource type
+ * @param <M> the message type
  */
 public abstract class HoldingStream<H, M> {
     private final ServerCallStreamObserver<M> observer;
@@ -26,12 +25,16 @@ public abstract class HoldingStream<H, M> {
 
     private volatile boolean isCancelled;
 
-    // Only for steps.
+    // Accessed only by steps.
     private CompletableFuture<Void> waiting = CompletableFuture.completedFuture(null);
     private long tookNanos;
     private boolean isOver;
 
-    /** @param lost what a reader is told that has taken nothing for too long */
+    /**
+     * Creates the stream.
+     *
+     * @param lost describes the consequence in the error sent to a client that stalls for too long
+     */
     HoldingStream(ServerCallStreamObserver<M> observer, Duration stallMax, String lost, Executor executor) {
         this.observer = observer;
         this.stallMax = stallMax;
@@ -51,14 +54,16 @@ public abstract class HoldingStream<H, M> {
     /** Sends the next message, or {@link #finish finishes}. */
     abstract void step(H from) throws IOException;
 
-    /** Called again where the last message cannot be sent. */
+    /** Releases the resource. Called a second time if sending the last message fails. */
     abstract void release(H from);
 
     void send(M message) {
         observer.onNext(message);
     }
 
-    /** Sends the last message. Its reader may begin the next such call at once, so what is held is free before. */
+    /**
+     * Releases the resource, then sends the last message, because the client may start another such call immediately.
+     */
     void finish(H from, M message) {
         release(from);
         observer.onNext(message);
@@ -84,7 +89,7 @@ public abstract class HoldingStream<H, M> {
         return !isOver;
     }
 
-    /** The reader wakes the stream, or the time does. */
+    /** Schedules a wake-up at the stall timeout, in case the client does not become ready. Throws if it has passed. */
     private void awaitReader() {
         long leftMillis = stallMax.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - tookNanos);
         if (leftMillis <= 0) {

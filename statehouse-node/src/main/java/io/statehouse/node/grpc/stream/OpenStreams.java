@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that carry many requests and are under way, to be ended with the node.
+ * Tracks the open multiplexed streams, so that they can be ended when the node stops.
  *
- * @param requestBytes what requests take there until they are answered
+ * @param requestBytes limits the memory of their unanswered requests
  */
 public record OpenStreams(
         NodeLimits limits, FairShareLimiter requestBytes, NodeMetrics metrics, Set<CallStream<?, ?>> open) {
@@ -31,7 +31,7 @@ public record OpenStreams(
         return stream;
     }
 
-    /** Who asks for one of the requests of a stream, and how long an answer is worth having. */
+    /** Returns the context for one request of a stream, with that request's own deadline. */
     public CallContext caller(CallContext stream, int timeoutMillis) {
         long nanos = timeoutMillis == 0
                 ? limits.callTimeout().toNanos()
@@ -42,16 +42,16 @@ public record OpenStreams(
     }
 
     /**
-     * Counts a request as the call of its own that it would be otherwise.
+     * Records a request in the metrics as the equivalent unary RPC.
      *
-     * @param error null = it was answered with what it asked for
+     * @param error null if the request succeeded
      */
     public void ended(String rpc, long arrivedNanos, @Nullable StatehouseError error) {
         Status.Code code = error == null ? Status.Code.OK : StatusMapper.codeOf(error);
         metrics.rpcEnded(rpc, code.name(), Duration.ofNanos(System.nanoTime() - arrivedNanos));
     }
 
-    /** Ends every stream once it has answered what it has taken. */
+    /** Ends every stream once it has answered the requests that it accepted. */
     public void stop() {
         open.forEach(CallStream::stop);
     }

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Sends a replay as fast as its reader takes it: one page at a time, and none while the reader is busy.
+ * Streams a replay with flow control: one page at a time, and only while the client is ready.
  *
- * <p>A reader that pauses costs what gRPC has buffered for it, a page beyond what gRPC calls ready, and a cursor; one
- * that leaves stops the work at the next page. Each page is a task of its own, so many streams share the threads fairly.
+ * <p>A paused client costs a cursor and gRPC's buffer, which exceeds the ready threshold by at most one page.
+ * Cancellation stops the work at the next page. Each page is a separate task, so streams share the threads fairly.
  */
 public final class ReplayStream {
     private final ServerCallStreamObserver<ReplayEvent> observer;
@@ -34,7 +34,7 @@ public final class ReplayStream {
         steps.start(observer, opened);
     }
 
-    /** Sends up to a page; answers whether there is more to do at once. */
+    /** Sends at most one page, and returns whether more can be sent immediately. */
     private boolean sendPage(HistoryCursor events) {
         if (isOver) {
             return false;

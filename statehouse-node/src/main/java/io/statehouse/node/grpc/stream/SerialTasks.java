@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The work of a stream, a step per task: steps never overlap, and a request for work while one runs leads to one more. */
+/** Runs a stream's steps serially, one per task; a wake-up during a step schedules one more step. */
 final class SerialTasks<T> {
     private final Executor executor;
     private final Step<T> step;
@@ -27,19 +27,24 @@ final class SerialTasks<T> {
     /** A bounded piece of work. */
     @FunctionalInterface
     interface Step<T> {
-        /** Does it; answers whether there is more to do at once. */
+        /** Runs the step, and returns whether another should run immediately. */
         boolean advance(T source) throws IOException;
     }
 
-    /** @param failed hears why the source did not open, what a step throws, and that this node is stopping */
+    /**
+     * Creates the runner.
+     *
+     * @param failed receives a failure to open the source, an exception from a step, or the error that the node is
+     *     stopping
+     */
     SerialTasks(Executor executor, Step<T> step, Consumer<Throwable> failed) {
-        // What is logged in a step names the call it is a step of.
+        // Propagate the call's context, so that a step's log messages identify the call.
         this.executor = Context.currentContextExecutor(executor);
         this.step = step;
         this.failed = failed;
     }
 
-    /** Begins when what the stream sends is there. Must be called before the call's handler returns. */
+    /** Runs the first step once the source is open. Must be called before the call's handler returns. */
     void start(ServerCallStreamObserver<?> observer, CompletableFuture<T> opened) {
         observer.setOnReadyHandler(this::wake);
         var unused = opened.whenComplete((opening, failure) -> {
@@ -52,7 +57,7 @@ final class SerialTasks<T> {
         });
     }
 
-    /** What the stream sends; null until it is there. */
+    /** Returns the stream's source, or null until it is open. */
     @Nullable
     T source() {
         return source;

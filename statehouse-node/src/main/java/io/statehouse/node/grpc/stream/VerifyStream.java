@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Runs one proof, which keeps a moment of the store and one of few places, and says how far it has come. */
+/** Runs one verification, which holds a snapshot of the store and one of a few slots, and streams its progress. */
 public final class VerifyStream extends HoldingStream<VerifyService.Run, VerifyResponse> {
     private final VerifyService.Run verifier;
 

@@ -14,10 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a watch: what has happened as fast as its reader takes it, then each commit when it is applied here.
+ * Streams a watch: first past commits as fast as the client reads them, then each commit as this node applies it.
  *
- * <p>While its reader is busy or nothing happens it holds a cursor and one wait. A reader that takes nothing for too long is
- * told where to resume and closed, so that it cannot hold on to this node for ever.
+ * <p>An idle or blocked watch holds only a cursor and one pending future. If the client stalls for too long, it is told
+ * where to resume and the stream is closed, so that it cannot hold this node's resources forever.
  */
 public final class WatchStream {
     private final ServerCallStreamObserver<WatchResponse> observer;
@@ -27,13 +27,15 @@ public final class WatchStream {
 
     private volatile Runnable onEnd = () -> {};
 
-    /** Set, and the stream ended, under the observer's monitor: this node may stop while a step sends. */
+    /**
+     * Set under the observer's monitor when the stream is failed, because the node may stop while a step is sending.
+     */
     private volatile boolean isOver;
 
-    /** What is waited for; only a step replaces it. */
+    /** The future that the stream is waiting for. Only a step replaces it. */
     private volatile CompletableFuture<Void> wait = CompletableFuture.completedFuture(null);
 
-    // Only for steps.
+    // Accessed only by steps.
     private long lastSentNanos = System.nanoTime();
     private long tookNanos = System.nanoTime();
     private long inTouchNanos = System.nanoTime();
@@ -42,9 +44,9 @@ public final class WatchStream {
     /**
      * The timing limits of a watch.
      *
-     * @param progress a mark at least this often while nothing matches
-     * @param stallMax how long a reader may take nothing
-     * @param leaderlessMax how long this node may know no leader before its readers are sent elsewhere
+     * @param progress maximum interval between progress markers while nothing matches
+     * @param stallMax how long a client may go without reading
+     * @param leaderlessMax how long this node may be without a leader before clients are made to fail over
      */
     public record Bounds(Duration progress, Duration stallMax, Duration leaderlessMax) {}
 
@@ -57,9 +59,9 @@ public final class WatchStream {
     }
 
     /**
-     * Must be called before the call's handler returns.
+     * Starts the watch. Must be called before the call's handler returns.
      *
-     * @param onEnd run when it is over, maybe more than once
+     * @param onEnd runs when the watch ends, possibly more than once
      */
     public void start(CompletableFuture<WatchCursor> opened, Runnable onEnd) {
         this.onEnd = onEnd;
@@ -67,7 +69,7 @@ public final class WatchStream {
         steps.start(observer, opened);
     }
 
-    /** Ends it because this node stops; the reader goes on elsewhere. */
+    /** Ends the watch because this node is stopping; the client resumes on another node. */
     public void stop() {
         fail(Refusals.notReady("this node is stopping"));
     }
@@ -78,7 +80,7 @@ public final class WatchStream {
         onEnd.run();
     }
 
-    /** Sends up to a page; answers whether there is more to do at once. */
+    /** Sends at most one page, and returns whether another step should run immediately. */
     private boolean sendPage(WatchCursor events) {
         if (isOver) {
             return false;
@@ -91,11 +93,11 @@ public final class WatchStream {
         tookNanos = System.nanoTime();
         events.advance(this::send);
         if (isOver || !observer.isReady()) {
-            // The next step finds out whether the reader has room, and waits for it if not.
+            // The next step checks whether the client is ready, and waits if it is not.
             return !isOver;
         }
         if (!events.isAtEnd()) {
-            // A reader takes silence for the death of this node, and would have another one search from the start.
+            // A client treats silence as node failure, and would restart the scan on another node.
             markIfDue(events);
             return true;
         }
@@ -109,7 +111,7 @@ public final class WatchStream {
         return false;
     }
 
-    /** How long it may wait for a commit: until a mark is due, or until it must check that there is a leader. */
+    /** Returns how long to wait for a commit: until the next progress marker or leader check is due. */
     private Duration untilNextPoll() {
         Duration untilMark = bounds.progress.minusNanos(System.nanoTime() - lastSentNanos);
         return untilMark.compareTo(bounds.leaderlessMax) < 0 ? untilMark : bounds.leaderlessMax;
@@ -125,7 +127,7 @@ public final class WatchStream {
         emit(WatchResponse.newBuilder().setProgressTs(events.next().value() - 1).build());
     }
 
-    /** Wakes this stream when the future completes, and at the latest after the time. */
+    /** Wakes this stream when the future completes or the timeout elapses. */
     private void awaitAtMost(CompletableFuture<Void> next, Duration time) {
         wait.cancel(false);
         wait = next;
@@ -136,7 +138,7 @@ public final class WatchStream {
         var unused = next.copy()
                 .completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((ignored, failure) -> {
-                    // Cancelled by the next step: that one has a wait of its own.
+                    // A canceled future was replaced by a later step, which has its own wake-up.
                     boolean isReplaced = next.isCancelled();
                     next.cancel(false);
                     if (!isReplaced) {
