@@ -1,4 +1,4 @@
-"""Makes src/statehouse/statehouse.binpb, the contract as the package ships it, from the .proto files of the repository."""
+"""Generates src/statehouse/statehouse.binpb, the package's descriptor set, from the repository's .proto files."""
 
 import sys
 import tempfile
@@ -31,7 +31,7 @@ RULES = ("statehouse/v1/access_rule.proto", "google/protobuf/descriptor.proto")
 
 
 def make() -> bytes:
-    """The descriptor set of the services that the client calls."""
+    """Returns the descriptor set of the services that the client calls."""
     with tempfile.TemporaryDirectory() as directory:
         made = Path(directory) / "made"
         arguments = [
@@ -50,7 +50,7 @@ def make() -> bytes:
 
 
 def without_rules(made: bytes) -> bytes:
-    """The set without what the contract says of callers' roles: a server's business, and a third of its size."""
+    """Removes the access rules, which only the server needs and which make up a third of the descriptor set."""
     described = FileDescriptorSet.FromString(made)
     kept = [file for file in described.file if file.name not in RULES]
     for file in kept:

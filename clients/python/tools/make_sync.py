@@ -1,4 +1,7 @@
-"""Makes the package statehouse.sync of statehouse.aio, by replacing words. `_io.py`, which waits, is written twice."""
+"""Generates statehouse.sync from statehouse.aio by text substitution.
+
+Each has its own handwritten `_io.py`.
+"""
 
 import re
 import subprocess
@@ -25,7 +28,7 @@ WORDS = (
 
 
 def made() -> dict[str, str]:
-    """Each file of the sync package, by its name."""
+    """Returns the generated files of the sync package, by name."""
     with tempfile.TemporaryDirectory() as directory:
         for source in SOURCE.glob("*.py"):
             if source.name != "_io.py":

@@ -1,4 +1,4 @@
-/** Signals that many calls listen to at once. */
+/** Helpers for abort signals that many calls share. */
 
 interface Listening {
   readonly acts: Set<() => void>;
@@ -8,9 +8,9 @@ interface Listening {
 const listening = new WeakMap<AbortSignal, Listening>();
 
 /**
- * Acts when the signal aborts, until the answer is called.
+ * Calls `act` when the signal aborts, and returns a function that unsubscribes.
  *
- * A signal gets one listener, however many calls it is given to: of more than ten, Node warns.
+ * All calls share one listener per signal, because Node warns about more than ten.
  */
 export function onAbort(signal: AbortSignal | undefined, act: () => void): () => void {
   if (signal === undefined) {
@@ -26,7 +26,10 @@ export function onAbort(signal: AbortSignal | undefined, act: () => void): () =>
   };
 }
 
-/** What a call answers, or the signal's reason as soon as it aborts. The call goes on then, and `undo` gets its answer. */
+/**
+ * Resolves with the response, or rejects with the signal's reason as soon as it aborts. The call then continues, and
+ * `undo` receives its response.
+ */
 export function unlessAborted<T>(
   signal: AbortSignal | undefined,
   response: Promise<T>,
@@ -45,7 +48,7 @@ export function unlessAborted<T>(
   });
 }
 
-/** The items of a page. Once the signal has aborted its reason is thrown instead of the next one. */
+/** Yields the items of a page, and throws the signal's reason once it has aborted. */
 export function* untilAborted<T>(signal: AbortSignal | undefined, items: Iterable<T>): Generator<T, void, undefined> {
   for (const item of items) {
     signal?.throwIfAborted();

@@ -17,7 +17,7 @@ export interface QuotaLimits {
   readonly operationsPerSecondMax: number;
 }
 
-/** Returns the quota and usage of a namespace. */
+/** The quota and usage of a namespace. */
 export interface Quota extends QuotaLimits {
   readonly bytes: number;
   readonly agents: number;
@@ -87,7 +87,7 @@ export class Admin {
     return Number((await this.calls.send("ClusterService/ResetLogTime", {}, o, this.patient)).aheadMs);
   }
 
-  /** Of changes to the cluster, which take longer. Asked again, each of them changes nothing more, so no id is needed. */
+  /** Extra time for cluster changes, which are slow. They are idempotent, so they need no transaction id. */
   private get patient(): { serverWaitMs: number } {
     return { serverWaitMs: this.calls.options.timeoutMs };
   }
@@ -119,7 +119,7 @@ export class Admin {
     return `sh1.${name}.${secret}`;
   }
 
-  /** The time by which tokens end, whatever the clock here says. A release that does not tell it goes by its own clock. */
+  /** Returns the cluster's time, by which tokens expire, or the local time if the node is too old to report it. */
   private async clusterMillis(o: CallOptions): Promise<number> {
     return Number((await this.calls.send("AccessService/ListTokens", {}, o)).logTimeMs) || Date.now();
   }
@@ -174,7 +174,7 @@ export class Admin {
   }
 }
 
-/** A role in a namespace, as ROLE:NAMESPACE. */
+/** Parses a grant of the form ROLE:NAMESPACE. */
 function grant(text: string): Ask<AccessGrant> {
   const [, role, namespace] = GRANT.exec(text) ?? [];
   if (role === undefined) {

@@ -19,7 +19,7 @@ export interface ReadPlace {
   readonly timelineNumber: number;
 }
 
-/** What the client calls; `C` is its connection. */
+/** The hooks that the client calls; `C` is its connection. */
 export interface RunHooks<C> {
   /** Adds entries to the read set of the current step, if there is one. */
   observe?(place: ReadPlace, agent: string, entries: readonly Entry<unknown>[]): void;

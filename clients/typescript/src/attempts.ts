@@ -1,8 +1,9 @@
 /**
- * One call on its way through its tries: a state machine without input, output or clock.
+ * The retry and failover logic of one call, as a state machine without I/O or a clock.
  *
- * What must hold: a call ends within its time, and a write is reported as not applied only if the server said so of every try or
- * there was no connection for it. `clients/failover-cases.json` holds the cases that the clients of all languages pass.
+ * Invariants: a call ends within its timeout, and a write is reported as not applied only if every attempt was either
+ * reported as not applied by the server or never sent. `clients/failover-cases.json` holds the test cases that the
+ * clients of all languages share.
  */
 
 import { OutcomeUnknown, type StatehouseError, Unavailable } from "./errors.js";
@@ -22,25 +23,25 @@ export interface Retry {
 
 const DEFAULT_ADDRESS = /^http:\/\/(localhost|127\.0\.0\.1):3030$/;
 
-/** The nodes of a cluster as the calls of one client have found them; the last to answer is asked first. */
+/** The node addresses that a client's calls share. The node that responded last is tried first. */
 export class Nodes {
   private first = 0;
   hasReachedOne = false;
 
   constructor(private readonly addresses: readonly string[]) {}
 
-  /** All of them, the one to ask first at the front. */
+  /** Returns all addresses, starting with the preferred one. */
   inOrder(): string[] {
     return [...this.addresses.slice(this.first), ...this.addresses.slice(0, this.first)];
   }
 
-  /** A node was there, whatever it said. */
+  /** Records that a node responded, and makes it the preferred one. */
   onResponse(address: string): void {
     this.hasReachedOne = true;
     this.first = this.addresses.indexOf(address);
   }
 
-  /** A node could not help; the next one is asked first from now on, also by other calls. */
+  /** Moves the preference to the next node, for all calls, if the preferred node failed. */
   failed(address: string): void {
     if (this.addresses[this.first] === address) {
       this.first = (this.first + 1) % this.addresses.length;
@@ -48,20 +49,20 @@ export class Nodes {
   }
 }
 
-/** What to do next: send the call somewhere and wait so long for the answer, wait, or end the call. */
+/** The next step of a call: send the request with a timeout, back off, or fail. */
 export type Step =
   { readonly send: string; readonly timeoutMs: number } | { readonly waitMs: number } | { readonly error: StatehouseError };
 
-/** What is called. All tries together have `timeoutMs`, one of them has `tryTimeoutMs`. */
+/** A call's name and timeouts: `timeoutMs` covers all attempts, and `tryTimeoutMs` each one. */
 export interface Call {
   readonly name: string;
   readonly timeoutMs: number;
   readonly tryTimeoutMs: number;
-  /** The transaction id by which the server knows a write again; empty = the call changes nothing. */
+  /** The transaction id by which the server deduplicates a write; empty for a read. */
   readonly id: string;
 }
 
-/** The tries of one call, one after another. */
+/** Tracks the sequential attempts of one call. */
 export class Attempts {
   private round: string[] = [];
   private rounds = 0;
@@ -69,7 +70,7 @@ export class Attempts {
   private attempts = 0;
   private last = "";
   private isInFlight = false;
-  /** Whether an earlier try may have been applied. */
+  /** Whether an earlier attempt may have been applied. */
   isInDoubt = false;
   private end: StatehouseError | undefined;
 
@@ -81,12 +82,12 @@ export class Attempts {
     private readonly draw: () => number = Math.random,
   ) {}
 
-  /** How much of the call's time is left. */
+  /** Returns the time that remains until the call's deadline. */
   leftMs(now: number): number {
     return this.call.timeoutMs - (now - this.start);
   }
 
-  /** What to do at this moment. */
+  /** Returns the next step of the call. */
   next(now: number): Step {
     const left = this.leftMs(now);
     if (this.end === undefined && left <= 0) {
@@ -111,30 +112,30 @@ export class Attempts {
     return { send: this.round[0] as string, timeoutMs: Math.min(this.call.tryTimeoutMs, left) };
   }
 
-  /** A try at this address was answered. */
+  /** Records a successful attempt. */
   onResponse(address: string): void {
     this.nodes.onResponse(address);
   }
 
-  /** A try at this address was not answered, or with an error. */
+  /** Records an attempt that got an error or no response. */
   failed(address: string, verdict: Verdict): void {
     this.attempts++;
     this.isInFlight = false;
     if (!(verdict.isSilence && this.last !== "")) {
-      // A try that the end of the call cut short says less than the one before.
+      // A timeout, such as an attempt cut short by the deadline, must not hide an earlier cause.
       this.last = `${address}: ${verdict.message}`;
       if (DEFAULT_ADDRESS.test(address) && verdict.message.startsWith("connection refused")) {
         this.last += " Start one with: statehoused dev";
       }
     }
     if (verdict.kind !== "unsent" || verdict.isSilence) {
-      // A node that says nothing in time may be busy, so it is waited for like one that was heard.
+      // A node that times out may just be busy, so it counts as reachable.
       this.nodes.hasReachedOne = true;
     }
     if (verdict.kind === "decided" || (verdict.kind === "refused" && !this.isInDoubt)) {
       this.end = refusal(verdict);
     } else if (verdict.kind === "refused") {
-      // This try was refused, and an earlier one may have been applied all the same.
+      // This attempt was refused, but an earlier one may have been applied.
       this.end = this.giveUp("refused on a retry", refusal(verdict));
     } else {
       this.isInDoubt ||= verdict.kind === "doubt" && this.call.id !== "";
@@ -142,7 +143,7 @@ export class Attempts {
     }
   }
 
-  /** The missing parts were sent after a refusal: the timeout restarts, and an in-doubt write stays in doubt. */
+  /** Restarts the timeout after missing parts were uploaded. An in-doubt write stays in doubt. */
   renew(now: number): void {
     this.start = now;
     this.end = undefined;
@@ -151,7 +152,7 @@ export class Attempts {
     this.round = [];
   }
 
-  /** Every node is asked once in a round without waiting; then the wait grows. */
+  /** Fails over to the next node. Backs off exponentially after a full round, or if the node asked for it. */
   private proceed(failed: string, retryAfter: number): void {
     const round = this.round.length === 0 ? this.nodes.inOrder() : this.round;
     this.round = round.filter((address) => address !== failed);
@@ -160,19 +161,19 @@ export class Attempts {
       return;
     }
     const longest = Math.min(this.retry.firstWaitMs * 2 ** this.rounds, this.retry.longestWaitMs);
-    // What a server asks for is the same for all; the drawn part keeps callers from coming back together.
+    // The server gives all callers the same delay; jitter keeps them from retrying at the same time.
     this.waitMs = retryAfter + longest * (1 - this.draw() / 2);
     this.rounds++;
     this.round = [];
   }
 
-  /** What a call has to say that its caller ends: the reason, unless a write was sent. */
+  /** Returns the error of an interrupted call: `OutcomeUnknown` if a write may have been applied, else `reason`. */
   interrupted(reason: unknown, why = "interrupted"): unknown {
     this.isInDoubt ||= this.isInFlight && this.call.id !== "";
     return this.isInDoubt ? this.giveUp(why, reason) : reason;
   }
 
-  /** What a call that ends here, for this reason, has to say. */
+  /** Returns the error that ends the call: `OutcomeUnknown` for an in-doubt write, else `Unavailable`. */
   giveUp(why: string, cause?: unknown): StatehouseError {
     const options = cause === undefined ? undefined : { cause };
     const last = this.last === "" ? "" : `, last attempt at ${this.last}`;

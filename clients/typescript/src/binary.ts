@@ -86,7 +86,7 @@ function message(schema: Schema, fields: object): Uint8Array {
 function delimited(name: string, kind: Exclude<Kind, "integer">, value: unknown): Uint8Array {
   switch (kind) {
     case "string":
-      // The encoder would silently turn these into another name.
+      // `TextEncoder` would silently replace lone surrogates, which changes the name.
       return typeof value === "string" && !LONE_SURROGATE.test(value)
         ? new TextEncoder().encode(value)
         : fail(`${name} must be a string without lone surrogates`);

@@ -43,7 +43,7 @@ export interface Spender {
   tool?: string | undefined;
 }
 
-/** So many digits behind the point are counted. */
+/** The number of decimal places that the server accepts. */
 const DIGITS_MAX = 18;
 
 /** Manages the budgets of a namespace, which are named `namespace`, `agent:NAME`, `session:ID` or `label:TEXT`. */

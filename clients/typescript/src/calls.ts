@@ -47,21 +47,25 @@ interface How {
 /** Parameters of an agent layer method. Undefined fields are omitted. */
 export type Params = Readonly<Record<string, unknown>>;
 
-/** A node that is asked to wait stops a tenth before the caller's time is over. */
+/**
+ * The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout is
+ * left.
+ */
 const WAIT_MARGIN = 1.2;
-/** How much of a large request travels at least in a millisecond, so that its way is not taken for silence. */
+/** The minimum assumed upload rate. It extends the attempt timeout, so that a large request does not time out. */
 const CHARS_PER_MS = 1000;
-/** Writes whose answer says more than the outcome of their id. */
+/** Writes whose response cannot be rebuilt by resolving their id. */
 const UNTOLD: ReadonlySet<string> = new Set(["HistoryService/Revert", "TimelineService/MergeTimeline"]);
 /**
- * Why the agent layer refuses by what it reads. For other reasons a node may refuse before it sees how far an earlier try got.
+ * The codes with which the agent layer refuses a call because of the state that it read. With other codes, a node may
+ * refuse before it has checked how far an earlier attempt got.
  */
 const BY_STATE: ReadonlySet<string> = new Set(["KEY_NOT_FOUND", "QUOTA_EXCEEDED", "RULE_BROKEN"]);
 
 /** Set by `statehouse-client/runs`. */
 export const hooks: RunHooks<Calls> = {};
 
-/** The calls of one client. */
+/** Sends the calls of one client. */
 export class Calls {
   private number = 0;
 
@@ -118,7 +122,7 @@ export class Calls {
     o: CallOptions = {},
     how: How = {},
   ): Promise<Methods[M][1]> {
-    // The timeline may have to be looked up first.
+    // The timeout includes the lookup of the timeline.
     const { id = "", serverWaitMs = 0, recover, began = performance.now() } = how;
     const { timeoutMs, retry } = this.options;
     const placedRecover = async (refusal: Refused): Promise<object | undefined> => {
@@ -131,13 +135,13 @@ export class Calls {
     try {
       return (await this.run(attempts, method, placed, o.signal, { ...how, recover: placedRecover })) as Methods[M][1];
     } catch (error) {
-      // The agent layer commits under ids of its own, which the caller cannot resolve.
+      // The agent layer commits under internal ids, which the caller cannot resolve.
       if (!(error instanceof OutcomeUnknown && error.cause instanceof Refused) || method === "AgentService/Execute") {
         throw error;
       }
       const fate = await this.settle(id, attempts);
       if (fate !== undefined && method === "StatehouseService/ResolveTransaction") {
-        // Resolving the id has repeated this very call.
+        // The original call was itself a resolve, so this is its response.
         return fate as Methods[M][1];
       }
       if (fate?.status === "TRANSACTION_STATUS_ABORTED" || fate?.status === "TRANSACTION_STATUS_REFUSED") {
@@ -178,7 +182,7 @@ export class Calls {
     }
   }
 
-  /** What to ask after a refusal, if something helps against it. */
+  /** Awaits the recovery from a refusal, and returns the request to retry, or undefined if there is none. */
   private async recover(attempts: Attempts, recovery: Promise<object | undefined> | undefined): Promise<object | undefined> {
     try {
       const request = await recovery;
@@ -187,13 +191,16 @@ export class Calls {
       }
       return request;
     } catch (error) {
-      // There is time to resolve an earlier try.
+      // Restarts the timeout, so that an earlier attempt can be resolved.
       attempts.renew(performance.now());
       throw attempts.interrupted(error, "the missing parts could not be sent");
     }
   }
 
-  /** Resolves a write whose last try was refused and an earlier one not answered; undefined if still unknown. */
+  /**
+   * Resolves a write whose last attempt was refused while an earlier one was in doubt. Returns undefined if the outcome
+   * is still unknown.
+   */
   private async settle(id: string, attempts: Attempts): Promise<ResolveTransactionResponse | undefined> {
     const left = attempts.leftMs(performance.now());
     if (left <= 0) {
@@ -278,13 +285,14 @@ export class Calls {
       return await sendOnce();
     } catch (error) {
       const refusal = error instanceof OutcomeUnknown ? error.cause : undefined;
-      // The caller may want to use an id of its own again, and a call that waits commits under further ones.
+      // The caller may want to reuse an id that it supplied, and a call that waits commits under further ids.
       const mayEnd = o.id === undefined && serverWaitMs === 0;
       if (!mayEnd || !(refusal instanceof Refused) || !BY_STATE.has(refusal.code)) {
         throw error;
       }
       try {
-        // No earlier try can be applied after that, and a repetition hears what one has done, or that the id was aborted.
+        // Once the id is resolved, no earlier attempt can still be applied. A retry then gets the result of the applied
+        // attempt, or learns that the id was aborted.
         if (!(await this.isRefusedForGood(id, began, o))) {
           return await sendOnce();
         }
@@ -297,7 +305,7 @@ export class Calls {
     }
   }
 
-  /** Ends the id of a call of the agent layer. Answers whether a refusal is kept under it, as for a quota. */
+  /** Resolves the id of an agent layer call, and returns whether it has a final refusal, such as a quota error. */
   private async isRefusedForGood(id: string, began: number, o: CallOptions): Promise<boolean> {
     let attemptId = id;
     for (let conflicts = 1; ; conflicts++) {
@@ -305,7 +313,7 @@ export class Calls {
       if (fate.refusal?.code !== "CONFLICT") {
         return fate.refusal !== undefined;
       }
-      // A node has decided anew then, under the next id of this row.
+      // After a conflict, the node retries under the next id of this sequence.
       attemptId = `${id}#${conflicts}`;
     }
   }

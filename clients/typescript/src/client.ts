@@ -100,7 +100,7 @@ export class Statehouse {
   /** Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request. */
   async getMany<T = Json>(agent: string, keys: Iterable<string>, o: ReadingOptions = {}): Promise<values.Entry<T>[]> {
     if (typeof keys === "string") {
-      // Its letters would be taken for keys.
+      // A string would be iterated as one key per character.
       throw new TypeError(`keys is '${keys}'; it must be a list of keys`);
     }
     const entries = await getMany<T>(this.calls, agent, [...keys], o);

@@ -1,7 +1,7 @@
 /**
- * Commits transactions. What one message cannot hold is uploaded first, as parts.
+ * Commits transactions. Data that does not fit in one message is uploaded first, as parts.
  *
- * A part is named by its hash. The node returns it, because not every web page has a hash function.
+ * A part is identified by its hash. The node computes it, because not every web page has access to a hash function.
  */
 
 import { serialize } from "./binary.js";
@@ -20,7 +20,7 @@ const UPLOADS_MAX = 3;
 const CHECK_MS = 10_000;
 /** Extra time for a bulk commit, which may wait for others. */
 const BULK_MS = 60_000;
-/** How many arguments a function takes in every runtime. */
+/** A number of function arguments that every runtime accepts. */
 const ARGUMENTS_MAX = 1 << 13;
 
 /** A part, and its hash once the node has returned it. */
@@ -86,7 +86,7 @@ async function upload(calls: Calls, id: string, parts: readonly Part[], o: CallO
   });
 }
 
-/** Cuts bytes into parts, and adds those to `known` that it lacks. */
+/** Splits bytes into parts, and adds the new ones to `known`. */
 function split(value: Uint8Array, namespace: string, known: Part[]): LargeValue {
   const parts: Part[] = [];
   for (let from = 0; from < value.length; from += PART_BYTES) {

@@ -1,4 +1,4 @@
-/** Runs work again that has met a conflict. */
+/** Retries work after a conflict. */
 
 import { pause } from "./calls.js";
 import { Conflict } from "./errors.js";
@@ -8,10 +8,10 @@ const RUNS_MIN = 10;
 const PAUSE_MS_MAX = 80;
 
 /**
- * Runs work until it meets no conflict, as long as a call may take.
+ * Retries `work` on conflict until the call timeout expires.
  *
- * Work that takes longer than a call may is still run ten times. When ten runs meet the same conflict, although nobody has written
- * meanwhile, it is one that does not go away.
+ * Slow work still gets ten runs. If ten consecutive runs hit an identical conflict, there was no write in between, so
+ * the conflict is permanent and is thrown at once.
  */
 export async function untilNoConflict<T>(
   { timeoutMs, retry }: Options,
@@ -35,7 +35,7 @@ export async function untilNoConflict<T>(
         throw error;
       }
     }
-    // Drawn from the whole range, so that the others find time to finish, and not growing for long.
+    // Full jitter gives competing writers time to finish. The low cap stops the backoff from growing for long.
     await pause(Math.random() * Math.min(retry.firstWaitMs * 2 ** (runs - 1), PAUSE_MS_MAX), signal);
     signal?.throwIfAborted();
   }

@@ -1,9 +1,9 @@
-/** Bytes with a content type, as the string that is their data URL (RFC 2397): nodes and all clients know that form. */
+/** Encodes binary data as data URLs (RFC 2397), the form that nodes and all clients recognize. */
 
 const TYPE = /^[\w.+!#$&^-]+\/[\w.+!#$&^=; :/-]+$/;
 const HEAD = /^data:[^,]*;base64,/;
 
-/** So many characters are made at once. */
+/** The number of bytes passed to one call of `String.fromCharCode`. */
 const CHUNK = 8192;
 
 /** Encodes bytes with a media type such as `image/png` as a data URL. `dataBytes` decodes it. */

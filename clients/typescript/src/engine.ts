@@ -281,7 +281,10 @@ export class StateEngineClient {
   }
 }
 
-/** The header with the token. Where others could read it, that of the environment is left out, and a given one is refused. */
+/**
+ * Returns the source of the authorization header. If the token would leave this machine unencrypted, one from the
+ * environment is omitted, and an explicit one is rejected.
+ */
 function shown({ url, token }: StateEngineClientOptions): Options["headers"] {
   const addresses = [parsed(url) ?? []].flat();
   return token === undefined && addresses.some(isExposed) ? () => ({}) : authorization({ token }, addresses);

@@ -1,4 +1,4 @@
-/** The events of one replay or watch, carried on from node to node: no gap, no duplicate. */
+/** Streams the events of a replay or a watch, with failover between nodes and without gaps or duplicates. */
 
 import type { Attempts } from "./attempts.js";
 import type { Calls } from "./calls.js";
@@ -8,19 +8,19 @@ import type { Event } from "./values.js";
 import { judge } from "./verdict.js";
 import type { Ask, ReplayEvent, ReplayRequest, WatchRequest, WatchResponse } from "./wire.js";
 
-/** How far a stream has come, and the request that goes on from there. */
+/** The position of a stream, and the request that resumes from it. */
 interface Position<Method extends "StatehouseService/Replay" | "WatchService/Watch", Request, Message> {
   readonly method: Method;
-  /** Whether a node may end the stream, because it has an end. */
+  /** Whether the stream is finite, so that a node may end it. */
   readonly mayEnd: boolean;
-  /** Whether there is certainly nothing left to ask for. */
+  /** Returns whether the stream is known to have no events left. */
   isOver(): boolean;
   request(): Request;
-  /** The event that a message completes, if it does. */
+  /** Consumes a message, and returns the event that it completes, if any. */
   take(message: Message): ReplayEvent | undefined;
 }
 
-/** Makes one event of a commit that is too large for one message and comes in parts. */
+/** Reassembles a commit that arrives as several messages into one event. */
 class Parts {
   private parts: ReplayEvent[] = [];
 
@@ -40,13 +40,13 @@ class Parts {
         };
   }
 
-  /** Forgets a commit whose end did not come: the next stream begins it again. */
+  /** Discards a partially received commit. The next stream starts it again. */
   clear(): void {
     this.parts = [];
   }
 }
 
-/** The place of a replay: it goes on with the last commit that was seen, without it. */
+/** The position of a replay, which resumes after the last commit received. */
 export class ReplayPosition implements Position<"StatehouseService/Replay", Ask<ReplayRequest>, ReplayEvent> {
   readonly method = "StatehouseService/Replay";
   readonly mayEnd = true;
@@ -81,12 +81,12 @@ export class ReplayPosition implements Position<"StatehouseService/Replay", Ask<
   }
 }
 
-/** The place of a watch: it goes on behind the last commit that was seen, or the last mark. */
+/** The position of a watch, which resumes after the last commit or progress marker received. */
 export class WatchPosition implements Position<"WatchService/Watch", Ask<WatchRequest>, WatchResponse> {
   readonly method = "WatchService/Watch";
   readonly mayEnd = false;
   private readonly parts = new Parts();
-  /** The first commit that was not delivered yet; undefined = whatever comes next. */
+  /** The first commit that has not been delivered; undefined to start at the next new commit. */
   next: number | undefined;
 
   constructor(private readonly params: Ask<WatchRequest>) {
@@ -108,7 +108,7 @@ export class WatchPosition implements Position<"WatchService/Watch", Ask<WatchRe
       this.next = Math.max(this.next ?? 0, Number(message.progressTs ?? 0) + 1);
       return undefined;
     }
-    // When the node dies before the other parts have come, the next one begins with this commit.
+    // If the node fails before the remaining parts arrive, the next stream must start with this commit.
     this.next ??= Number(message.event.commitTs);
     const event = this.parts.take(message.event);
     if (event !== undefined) {
@@ -121,9 +121,9 @@ export class WatchPosition implements Position<"WatchService/Watch", Ask<WatchRe
 const ENDED = judge("UNAVAILABLE", "the stream ended");
 
 /**
- * Whatever each message completes: an event, or nothing.
+ * Yields once per message: the event that it completes, or undefined.
  *
- * The client's time bounds the silence of a node, and then once more the search for one that goes on.
+ * The client's timeout limits how long a node may be silent, and then applies again to the failover.
  */
 export async function* follow(
   calls: Calls,
@@ -151,7 +151,7 @@ export async function* follow(
       if (!(error instanceof FailedAttempt)) {
         throw error;
       }
-      // The time to find another node begins when this one has failed, not when it was asked.
+      // The failover timeout starts when the node fails, not when the stream was opened.
       search ??= calls.attempts(position.method);
       search.failed(address, error.verdict);
     }

@@ -40,14 +40,14 @@ export function reloading<Value>(paths: readonly string[], load: () => Value): (
         value = load();
         known = current;
       } catch {
-        // Tried again at the next request.
+        // The next request retries the reload.
       }
     }
     return value;
   };
 }
 
-/** Empty unless the path leads to a regular file; a pipe cannot be read again. */
+/** Returns a value that changes with the file; empty unless it is a regular file, since a pipe cannot be reread. */
 function stamp(path: string): string {
   try {
     const found = builtin<FileSystem>("node:fs").statSync(path);

@@ -43,10 +43,10 @@ export interface WatchOptions extends EventOptions {
 const PROGRESS_MS_MAX = 5000;
 const PAGE = 500;
 
-/** The events of an agent, or of all agents where none is named. */
+/** Yields the events of an agent, or of all agents if `agent` is empty. */
 export async function* replay(calls: Calls, agent: string, o: ReplayOptions): AsyncGenerator<Event, void, undefined> {
   if (o.limit === 0) {
-    // For the server that would mean all.
+    // The server treats a limit of 0 as unlimited.
     return;
   }
   const request = {
@@ -93,7 +93,7 @@ export class Watch implements AsyncIterable<Event> {
     private readonly position: WatchPosition,
     private readonly events: AsyncGenerator<Event | undefined, void, undefined>,
     private readonly aborter: AbortController,
-    /** What committed while the watch opened, until it is delivered. */
+    /** An event that arrived while the watch was opening and has not been delivered yet. */
     private first: Event | undefined,
   ) {
     this.resumeToken = (first?.commitTs ?? position.next ?? 1) - 1;
@@ -118,7 +118,7 @@ export class Watch implements AsyncIterable<Event> {
     let first: Event | undefined;
     if (o.after === undefined) {
       try {
-        // The node's first mark says where the watch begins, or the first commit if one came before the mark.
+        // The first message, a progress marker or a commit, fixes where the watch starts.
         const opened = await events.next();
         first = opened.done ? undefined : opened.value;
       } catch (error) {
@@ -149,7 +149,7 @@ export class Watch implements AsyncIterable<Event> {
         throw error;
       }
     } finally {
-      // The caller's signal may live on for long.
+      // Removes the listener from the caller's signal, which may be long-lived.
       this.close();
     }
   }
@@ -162,7 +162,7 @@ export class Watch implements AsyncIterable<Event> {
 
 const CLOSED = new Error("the watch is closed");
 
-/** The keys of an agent that differ between two moments. */
+/** Returns the agent's keys that differ between two points in history. */
 export async function diff(
   calls: Calls,
   agent: string,
@@ -181,7 +181,7 @@ export async function diff(
     const page = await calls.send("HistoryService/Diff", { ...request, pageToken }, o);
     for (const one of page.keys) {
       const differing = responses.keyDiff(one);
-      // Instead of a patch the later value was answered: it replaces whatever there was.
+      // For a large value the node sends the later value instead of a patch, so replace the whole value.
       const step: PatchStep = { op: "replace", path: "" };
       found.push(one.parts ? { ...differing, patch: [await whole(calls, namespace, one.parts, step, o)] } : differing);
     }

@@ -1,4 +1,4 @@
-/** One try of a call at one node, by the Connect protocol with JSON. */
+/** Makes one attempt of a call on one node, using the Connect protocol with JSON. */
 
 import { onAbort } from "./aborts.js";
 import { decode, type JsonText } from "./json.js";
@@ -7,14 +7,14 @@ import { LOST_AFTER_MS, onLost } from "./presence.js";
 import { judge, unsent, type Verdict } from "./verdict.js";
 import type { StatehouseError as WireError } from "./wire.js";
 
-/** A try that was not answered, or with an error. */
+/** An attempt that got an error or no response. */
 export class FailedAttempt extends Error {
   constructor(readonly verdict: Verdict) {
     super(verdict.message);
   }
 }
 
-/** An error as the protocol writes it. */
+/** An error in the format of the Connect protocol. */
 interface ConnectError {
   readonly code?: string;
   readonly message?: string;
@@ -28,7 +28,7 @@ const END = 2;
 const BROKEN_OFF = judge("UNAVAILABLE", "the response was truncated");
 const LOST = judge("UNAVAILABLE", "the node stopped responding during the call");
 
-/** What a status of HTTP means where no error came with it, so from a proxy or something else that listens there. */
+/** The gRPC status for an HTTP status without a Connect error, as sent by a proxy or another kind of server. */
 const STATUSES: Readonly<Record<number, string>> = {
   400: "INTERNAL",
   401: "UNAUTHENTICATED",
@@ -41,11 +41,11 @@ const STATUSES: Readonly<Record<number, string>> = {
   504: "UNAVAILABLE",
 };
 
-/** What platforms say where no node can have heard the call, and the cause in words. */
+/** Platform errors which show that no node received the request, each with a description of the cause. */
 const UNHEARD: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED|ConnectionRefused|Connection refused/i, "connection refused; is a node listening there?"],
   [/ENOTFOUND|EAI_AGAIN|dns error/i, "the host name does not resolve"],
-  // Without `connect` it was a connection that stood, and carried the call.
+  // Without the `connect` prefix, the error is from an established connection that carried the request.
   [/connect (EHOSTUNREACH|ENETUNREACH)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
   [
     /HPE_INVALID_CONSTANT|Malformed_HTTP_Response|invalid HTTP version/i,
@@ -61,13 +61,13 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Browsers do not say why a request failed, so it may have been heard. Mostly the page was not let in. */
+/** Browsers hide why a request failed, so a node may have received it. The usual cause is a CORS rejection. */
 const UNEXPLAINED = /Failed to fetch|NetworkError when|Load failed/;
 
-/** Bounds the silence of a node, and lets the caller end the request. */
+/** Aborts a request when the node times out or the caller's signal aborts. */
 class Guard {
   private readonly aborter = new AbortController();
-  /** Ends the request, if it still goes on. */
+  /** Aborts the request if it is still in flight. */
   readonly cancel = (): void => this.aborter.abort();
   private readonly leave: () => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -83,13 +83,13 @@ class Guard {
     return this.aborter.signal;
   }
 
-  /** From now on the node has so long to say something. */
+  /** Starts or restarts the timeout. */
   expect(millis: number): void {
     this.relax();
     this.timer = setTimeout(() => this.fail(judge("DEADLINE_EXCEEDED", "")), Math.min(millis, TIMER_MS_MAX));
   }
 
-  /** Ends the request, too, when the node is lost. */
+  /** Also aborts the request if the node stops responding to health probes. */
   expectPresence(options: Options, address: string): void {
     this.leaveNode = onLost(options, address, () => this.fail(LOST));
   }
@@ -103,14 +103,14 @@ class Guard {
     clearTimeout(this.timer);
   }
 
-  /** Takes no more notice of the request. */
+  /** Stops the timer and removes the listeners. */
   end(): void {
     this.relax();
     this.leave();
     this.leaveNode?.();
   }
 
-  /** What an error of the platform means. */
+  /** Translates a platform error to the caller's abort reason or a `FailedAttempt`. */
   explain(error: unknown): unknown {
     if (this.caller?.aborted) {
       return this.caller.reason;
@@ -125,7 +125,7 @@ class Guard {
 function unanswered(error: unknown): Verdict {
   const causes = [];
   for (let one = error; one instanceof Error; one = one.cause) {
-    // Where a name has several addresses, each tells why it could not be connected to.
+    // If a host name has several addresses, there is one connection error for each.
     const each = one instanceof AggregateError ? one.errors.map(String).join(", ") : "";
     causes.push(`${(one as { code?: string }).code ?? ""} ${one.message} ${each}`.trim());
   }
@@ -135,15 +135,15 @@ function unanswered(error: unknown): Verdict {
   return cause === undefined ? judge("UNAVAILABLE", text + remedy) : unsent(cause[1]);
 }
 
-/** How long an answer may take. */
+/** The timeouts of one response. */
 interface Limits {
-  /** Until it begins. */
+  /** The time until the response starts. */
   readonly timeoutMs: number;
-  /** Until it has arrived: a large one on a slow line is no silence. */
+  /** The time until it is complete. A large response on a slow connection must not count as an attempt timeout. */
   readonly wholeMs: number;
 }
 
-/** Asks for one answer. `decimals` is that of `decode`. */
+/** Makes one attempt of a unary call. `decimals` is passed to `decode`. */
 export async function unary(
   options: Options,
   address: string,
@@ -165,7 +165,7 @@ export async function unary(
       headers: {
         ...options.headers(),
         "content-type": "application/json",
-        // A little less, so that the node's own answer to a call that is late still arrives: it says more than silence.
+        // Slightly shorter than the client's timeout, so that the node's more informative timeout error still arrives.
         "connect-timeout-ms": String(Math.ceil(Math.min(timeoutMs, TIMER_MS_MAX) * 0.95)),
       },
       body: sentOnce(request.text),
@@ -179,7 +179,7 @@ export async function unary(
     }
     const reply = decode(text, decimals);
     if (reply instanceof Object && "jsonrpc" in reply) {
-      // Nodes take a call to any other path for one of the agent engine.
+      // Nodes treat a request to any other path as a JSON-RPC call of the agent engine.
       throw new FailedAttempt(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
     }
     return reply;
@@ -191,12 +191,12 @@ export async function unary(
 }
 
 /**
- * A body that the platform does not send twice. When a connection that was used before breaks, Deno sends a text again and tells
- * only of that try: a write that a dying node has applied would seem to have found no connection.
+ * Returns a body that the platform does not resend. When a reused connection breaks, Deno resends a string body and
+ * reports only the second attempt, so a write that a dying node had applied would appear to be unsent.
  */
 const sentOnce = (text: string): string | Blob => ("Deno" in globalThis ? new Blob([text]) : text);
 
-/** Asks for a stream of answers. The node may be silent for `silenceMs` while the next one is waited for. */
+/** Starts a server-streaming call. `silenceMs` is the timeout for each message. */
 export async function* stream(
   options: Options,
   address: string,
@@ -235,7 +235,7 @@ export async function* stream(
         return;
       }
       yield decode(message);
-      // More may have arrived already, and would be read without a look at the signal.
+      // Buffered messages would otherwise be read without checking the signal.
       guard.signal.throwIfAborted();
       guard.expect(silenceMs);
     }
@@ -247,7 +247,7 @@ export async function* stream(
   }
 }
 
-/** A message with the byte of flags and the length that stand before each one of a stream. */
+/** Frames a stream message by prefixing its flags byte and its length. */
 function envelope(text: string): Uint8Array<ArrayBuffer> {
   const message = new TextEncoder().encode(text);
   const whole = new Uint8Array(PREFIX_BYTES + message.length);
@@ -256,7 +256,7 @@ function envelope(text: string): Uint8Array<ArrayBuffer> {
   return whole;
 }
 
-/** The bytes of a body, as many at a time as are asked for. */
+/** Reads exact numbers of bytes from a response body. */
 class Bytes {
   private rest: Uint8Array = new Uint8Array(0);
 
@@ -287,7 +287,7 @@ class Bytes {
 
 function ofResponse({ status, type, headers }: Response, text: string): Verdict {
   if (type === "opaqueredirect" || (status >= 300 && status < 400)) {
-    // Followed, the call could lose its body, and its token would go where nobody sent it. Browsers do not say where that is.
+    // Following a redirect could drop the body and leak the token to another address. Browsers hide the target.
     const target = headers.get("location") ?? "another address";
     return judge("FAILED_PRECONDITION", `the server redirects to ${target}; use the address of a node`);
   }
@@ -295,7 +295,7 @@ function ofResponse({ status, type, headers }: Response, text: string): Verdict 
   try {
     error = JSON.parse(text) as ConnectError;
   } catch {
-    // No node wrote that.
+    // The body is not JSON, so it did not come from a node.
   }
   if (typeof error?.code === "string") {
     return ofError(error);

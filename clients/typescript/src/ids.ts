@@ -1,4 +1,4 @@
-/** Transaction ids: UUIDs of version 7, which never go back. */
+/** Generates transaction ids, which are monotonically increasing version 7 UUIDs. */
 
 const COUNTER_MAX = 0xfff;
 
@@ -12,7 +12,7 @@ export function newId(): string {
     millis = now;
     counter = 0;
   } else if (counter === COUNTER_MAX) {
-    // A full counter borrows from the next millisecond; a clock that went back is ignored until it has caught up.
+    // Counter overflow carries into the next millisecond. A clock that stepped back is ignored until it catches up.
     millis++;
     counter = 0;
   } else {

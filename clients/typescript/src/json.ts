@@ -1,19 +1,19 @@
-/** Values as JSON text and back. Integers keep every digit. */
+/** Encodes and decodes JSON. Integers keep every digit. */
 
 import { UnserializableValue } from "./errors.js";
 
 /** Any JSON value. An integer that a number cannot hold exactly is a bigint. */
 export type Json = null | boolean | number | bigint | string | Json[] | { [name: string]: Json };
 
-/** A value that is JSON text already. */
+/** A value that is already serialized as JSON. */
 export class JsonText {
   constructor(readonly text: string) {}
 }
 
-/** What helps beside a value's own way to become one that JSON has. */
+/** Remedies to suggest in the error for types that JSON cannot represent. */
 const REMEDIES: Readonly<Record<string, string>> = { Promise: "await it first", Uint8Array: "convert it with dataUrl" };
 
-/** The JSON of a value; `name` stands for it in the error. What the value becomes later does not matter. */
+/** Serializes a value at once, so that later mutations have no effect. Errors refer to the value as `name`. */
 export function encode(value: unknown, name: string): JsonText {
   try {
     return new JsonText(write(value, name, new Set()));
@@ -22,7 +22,9 @@ export function encode(value: unknown, name: string): JsonText {
   }
 }
 
-/** JSON.stringify would take NaN for null, a Map or a forgotten promise for {}, and refuse a bigint. */
+/**
+ * Replaces `JSON.stringify`, which writes NaN as null and a Map or an unawaited promise as {}, and rejects a bigint.
+ */
 function write(value: unknown, place: string, above: Set<object>): string {
   switch (typeof value) {
     case "string":
@@ -35,7 +37,7 @@ function write(value: unknown, place: string, above: Set<object>): string {
       if (!Number.isFinite(value)) {
         throw new UnserializableValue(`${place} is ${value}, which JSON cannot represent; use null or a string`);
       }
-      // With all its digits it would be read as a bigint, which only a bigint should be.
+      // Exponent notation keeps an unsafe integer from being read back as a bigint.
       return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value);
     case "object":
       return value === null ? "null" : writeObject(value, place, above);
@@ -66,7 +68,7 @@ function writeParts(value: object, place: string, above: Set<object>): string {
   if (value instanceof Date && Number.isNaN(value.getTime())) {
     throw new UnserializableValue(`${place} is an invalid Date, which JSON cannot represent`);
   }
-  // The bytes that Node reads from a file have a toJSON too, which makes a list of numbers that no client reads as bytes.
+  // Skips the `toJSON` of Node's Buffer, which produces a list of numbers that no client reads as bytes.
   if (!(value instanceof Uint8Array) && "toJSON" in value && typeof value.toJSON === "function") {
     return write(value.toJSON(), place, above);
   }
@@ -77,23 +79,23 @@ function writeParts(value: object, place: string, above: Set<object>): string {
     );
   }
   const members = Object.entries(value)
-    // As everywhere in JavaScript, a member that is undefined is not there.
+    // Undefined members are omitted, as in `JSON.stringify`.
     .filter(([, member]) => member !== undefined)
     .map(([key, member]) => `${write(key, `a name in ${place}`, above)}:${write(member, `${place}.${key}`, above)}`);
   return `{${members.join(",")}}`;
 }
 
-/** Only in a text with so many digits in a row can there be an integer that a number does not hold. */
+/** Only text with this many consecutive digits can contain an unsafe integer. */
 const LONG = /\d{16}/;
 
 const NUMBER = /-?\d+(\.\d+)?([eE][-+]?\d+)?/g;
 
-/** The value of a JSON text. With `decimals` numbers that have a fraction become strings, which keep every digit. */
+/** Parses JSON text. With `decimals`, fractional numbers become strings, which keep every digit. */
 export function decode(text: string, decimals = false): unknown {
   if (!decimals && !LONG.test(text)) {
     return JSON.parse(text);
   }
-  // Begins a string that no server can have sent, because nobody else knows it.
+  // A random prefix that marks large integers and cannot occur in a string from the server.
   const mark = `${Math.random()}${Math.random()}:`;
   const marked = (number: string, fraction?: string, exponent?: string): string => {
     if (fraction !== undefined || exponent !== undefined) {
@@ -106,7 +108,10 @@ export function decode(text: string, decimals = false): unknown {
   );
 }
 
-/** Passes over the strings of a JSON text. A pattern that does so overflows the stack when one has many escapes. */
+/**
+ * Replaces the numbers outside of strings. Strings are skipped by hand, because a regular expression overflows the
+ * stack on one with many escapes.
+ */
 function replaceNumbers(text: string, replace: (number: string, fraction?: string, exponent?: string) => string): string {
   const parts: string[] = [];
   let at = 0;

@@ -12,10 +12,10 @@ import type { ReplayEvent, ValueParts } from "./wire.js";
 const IN_FLIGHT_MAX = 4;
 
 /**
- * An answer with its value, which is fetched if only its parts were answered.
+ * Returns a result with its value, fetching the parts if the value is large.
  *
- * When retention has erased them meanwhile, `again` reads what there is now. Without it, the reader of the value is told so,
- * and a listing or a watch goes on.
+ * If retention has erased the parts meanwhile, `again` reads the current value. Without `again`, accessing `value`
+ * throws `Compacted`, so that a listing or a watch can continue.
  */
 export async function whole<T extends { readonly value?: unknown }>(
   calls: Calls,
@@ -44,7 +44,7 @@ export async function whole<T extends { readonly value?: unknown }>(
   }
 }
 
-/** A committed transaction with all its values. */
+/** Converts a committed transaction, fetching its large values. */
 export async function wholeEvent(calls: Calls, of: ReplayEvent, o: CallOptions): Promise<Event> {
   const event = responses.event(of);
   const operations = [];
@@ -66,9 +66,9 @@ export async function fetchValue(calls: Calls, namespace: string, parts: ValuePa
   return decode(new TextDecoder().decode(utf8));
 }
 
-/** Does something with each, a few at a time; the first failure ends it. */
+/** Calls `act` for each item with limited concurrency. Stops at the first failure. */
 export async function each<T>(items: readonly T[], act: (item: T, index: number) => Promise<void>): Promise<void> {
-  // Unlike the iterator of an array, a generator is over for all when one of its loops is left.
+  // Unlike an array iterator, a generator ends for all of its loops when one of them exits.
   const left = (function* () {
     yield* items.entries();
   })();

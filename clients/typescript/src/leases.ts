@@ -81,7 +81,7 @@ export class Leases {
   }
 }
 
-/** A lease that was granted. */
+/** Builds a `Lease` from the granted fences. */
 export function leaseOf(holder: string, granted: readonly contract.Fence[]): Lease {
   return { holder, tokens: Object.fromEntries(granted.map(({ resource, token }) => [resource, token])) };
 }

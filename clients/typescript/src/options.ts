@@ -53,18 +53,18 @@ export interface Options {
 
 const ADDRESS_DEFAULT = "localhost:3030";
 const RETRY: Retry = { tryTimeoutMs: 2000, firstWaitMs: 10, longestWaitMs: 250, connectTimeoutMs: 3000 };
-/** What `statehousectl token create --json` prints. */
+/** The output of `statehousectl token create --json`. */
 const JSON_TOKEN = /^\{.*"token"\s*:\s*"([^"]+)".*\}$/s;
-/** What stands before a token in a header, from which people copy it. */
+/** The prefix of a token that was copied from a header. */
 const SCHEME = /^(authorization:\s*)?bearer\s+/i;
-/** A day, which is as long as a node lets anybody wait. */
+/** The longest wait that a node allows: one day. */
 const WAIT_MS_MAX = 86_400_000;
 const LOOPBACK = /^(localhost|.*\.localhost|127(\.\d{1,3}){3}|\[::1\])$/;
 
 /** Resolves each option from its argument, then the environment, then the default. */
 export function readOptions(given: StatehouseOptions): Options {
   if (typeof given !== "object" || typeof (given.addresses ?? "") !== "string") {
-    // Programs without types would be sent to the default address.
+    // Untyped callers that pass a plain string would otherwise silently get the default address.
     throw new TypeError("list the nodes in a comma-separated string: { addresses: 'localhost:3030' }");
   }
   const addresses = (given.addresses ?? (variable("STATEHOUSE_HTTP_URL") || ADDRESS_DEFAULT))
@@ -87,7 +87,7 @@ export function readOptions(given: StatehouseOptions): Options {
   };
 }
 
-/** A time as the clients of all languages read it, in milliseconds: `10`, `2.5s`, `500ms`. */
+/** Parses a duration in the syntax shared by all clients (`10`, `2.5s`, `500ms`) into milliseconds. */
 function timeout(text: string): number {
   if (text === "") {
     return 10_000;
@@ -162,7 +162,7 @@ function transport(given: TlsFiles | undefined, addresses: readonly URL[]): Fetc
     // The variable may be meant for gRPC clients, while HTTP goes through a proxy with a public certificate.
     return tlsFetch({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")));
   }
-  // Called by that name: browsers refuse a fetch whose `this` is another object.
+  // Wrapped because browsers reject a `fetch` that is called with another object as `this`.
   return (input, init) => fetch(input, init);
 }
 
@@ -218,7 +218,7 @@ function filled(name: string, text: string): string {
 
 const callTime = (millis: number): number => Math.min(positive("timeoutMs", millis), WAIT_MS_MAX);
 
-/** How long a node is asked to wait, in whole milliseconds. */
+/** Rounds a server-side wait up to whole milliseconds, and caps it at the node's limit. */
 export const waitTime = (millis: number): number => Math.min(Math.ceil(millis), WAIT_MS_MAX);
 
 function positive(name: string, millis: number): number {
@@ -236,7 +236,7 @@ export function variable(name: string): string {
   try {
     return unquoted(scope.process?.env?.[name] ?? "");
   } catch {
-    // Deno was not allowed to read it.
+    // Deno lacks the permission to read it.
     return "";
   }
 }

@@ -1,4 +1,4 @@
-/** Puts requests on a timeline: each call has its own place for the number. */
+/** Sets the timeline of requests. Each method has its own field for the timeline number. */
 
 import { Unsupported } from "./errors.js";
 import type { Ask, Calls, ReadOptions } from "./wire.js";
@@ -78,7 +78,7 @@ const PLACES: { readonly [M in keyof Calls]: (request: Request<M>, timeline: num
   "TimelineService/MergeTimeline": nowhere,
 };
 
-/** The request as one about the timeline of a number. */
+/** Returns the request directed to the timeline with this number. */
 export function placed<M extends keyof Calls>(method: M, request: Request<M>, timeline: number): Request<M> {
   return PLACES[method](request, timeline);
 }

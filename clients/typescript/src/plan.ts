@@ -79,7 +79,7 @@ export function valueText({ json, append, putIfAbsent }: Operation): string {
   return textOf(json ?? append ?? putIfAbsent?.json);
 }
 
-/** Throws the node's refusal before anything is sent: a node does not read a request that is far too large to its end. */
+/** Throws the node's `LimitExceeded` before sending, because a node stops reading a request that is far too large. */
 export function requireAtMost(limit: string, max: number, actual: number): void {
   if (actual > max) {
     const details = { limit, max: String(max), actual: String(actual) };

@@ -1,24 +1,24 @@
-/** Notices that a node is lost while calls wait there: a host that vanishes closes no connection, and `fetch` does not ping. */
+/** Detects a lost node while calls wait on it: a host that vanishes closes no connection, and `fetch` does not ping. */
 
 import type { Options } from "./options.js";
 
-/** How often a node is asked whether it is there. */
+/** The interval between health probes. */
 const PROBE_INTERVAL_MS = 20_000;
-/** After so many questions without an answer it counts as lost, so a busy node has 40 seconds for the first one. */
+/** A node counts as lost after this many unanswered probes, so a busy node has 40 seconds to answer the first. */
 const UNANSWERED_MAX = 2;
-/** How long it takes until a node counts as lost; calls that wait for less need no questions. */
+/** The time until a node counts as lost. Calls with a shorter timeout need no probes. */
 export const LOST_AFTER_MS = PROBE_INTERVAL_MS * (UNANSWERED_MAX + 1);
 
-/** A node where calls wait. */
+/** A node on which calls are waiting. */
 interface Watched {
   readonly acts: Set<() => void>;
   readonly stop: () => void;
 }
 
-/** By what the views of a client share, and by address. */
+/** The probed nodes, by the `Nodes` object that a client's views share and then by address. */
 const watched = new WeakMap<Options["nodes"], Map<string, Watched>>();
 
-/** Acts when the node is lost, until the answer is called. It is asked once for all calls that wait there. */
+/** Calls `act` if the node is lost, and returns a function that unsubscribes. All waiting calls share the probes. */
 export function onLost(options: Options, address: string, act: () => void): () => void {
   const nodes = watched.get(options.nodes) ?? new Map<string, Watched>();
   watched.set(options.nodes, nodes);
@@ -46,14 +46,14 @@ function watch(options: Options, address: string): Watched {
       signal: aborter.signal,
       redirect: "manual",
     });
-    // Whatever it says, it is there.
+    // Any response shows that the node is alive.
     unanswered = 0;
-    // An answer that is not read keeps its connection.
+    // An unread body keeps its connection open.
     await response.text();
   };
   const timer = setInterval(() => {
     if (unanswered < UNANSWERED_MAX) {
-      // One lost question says nothing yet: a proxy may have closed the connection that it was sent on.
+      // One failed probe is inconclusive: a proxy may have closed the connection that it was sent on.
       send().catch(() => undefined);
       return;
     }

@@ -1,4 +1,4 @@
-/** Reads of keys, one or many, and listings in pages. */
+/** Reads single keys, batches and paged listings. */
 
 import { untilAborted } from "./aborts.js";
 import type { CallOptions, Calls } from "./calls.js";
@@ -65,14 +65,14 @@ export async function getMany<T>(calls: Calls, agent: string, keys: readonly str
       if (!(error instanceof LimitExceeded) || some.length === 1) {
         throw error;
       }
-      // Together they are larger than an answer may be.
+      // The response would exceed the size limit, so halve the batch.
       count = Math.ceil(some.length / 2);
     }
   }
   return found;
 }
 
-/** Returns the agent's entries whose keys start with `prefix`. */
+/** Yields the agent's entries whose keys start with `prefix`. */
 export async function* scan<T>(
   calls: Calls,
   agent: string,
@@ -80,7 +80,7 @@ export async function* scan<T>(
   o: ScanOptions,
 ): AsyncGenerator<Entry<T>, void, undefined> {
   if (o.limit === 0) {
-    // For the server that would mean all.
+    // The server treats a limit of 0 as unlimited.
     return;
   }
   const { namespace } = calls.options;
@@ -118,7 +118,7 @@ export function compareKeys(a: string, b: string): number {
   return at < 0 ? one.length - other.length : (one[at]?.codePointAt(0) ?? 0) - (other[at]?.codePointAt(0) ?? -1);
 }
 
-/** The entries of a page; a large value is fetched when its turn comes. */
+/** Yields the entries of a page, fetching each large value on demand. */
 export async function* entries<T>(
   calls: Calls,
   namespace: string,
@@ -130,7 +130,7 @@ export async function* entries<T>(
   }
 }
 
-/** Calls that answer in pages. */
+/** The methods with paged responses. */
 type Paged = {
   [M in keyof Wire]: Wire[M][1] extends { nextPageToken: string; readTs: Long } ? M : never;
 }[keyof Wire];
@@ -148,7 +148,7 @@ export async function* pages<M extends Paged>(
     const page = await calls.send(method, { ...request, pageSize: PAGE, pageToken, options }, o);
     yield page;
     pageToken = page.nextPageToken;
-    // The first page fixes the cut, so later ones need only a node that has it.
+    // The first page fixes the snapshot, so any node that has applied it can serve the later pages.
     options = reading(o.at, Number(page.readTs));
   } while (pageToken !== "");
 }

@@ -56,7 +56,7 @@ export function reading(at?: Moment, fresh: Fresh = "linearizable"): Ask<wire.Re
   }
 }
 
-/** A moment as one of two fields; none for now. */
+/** Returns a `commitTs` or a `wallTimeMs` field, or no field for the current state. */
 export function point(at?: Moment): Ask<wire.Point> {
   if (at instanceof Date) {
     return { wallTimeMs: at.getTime() };
@@ -77,7 +77,7 @@ export function listing({ order = "firstKey", limit, where = [] }: Listing): Ask
   return { order: known(ORDERS, order, "order"), limit, where: conditions };
 }
 
-/** A word of the contract; programs without types may ask for one that it does not have. */
+/** Looks up the enum value for an option. Untyped callers may pass an invalid one. */
 function known<T>(words: Readonly<Record<string, T>>, word: string, what: string): T {
   const found = words[word];
   if (found === undefined) {
@@ -96,7 +96,7 @@ export interface Terms {
   labels?: Readonly<Record<string, string>> | undefined;
 }
 
-/** Everything one commit carries. */
+/** Builds the transaction of a commit. */
 export function transaction(namespace: string, operations: readonly Operation[], terms: Terms): Ask<wire.Transaction> {
   return {
     operations: operations.map((one) => ({ ...one, namespace: one.namespace ?? namespace })),
@@ -114,7 +114,7 @@ export function transaction(namespace: string, operations: readonly Operation[],
   };
 }
 
-/** The lease is still held: two ordinary conditions on each of its keys. */
+/** Returns the conditions that a lease is still held: two per resource. */
 function held(lease: Lease | undefined): Condition[] {
   return Object.entries(lease?.tokens ?? {}).flatMap(([resource, token]) => [
     versionIs(LEASES, LEASE_TOKEN + resource, token),
@@ -122,7 +122,7 @@ function held(lease: Lease | undefined): Condition[] {
   ]);
 }
 
-/** Labels as the contract lists them. */
+/** Converts labels to the API's list of name-value pairs. */
 export function labels(of: Readonly<Record<string, string>> = {}): wire.Label[] {
   return Object.entries(of).map(([name, value]) => ({ name, value }));
 }

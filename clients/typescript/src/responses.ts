@@ -1,16 +1,16 @@
-/** The contract's messages as the values that callers see. */
+/** Converts response messages to the client's result types. */
 
 import type { Json } from "./json.js";
 import type * as values from "./values.js";
 import { ofError, refusal } from "./verdict.js";
 import type * as wire from "./wire.js";
 
-/** A wall time of the contract. */
+/** Converts epoch milliseconds to a `Date`. */
 export function time(millis: wire.Long): Date {
   return new Date(Number(millis));
 }
 
-/** What a read of one key answers. */
+/** Converts the response to a read of one key. */
 export function entry<T>(key: string, response: wire.GetStateResponse | wire.StateEntry, readTs: wire.Long): values.Entry<T> {
   const isThere = "exists" in response ? response.exists : true;
   return {
@@ -24,7 +24,7 @@ export function entry<T>(key: string, response: wire.GetStateResponse | wire.Sta
   };
 }
 
-/** What a commit answers. */
+/** Converts the response to a commit. */
 export function commit(id: string, response: wire.CommitResponse): values.Commit {
   return {
     id,
@@ -32,7 +32,7 @@ export function commit(id: string, response: wire.CommitResponse): values.Commit
     time: time(response.wallTimeMs),
     versions: response.versions.map(Number),
     replayed: response.replayed,
-    // Nodes of the first release do not tell.
+    // Nodes of the first release omit this field.
     deleted: (response.deleted ?? []).map((one) => ({
       namespace: one.namespace,
       agent: one.agentId,
@@ -42,7 +42,7 @@ export function commit(id: string, response: wire.CommitResponse): values.Commit
   };
 }
 
-/** The outcome of a transaction id. */
+/** Converts the outcome of a transaction id. */
 export function fate(id: string, response: wire.ResolveTransactionResponse): values.Fate {
   switch (response.status) {
     case "TRANSACTION_STATUS_COMMITTED":
@@ -67,7 +67,7 @@ function read(of: wire.ReadRecord | wire.VersionRef): Required<values.Read> {
   return { namespace: of.namespace, agent: of.agentId, key: of.key, version: Number(of.version) };
 }
 
-/** A committed transaction. */
+/** Converts a committed transaction. */
 export function event(of: wire.ReplayEvent): values.Event {
   return {
     id: of.txnId,
@@ -89,7 +89,7 @@ export function event(of: wire.ReplayEvent): values.Event {
   };
 }
 
-/** A version of a key. */
+/** Converts a version of a key. */
 export function keyVersion(of: wire.KeyVersion): values.KeyVersion {
   return {
     version: Number(of.version),
@@ -102,7 +102,7 @@ export function keyVersion(of: wire.KeyVersion): values.KeyVersion {
   };
 }
 
-/** A key that differs. */
+/** Converts one key of a diff. */
 export function keyDiff(of: wire.KeyDiff): values.KeyDiff {
   return {
     key: of.key,
@@ -112,7 +112,7 @@ export function keyDiff(of: wire.KeyDiff): values.KeyDiff {
   };
 }
 
-/** What a revert answers. */
+/** Converts the response to a revert. */
 export function revert(id: string, of: wire.RevertResponse): values.Revert {
   return {
     id,
@@ -123,7 +123,7 @@ export function revert(id: string, of: wire.RevertResponse): values.Revert {
   };
 }
 
-/** What a transaction had read. */
+/** Converts one read of an explained transaction. */
 export function explained(of: wire.ExplainedRead): values.ExplainedRead {
   return {
     ...read(of.ref as wire.VersionRef),
@@ -135,14 +135,14 @@ export function explained(of: wire.ExplainedRead): values.ExplainedRead {
   };
 }
 
-/** Who read later what a transaction wrote. */
+/** Converts a later reader of a transaction's write. */
 export function later(of: wire.DownstreamRead): values.LaterRead {
   // Servers before 0.2 send no labels.
   const labels = of.labels?.length ? { labels: Object.fromEntries(of.labels.map(({ name, value }) => [name, value])) } : {};
   return { ...read(of.ref as wire.VersionRef), id: of.txnId, commitTs: Number(of.commitTs), ...labels };
 }
 
-/** When something was committed, and how much. */
+/** Converts a histogram of commits over time. */
 export function activity(of: wire.GetActivityResponse): values.Activity {
   return {
     spans: of.spans.map((one) => ({
@@ -163,7 +163,7 @@ export function activity(of: wire.GetActivityResponse): values.Activity {
 
 const role = (of: wire.MemberRole | wire.AccessRole): string => String(of).replace(/.*_/, "").toLowerCase();
 
-/** The cluster as one node sees it. */
+/** Converts one node's view of the cluster. */
 export function cluster(of: wire.GetClusterStatusResponse): values.ClusterStatus {
   return {
     id: of.clusterId,
@@ -182,7 +182,7 @@ export function cluster(of: wire.GetClusterStatusResponse): values.ClusterStatus
   };
 }
 
-/** What is known of an access token. */
+/** Converts the metadata of an access token. */
 export function token(of: wire.TokenInfo): values.Token {
   return {
     name: of.name,

@@ -99,7 +99,7 @@ export interface EventsOptions extends CallOptions {
 }
 
 const PAGE = 1000;
-/** An event must fit a value of 1 MiB together with what the node adds. */
+/** An event, including the fields that the node adds, must fit in a 1 MiB value. */
 const INLINE_BYTES_MAX = (1 << 20) - 64;
 
 /** Creates, appends to, reads and deletes sessions. */
@@ -278,7 +278,7 @@ export class Sessions {
   }
 }
 
-/** An amount as a JSON number with the digits it was given with. */
+/** Returns an amount as a JSON number with exactly the given digits. */
 export function exact(amount: Money | undefined): JsonText | undefined {
   if (amount === undefined) {
     return undefined;

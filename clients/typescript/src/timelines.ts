@@ -98,7 +98,7 @@ export class Timelines {
     try {
       return await this.get(name, o);
     } catch (cause) {
-      // The error of a read would say that nothing was applied.
+      // The read's own error would wrongly imply that nothing was applied.
       const made = `timeline ${name} was created, but`;
       throw cause instanceof NotFound
         ? new StatehouseError(`${made} has since been deleted`, { cause })

@@ -51,7 +51,7 @@ export class Transaction {
     return this.calls.options.namespace;
   }
 
-  /** The last operation that gives a key another value. */
+  /** Returns the last staged operation that changes the key's value. */
   private staged({ namespace, agent, key }: KeyName): Operation | undefined {
     return this.operations.findLast(
       (one) =>
@@ -68,21 +68,22 @@ export class Transaction {
     return { ...entry, ...name };
   }
 
-  /** Reads as of the moment of the first read, which reads that begin together wait for. */
+  /** Runs a read on the snapshot. Concurrent reads wait for the first one, which fixes it. */
   private async at<T extends { readonly readTs: number }>(
     read: (how: { at?: number; fresh?: number }) => Promise<T>,
   ): Promise<T> {
     if (this.readTs === undefined) {
       const first = read({});
       this.readTs = first.then((entry) => entry.readTs);
-      // The caller that waits for it gets the failure; a later read begins anew.
+      // The waiting callers get the failure, and a later read starts a new snapshot.
       this.readTs.catch(() => {
         this.readTs = undefined;
       });
       return first;
     }
     const readTs = await this.readTs;
-    // Before the first commit there is no moment to name. What is read later then is still unchanged at the commit, or a conflict.
+    // A snapshot from before the first commit cannot be named, so this reads the current state. The commit still checks
+    // that what was read is unchanged.
     return read(readTs === 0 ? {} : { at: readTs, fresh: readTs });
   }
 

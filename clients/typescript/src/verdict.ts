@@ -1,26 +1,26 @@
-/** What a failed try means: the one place where the codes of a failure are read. */
+/** Classifies failed attempts by their status and the server's error. */
 
 import * as errors from "./errors.js";
 import { type Details, Refused } from "./errors.js";
 import type { StatehouseError as WireError } from "./wire.js";
 
 /**
- * From a final outcome to an unknown one:
- * - decided: the replicated state has decided this transaction id, which holds for every try of it;
- * - refused: this try was refused, and so would be the next; earlier tries may have fared better;
- * - not applied: another node, or the same one later, may do it;
+ * The classes of failure, ordered from a final outcome to an unknown one:
+ * - decided: the replicated state has decided this transaction id, so the outcome holds for every attempt;
+ * - refused: this attempt was refused, and a retry would be too, but an earlier attempt may have been applied;
+ * - not applied: a retry on this or another node may succeed;
  * - unsent: there was no connection, so nothing was sent;
- * - doubt: this try may have been applied.
+ * - doubt: this attempt may have been applied.
  */
 export type Kind = "decided" | "refused" | "not applied" | "unsent" | "doubt";
 
-/** How one try failed. */
+/** The classification of one failed attempt. */
 export interface Verdict {
   readonly kind: Kind;
   readonly code: string;
   readonly message: string;
   readonly details: Details;
-  /** No answer came in the time of the try, which says less than any other failure. */
+  /** Whether the attempt timed out without a response, which is the least informative failure. */
   readonly isSilence: boolean;
 }
 
@@ -30,7 +30,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   FENCED: "decided",
   TXN_ID_REUSED: "decided",
   TXN_ABORTED: "decided",
-  // No replica keeps it: parts may come after it, and an earlier try after them.
+  // Not decided, because replicas do not record it: the parts may still arrive, followed by an earlier attempt.
   PARTS_MISSING: "refused",
   NOT_LEADER: "not applied",
   NOT_READY: "not applied",
@@ -42,8 +42,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
 };
 
 /**
- * Without an error of the server's, a status comes from HTTP or a proxy. These are given before a call reaches its handler; all
- * others may come after it.
+ * A status without a server error comes from HTTP or a proxy. These statuses are returned before the request reaches
+ * its handler; any other may be returned after the handler ran.
  */
 const BEFORE_THE_HANDLER: Readonly<Record<string, string>> = {
   INVALID_ARGUMENT: "INVALID_REQUEST",
@@ -57,7 +57,7 @@ const BEFORE_THE_HANDLER: Readonly<Record<string, string>> = {
   FAILED_PRECONDITION: "OTHER",
 };
 
-/** By the limit that was passed, or else by the code. */
+/** Remedies by the name of the exceeded limit, or else by error code. */
 const REMEDIES: Readonly<Record<string, string>> = {
   readSetMax: "read fewer keys in one transaction; a scan reads all that it finds",
   LIMIT_EXCEEDED: "split it across several keys or commits",
@@ -88,7 +88,7 @@ const CLASSES: Readonly<Record<string, typeof Refused>> = {
   UNSUPPORTED: errors.Unsupported,
 };
 
-/** Judges a try by its status, as gRPC names it, its text, and the server's own error where it sent one. */
+/** Classifies an attempt by its gRPC status name and message, or by the server's error if it sent one. */
 export function judge(status: string, text: string, error?: Partial<WireError>): Verdict {
   if (error !== undefined) {
     return ofError(error, text);
@@ -105,12 +105,15 @@ export function judge(status: string, text: string, error?: Partial<WireError>):
     : verdict("doubt", status, text === "" ? status : text);
 }
 
-/** There was never a connection that could carry a call; `isSilence` where a server took one and said nothing. */
+/**
+ * Returns the verdict for a request that was never sent. `isSilence` means that a server accepted the connection but
+ * never responded.
+ */
 export function unsent(text: string, isSilence = false): Verdict {
   return { ...verdict("unsent", "UNAVAILABLE", text), isSilence };
 }
 
-/** Judges the server's own error as it came. */
+/** Classifies the server's error by its code. */
 export function ofError(error: Partial<WireError>, text = ""): Verdict {
   const code = error.code ?? "UNKNOWN";
   const limit = error.details?.limit ?? "";
@@ -118,12 +121,12 @@ export function ofError(error: Partial<WireError>, text = ""): Verdict {
   return verdict(KINDS[code] ?? "refused", code, message, error.details);
 }
 
-/** A refusal as the caller sees it. */
+/** Returns the error to throw to the caller for a refusal. */
 export function refusal(of: Verdict): Refused {
   return new (CLASSES[of.code] ?? Refused)(of.message, of.code, of.details);
 }
 
-/** How long an overloaded node asks to be left alone, in milliseconds; at most a second. */
+/** Returns the delay in milliseconds that an overloaded node requests before a retry, capped at one second. */
 export function retryAfterMs(of: Verdict): number {
   const requested = of.code === "OVERLOADED" ? Number(of.details.retry_after_ms) : 0;
   return requested > 0 ? Math.min(requested, 1000) : 0;

@@ -1,4 +1,5 @@
-// Tells how much processor time of the client a call takes, on a node that STATEHOUSE_HTTP_URL names: node tools/bench.js [CALLS]
+// Measures the client's CPU time per call against the node at STATEHOUSE_HTTP_URL.
+// Usage: node tools/bench.js [CALLS]
 import { Statehouse } from "../dist/esm/index.js";
 
 const calls = Number(process.argv[2] ?? 4000);

@@ -1,4 +1,4 @@
-// Makes dist/: the package as modules and, for `require`, as CommonJS, each with its types.
+// Builds dist/: the package as ES modules and as CommonJS, each with type declarations.
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

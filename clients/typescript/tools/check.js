@@ -1,4 +1,4 @@
-// Checks this package; scripts/check-typescript calls it and tells how.
+// Runs the checks and tests of this package. scripts/check-typescript calls it and documents its options.
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -14,7 +14,7 @@ const TARGET = join(HOME, "../../target");
 const REPORTS = join(TARGET, "surefire-reports");
 const failed = [];
 
-/** Runs a command; one that fails does not keep the others from being run. */
+/** Runs a command and records a failure, so that the remaining checks still run. */
 function run(what, command, args, environment = {}, cwd = HOME) {
   const began = performance.now();
   const { status } = spawnSync(command, args, {
@@ -30,7 +30,7 @@ function run(what, command, args, environment = {}, cwd = HOME) {
   return status === 0;
 }
 
-/** The packages that checking needs. */
+/** Installs the dependencies of the package in `folder`. */
 function install(folder) {
   if (spawnSync(process.execPath, [join(HOME, "tools/install.js"), folder], { stdio: "inherit" }).status !== 0) {
     process.exit(1);
@@ -53,7 +53,9 @@ function checkStatically() {
   checkPackage(HOME, "node16");
 }
 
-/** Checks a package as it is shipped. The profile says which programs can import it. */
+/**
+ * Checks a package as it is published. The `attw` profile selects the module systems that must be able to import it.
+ */
 function checkPackage(folder, profile) {
   const name = basename(folder);
   const packed = join(TARGET, "npm", name);
@@ -66,12 +68,12 @@ function checkPackage(folder, profile) {
   }
 }
 
-/** The adapters bring frameworks, and one of them hundreds of cases, so they are for the longer layers. */
+/** Tests the adapters. Only the long test layers do this: they install frameworks, and one has hundreds of cases. */
 function testAdapters(names, environment) {
   run("build the client", process.execPath, ["tools/build.js"]);
   for (const folder of OTHERS) {
     install(folder);
-    // That builds it, too.
+    // Packing also builds the package.
     checkPackage(folder, "esm-only");
     if (compile(folder)) {
       testFolder(folder, () => true, names, environment);
@@ -109,7 +111,7 @@ function testAdaptersBriefly(environment) {
   testLangGraph(["differential"], { ...environment, ...examples });
 }
 
-/** A name as a pattern that means just that. */
+/** Escapes a name for use as a literal in a regular expression. */
 const literal = (name) => name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
 
 function compile(folder) {

@@ -1,4 +1,4 @@
-// Installs the packages that building and checking need, of this package or of the folder named, when the lock file or Node has changed.
+// Installs the dependencies of this package, or of the given folder, if the lock file or Node's version has changed.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,5 +1,7 @@
-// Writes src/wire.ts: the calls of the contract and their messages, as nodes read and write them in JSON. These are types only, so
-// they cost a program nothing. The descriptors are those of the Python client; clients/python/tools/make_descriptors.py makes them.
+// Generates src/wire.ts: the API's methods and messages, in the JSON form that nodes read and write.
+//
+// They are types only, so they add no runtime code. The input is the Python client's descriptor set, which
+// clients/python/tools/make_descriptors.py generates.
 import { readFileSync, writeFileSync } from "node:fs";
 import { createFileRegistry, fromBinary, ScalarType } from "@bufbuild/protobuf";
 import { FeatureSet_FieldPresence, FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
@@ -19,7 +21,7 @@ const CALLS = {
   TimelineService: "CreateTimeline GetTimeline ListTimelines DeleteTimeline CompareTimeline MergeTimeline",
 };
 
-/** Bytes that are the text of a JSON value: nodes write and read the value itself. */
+/** Bytes fields that hold JSON text. In JSON messages, nodes read and write the value itself. */
 const JSON_FIELDS = new Set(["json", "append", "add", "merge_patch", "json_patch", "params", "result"]);
 
 const set = fromBinary(

@@ -1,7 +1,7 @@
-// Reports tests as Surefire does, so that ./scripts/test counts them and lists what failed.
+// Writes test reports in Surefire's format, so that ./scripts/test can count the tests and list the failures.
 import { basename } from "node:path";
 
-// Control characters are no XML, and colours begin with one.
+// Escapes text for XML. Removes control characters, which XML forbids and which start color codes.
 const escaped = (text) =>
   String(text)
     .replace(/[^\P{Cc}\n\t]/gu, "")
@@ -11,7 +11,7 @@ const escaped = (text) =>
 export default async function* report(events) {
   yield "<testsuite>\n";
   for await (const { type, data } of events) {
-    // A file is reported as a test too; it says something only if it ended before its tests did.
+    // Each file is also reported as a test, which matters only if the file failed before its tests finished.
     const isFile = data?.name?.endsWith(".js");
     if ((type !== "test:pass" && type !== "test:fail") || (isFile && type === "test:pass")) {
       continue;

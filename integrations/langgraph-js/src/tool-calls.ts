@@ -10,7 +10,7 @@ import { outputOf, resultOf } from "./conversion.js";
 
 type Tool = StructuredToolInterface;
 
-/** What a tool node gets from a call. */
+/** The result of a call, as a tool node receives it. */
 export type ToolOutput = ToolMessage | Command;
 
 /** Records and guards a call. `handler` must run the tool that it is given, which stands in for `tool`. */

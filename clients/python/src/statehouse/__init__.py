@@ -11,7 +11,7 @@ try:
 except _metadata.PackageNotFoundError:
     pass
 else:
-    # Both have the folder statehouse/, and whichever is installed later breaks the other.
+    # Both packages install into statehouse/, so the one installed later breaks the other.
     raise ImportError(
         "the packages statehouse and statehouse-client are both installed and share one folder; run "
         "'pip uninstall statehouse' and then 'pip install --force-reinstall statehouse-client'"

@@ -1,4 +1,4 @@
-"""Where nodes are reached: host:port, several separated by commas."""
+"""Parses node addresses, which are comma-separated host:port pairs."""
 
 import re
 
@@ -9,7 +9,7 @@ _ADDRESS = re.compile(r"^(?:\[(?P<v6>[0-9a-fA-F:.]+)\]|(?P<host>[^\s:/\[\]]+))(?
 
 
 def parse(text: str) -> tuple[str, ...]:
-    """Reads a list of addresses into the form that gRPC takes, each once."""
+    """Parses a list of addresses into gRPC targets, without duplicates."""
     if not isinstance(text, str):
         raise TypeError(f"addresses is {text!r}; it must be a comma-separated string")
     found = dict.fromkeys(_one(part.strip()) for part in text.split(",") if part.strip())
@@ -30,11 +30,11 @@ def _one(text: str) -> str:
 
 
 def requires_tls(text: str) -> bool:
-    """Whether one of the addresses begins with https://."""
+    """Returns whether any of the addresses starts with https://."""
     return any(part.strip().lower().startswith("https://") for part in text.split(","))
 
 
 def is_loopback(address: str) -> bool:
-    """Whether what is sent there cannot leave this machine."""
+    """Returns whether traffic to the address stays on this machine."""
     host = address.rpartition(":")[0].strip("[]").lower()
     return host in ("localhost", "::1") or re.fullmatch(r"127(\.\d{1,3}){3}", host) is not None

@@ -1,8 +1,8 @@
-"""One call on its way through its tries: a state machine without input, output or clock.
+"""The retry and failover logic of one call, as a state machine without I/O or a clock.
 
-`next` says what to do at a moment, and is told by `failed` how it went. What must hold: a call ends within its time, and a
-write is reported as not applied only if the server said so of every try or there was no connection for it.
-`clients/failover-cases.json` holds the cases that every client of another language passes too.
+`next` returns the next step, and `failed` records a failed attempt. Invariants: a call ends within its timeout, and a
+write is reported as not applied only if every attempt was either reported as not applied by the server or never sent.
+`clients/failover-cases.json` holds the test cases that the clients of all languages share.
 """
 
 import random
@@ -17,7 +17,10 @@ _DEFAULT_ADDRESSES = ("localhost:50051", "127.0.0.1:50051")
 
 
 class Nodes:
-    """The nodes of a cluster as the calls of one client have found them; the last to answer is asked first."""
+    """The node addresses that a client's calls share.
+
+    The node that responded last is tried first.
+    """
 
     def __init__(self, addresses: tuple[str, ...]) -> None:
         self.addresses: tuple[str, ...] = addresses
@@ -25,28 +28,28 @@ class Nodes:
         self.has_reached_one: bool = False
 
     def in_order(self) -> list[str]:
-        """All of them, the one to ask first at the front."""
+        """Returns all addresses, starting with the preferred one."""
         return [*self.addresses[self.first :], *self.addresses[: self.first]]
 
     def add(self, address: str) -> None:
-        """Another node was found; it is asked first from now on."""
+        """Adds a discovered node and makes it the preferred one."""
         self.addresses = (*self.addresses, address)
         self.first = len(self.addresses) - 1
 
     def on_response(self, address: str) -> None:
-        """A node was there, whatever it said."""
+        """Records that a node responded, and makes it the preferred one."""
         self.has_reached_one = True
         self.first = self.addresses.index(address)
 
     def failed(self, address: str) -> None:
-        """A node could not help; the next one is asked first from now on, also by other calls."""
+        """Moves the preference to the next node, for all calls, if the preferred node failed."""
         if self.addresses[self.first] == address:
             self.first = (self.first + 1) % len(self.addresses)
 
 
 @dataclass(frozen=True)
 class Send:
-    """Send the call there, and wait so long for the answer."""
+    """A step that sends the request to `address` and waits up to `timeout` seconds."""
 
     address: str
     timeout: float
@@ -54,31 +57,31 @@ class Send:
 
 @dataclass(frozen=True)
 class Wait:
-    """Wait so many seconds."""
+    """A step that backs off before the next attempt."""
 
     seconds: float
 
 
 @dataclass(frozen=True)
 class Raise:
-    """The call is over."""
+    """A step that ends the call with an error."""
 
     error: StatehouseError
 
 
 @dataclass(frozen=True)
 class Call:
-    """What is called. All tries together have `timeout` seconds, one of them has `try_timeout`."""
+    """A call's name and timeouts, in seconds: `timeout` covers all attempts, and `try_timeout` each one."""
 
     name: str
     timeout: float
     try_timeout: float
     id: str = ""
-    """The transaction id by which the server knows a write again; empty = the call changes nothing."""
+    """The transaction id by which the server deduplicates a write; empty for a read."""
 
 
 class Attempts:
-    """The tries of one call, one after another."""
+    """Tracks the sequential attempts of one call."""
 
     def __init__(
         self, nodes: Nodes, call: Call, retry: Retry, now: float, draw: Callable[[], float] = random.random
@@ -97,11 +100,11 @@ class Attempts:
         self._end: StatehouseError | None = None
 
     def left(self, now: float) -> float:
-        """How many seconds of the call's time are left."""
+        """Returns the seconds that remain until the call's deadline."""
         return self._call.timeout - (now - self._start)
 
     def next(self, now: float) -> Send | Wait | Raise:
-        """What to do at this moment."""
+        """Returns the next step of the call."""
         passed, left = now - self._start, self.left(now)
         if self._end is None and left <= 0:
             self._end = self.give_up(f"no response within {self._call.timeout:g} s")
@@ -121,24 +124,24 @@ class Attempts:
         return Send(self._round[0], min(self._call.try_timeout, left))
 
     def on_response(self, address: str) -> None:
-        """A try at this address was answered."""
+        """Records a successful attempt."""
         self._nodes.on_response(address)
 
     def failed(self, address: str, verdict: Verdict) -> None:
-        """A try at this address was not answered, or with an error."""
+        """Records an attempt that got an error or no response."""
         self._attempts += 1
         if not (verdict.is_vague and self._last):
-            # Such as a try that the end of the call cut short: the one before says more.
+            # A vague failure, such as an attempt cut short by the deadline, must not hide an earlier cause.
             self._last = f"{address}: {verdict.message}"
             if address in _DEFAULT_ADDRESSES and verdict.message.startswith("connection refused"):
                 self._last += " Start one with: statehoused dev"
         if verdict.kind is not Kind.UNSENT or verdict.is_silence:
-            # A node that says nothing in time may be busy, so it is waited for like one that was heard.
+            # A node that times out may just be busy, so it counts as reachable.
             self._nodes.has_reached_one = True
         if verdict.kind is Kind.DECIDED or (verdict.kind is Kind.REFUSED and not self.is_in_doubt):
             self._end = verdict.refusal()
         elif verdict.kind is Kind.REFUSED:
-            # This try was refused, and an earlier one may have been applied all the same.
+            # This attempt was refused, but an earlier one may have been applied.
             self._end = self.give_up("refused on a retry")
             self._end.__cause__ = verdict.refusal()
         else:
@@ -146,24 +149,30 @@ class Attempts:
             self._proceed(address, verdict.retry_after)
 
     def renew(self, now: float) -> None:
-        """The missing parts were sent after a refusal: the timeout restarts, and an in-doubt write stays in doubt."""
+        """Restarts the timeout after missing parts were uploaded.
+
+        An in-doubt write stays in doubt.
+        """
         self._start, self._end = now, None
         self._rounds, self._wait, self._round = 0, 0.0, []
 
     def _proceed(self, failed: str, retry_after: float) -> None:
-        """Every node is asked once in a round without waiting; then the wait grows."""
+        """Fails over to the next node.
+
+        Backs off exponentially after a full round, or if the node asked for it.
+        """
         self._round = [address for address in self._round or self._nodes.in_order() if address != failed]
         self._nodes.failed(failed)
         if self._round and not retry_after:
             return
         longest = min(self._retry.first_wait * 2 ** min(self._rounds, 30), self._retry.longest_wait)
-        # What a server asks for is the same for all; the drawn part keeps callers from coming back together.
+        # The server gives all callers the same delay; jitter keeps them from retrying at the same time.
         self._wait = retry_after + longest * (1 - self._random() / 2)
         self._rounds += 1
         self._round = []
 
     def give_up(self, why: str) -> StatehouseError:
-        """What a call that ends here, for this reason, has to say."""
+        """Returns the error that ends the call: `OutcomeUnknown` for an in-doubt write, else `Unavailable`."""
         last = f", last attempt at {self._last}" if self._last else ""
         message = (
             f"{self._call.name}: {why} ({self._attempts} {'attempt' if self._attempts == 1 else 'attempts'}{last})"
@@ -171,6 +180,6 @@ class Attempts:
         if not self.is_in_doubt:
             return Unavailable(message)
         id = self._call.id
-        # The agent layer commits under ids of its own, which the caller cannot resolve.
+        # The agent layer commits under internal ids, which the caller cannot resolve.
         remedy = f"the same call with id='{id}'" if self._call.name == "Execute" else f"resolve('{id}')"
         return OutcomeUnknown(f"{message}; {remedy} returns its outcome", id)

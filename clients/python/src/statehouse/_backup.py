@@ -1,4 +1,4 @@
-"""Writes a backup as it arrives. Until it is complete it has another name, and nothing is left of one that broke off."""
+"""Writes a streamed backup to a staging directory, which is renamed on success and deleted on failure."""
 
 import hashlib
 import os
@@ -18,7 +18,10 @@ _PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,200}")
 
 
 class Arriving:
-    """A backup that is being sent to a directory, which is new or empty. All that it holds is for its owner alone."""
+    """A backup being received into a new or empty directory.
+
+    Only the owner can access its files.
+    """
 
     def __init__(self, directory: Path) -> None:
         self._target = directory.absolute()
@@ -33,7 +36,7 @@ class Arriving:
         if self._target.exists() and (not self._target.is_dir() or any(self._target.iterdir())):
             raise StatehouseError(f"{self._target} exists and is not an empty directory; use a new directory")
         if os.path.ismount(self._target):
-            # What lies beside it is on another disk, and could not be moved into its place at the end.
+            # The staging directory would be on another file system, so the final rename would fail.
             raise StatehouseError(
                 f"{self._target} is a mount point; write the backup into a new subdirectory, "
                 f"such as {self._target / 'backup'}"
@@ -49,7 +52,7 @@ class Arriving:
         return self
 
     def take(self, piece: Any) -> None:
-        """The next piece of a file."""
+        """Appends a chunk to the file that it names."""
         if self._file is None or piece.file != self._name:
             self._end_file()
             self._begin_file(piece.file)
@@ -73,7 +76,7 @@ class Arriving:
             self._file = None
 
     def finish(self, manifest: Any) -> Backup:
-        """Compares what arrived with what was sent, and gives it its name."""
+        """Verifies the received files against the manifest, and renames the staging directory to the target."""
         self._end_file()
         if manifest.format != _FORMAT:
             raise StatehouseError(f"the backup has format {manifest.format}; this client supports {_FORMAT}")

@@ -1,4 +1,4 @@
-"""How connections are set up, for blocking and asynchronous callers."""
+"""Channel options and TLS credentials, shared by the blocking and the asyncio client."""
 
 import os
 import re
@@ -14,7 +14,7 @@ from .options import File, Tls
 _RESPONSE_BYTES_MAX = 64 << 20
 
 _CONNECT_MS_MAX = 20_000
-"""A connection may take no longer than gRPC allows by default, however long a try may last."""
+"""Caps the connect timeout at gRPC's default, however long the attempt timeout is."""
 
 _PING_MS = 20_000
 """A host that vanishes silently is detected after twice this time, however long a call waits there.
@@ -24,23 +24,26 @@ Nodes close a connection that is pinged more often than every 5 seconds.
 
 
 def channel_options(address: str, try_timeout: float) -> list[tuple[str, int]]:
-    """The settings of a connection to a node, for tries that last so many seconds."""
+    """Returns the gRPC options of a channel to a node.
+
+    `try_timeout` is the attempt timeout in seconds.
+    """
     return [
         ("grpc.max_receive_message_length", _RESPONSE_BYTES_MAX),
         ("grpc.max_send_message_length", -1),
-        # This client decides itself what is tried again, and soon after a node is back.
+        # The client does its own retries, and should reconnect soon after a node comes back.
         ("grpc.enable_retries", 0),
         ("grpc.initial_reconnect_backoff_ms", 100),
-        # So long it may take to connect: shorter than a try, which thereby learns that nothing was sent.
+        # This is the connect timeout. It is below the attempt timeout, so the attempt learns that nothing was sent.
         ("grpc.min_reconnect_backoff_ms", int(min(900 * try_timeout, _CONNECT_MS_MAX))),
         ("grpc.max_reconnect_backoff_ms", 1000),
         ("grpc.keepalive_time_ms", _PING_MS),
         ("grpc.keepalive_timeout_ms", _PING_MS),
         ("grpc.http2.ping_timeout_ms", _PING_MS),
-        # Else gRPC would stop after two pings between which nothing is sent, as while a call waits.
+        # Otherwise gRPC stops after two pings without data in between, as happens while a call waits.
         ("grpc.http2.max_pings_without_data", 0),
         ("grpc.use_local_subchannel_pool", 1),
-        # A proxy is on the way to other machines, never to this one.
+        # Loopback addresses must bypass the proxy.
         ("grpc.enable_http_proxy", 0 if _addresses.is_loopback(address) else 1),
     ]
 
@@ -57,7 +60,7 @@ class Credentials:
         """Returns the same object until the files change; None for plaintext connections."""
         stamps = self._stamp()
         if stamps != self._stamps:
-            # In the middle of a renewal a file may be missing or empty.
+            # During a rotation a file may be missing or empty.
             with suppress(OSError, ValueError):
                 self._loaded, self._stamps = self._load(), stamps
         return self._loaded
@@ -89,7 +92,7 @@ def is_connect_failure(error: Any) -> bool:
 def _content(file: File | None) -> bytes | None:
     if file is None:
         return None
-    # PEM is ASCII; without the rest, what editors add is gone: a mark, the zeros of UTF-16.
+    # PEM is ASCII, so dropping other bytes removes a byte order mark and the zero bytes of UTF-16.
     content = re.sub(rb"[^\t\n\r -~]", b"", Path(file).read_bytes())
     if b"-----BEGIN " not in content:
         raise ValueError(f"{os.fspath(file)} is not a PEM file")

@@ -1,4 +1,4 @@
-"""Bytes with a content type, as the string that is their data URL (RFC 2397): nodes and all clients know that form."""
+"""Encodes binary data as data URLs (RFC 2397), the form that nodes and all clients recognize."""
 
 import re
 from base64 import b64decode, b64encode
@@ -10,14 +10,20 @@ _BASE64 = ";base64,"
 
 
 def data_url(content: bytes, content_type: str = "application/octet-stream") -> str:
-    """A value that stands for bytes of a type such as `image/png`; `data_bytes` gives them back."""
+    """Encodes bytes with a media type such as `image/png` as a data URL.
+
+    `data_bytes` decodes it.
+    """
     if not _TYPE.fullmatch(content_type):
         raise ValueError(f"content_type is {content_type!r}; use a media type such as image/png")
     return f"{_BEGIN}{content_type}{_BASE64}{b64encode(content).decode()}"
 
 
 def data_bytes(value: Any) -> bytes:
-    """The bytes that a value stands for."""
+    """Returns the bytes of a base64 data URL.
+
+    Raises `ValueError` for any other value.
+    """
     head, found, text = value.partition(_BASE64) if isinstance(value, str) else ("", "", "")
     if not found or not head.startswith(_BEGIN):
         raise ValueError("this value does not represent bytes")

@@ -1,4 +1,4 @@
-"""Transaction ids: UUIDs of version 7, which never go back."""
+"""Generates transaction ids, which are monotonically increasing version 7 UUIDs."""
 
 import secrets
 import threading
@@ -11,10 +11,13 @@ _last = 0
 
 
 def new_id() -> str:
-    """Makes the id of a transaction. Kept by the caller before the commit, it makes a repetition harmless after a crash too."""
+    """Generates a transaction id.
+
+    Persist it before committing to make a retry safe even after a crash.
+    """
     global _last
     with _lock:
-        # A full counter borrows from the next millisecond; a clock that went back is ignored until it has caught up.
+        # Counter overflow carries into the next millisecond. A clock that stepped back is ignored until it catches up.
         _last = max(_last + 1, (time.time_ns() // 1_000_000) << _COUNTER_BITS)
         tick = _last
     high = (tick >> _COUNTER_BITS) << 16 | 7 << _COUNTER_BITS | tick & (1 << _COUNTER_BITS) - 1

@@ -1,4 +1,4 @@
-"""Values as JSON text and back, without loss."""
+"""Encodes and decodes JSON without loss."""
 
 import json
 import math
@@ -10,13 +10,16 @@ from typing import Any
 
 from .exceptions import UnserializableValue
 
-# json writes no Decimal. It becomes a string that no caller can have sent, whose quotes are taken away afterwards.
+# `json` cannot write a Decimal, so it is written as a string with this random prefix and unquoted afterwards.
 _MARK = secrets.token_hex(16)
 _MARKED = re.compile(f'"{_MARK}([^"]*)"')
 
 
 def encode(value: Any, name: str = "value") -> bytes:
-    """The JSON of a value; integers and decimals keep every digit. The name stands for it in the error."""
+    """Returns a value as JSON; integers and decimals keep every digit.
+
+    Errors refer to the value as `name`.
+    """
     decimals = 0
 
     def other(found: Any) -> str:
@@ -37,17 +40,23 @@ def encode(value: Any, name: str = "value") -> bytes:
 
 
 def decode(text: bytes | str) -> Any:
-    """The value of a JSON text; integers are exact."""
+    """Parses JSON text.
+
+    Integers are exact.
+    """
     return json.loads(text)
 
 
 def decode_exact(text: bytes | str) -> Any:
-    """The same with numbers that have a fraction as Decimal."""
+    """Parses JSON text, returning fractional numbers as `Decimal`."""
     return json.loads(text, parse_float=Decimal)
 
 
 def _culprit(value: Any, path: str, above: set[int]) -> str:
-    """Names the first part that JSON cannot hold, and what to do about it; empty when there is none."""
+    """Describes the first part that JSON cannot represent, with a remedy.
+
+    Returns "" if there is none.
+    """
     if value is None or isinstance(value, (bool, int, str)):
         return ""
     if isinstance(value, (float, Decimal)):
@@ -68,7 +77,7 @@ def _culprit(value: Any, path: str, above: set[int]) -> str:
 
 
 def _way(value: Any) -> str:
-    """How a value of this kind is usually made one that JSON has."""
+    """Suggests a call that converts a value of this type to a JSON-serializable one."""
     if is_dataclass(value):
         return "dataclasses.asdict()"
     if isinstance(value, (set, frozenset)):

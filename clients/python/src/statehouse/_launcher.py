@@ -24,7 +24,7 @@ _REJOIN_INTERVAL = 0.5
 _ERROR_PREFIX = "statehoused: "
 
 _RETRIED_EXIT_CODES = (0, 1)
-"""With 0, another node had the directory. With 1, Ratis lost its port to another process."""
+"""Exit code 0 means that another node held the directory; 1 that Ratis lost its port to another process."""
 _FAILED_STARTS_MAX = 3
 
 Announcement = dict[str, str]

@@ -1,6 +1,6 @@
-"""Puts requests on a timeline.
+"""Sets the timeline of requests.
 
-A request that has no field for it is refused here: a node would answer it of main, or write there.
+A request without a timeline field is rejected here, because the node would read from or write to main instead.
 """
 
 from typing import Any
@@ -25,21 +25,27 @@ _OF_ANY_TIMELINE = {
     "PutPartRequest",
     "CommitBulkRequest",
 }
-"""Requests about the caller, a node, a transaction id or a part of a large value, which are one on all timelines."""
+"""Requests about the caller, a node, a transaction id or a large value's part, which do not depend on the timeline."""
 
 _WITH_KEYS = {"DiffRequest", "ExplainRequest"}
-"""Requests that name keys of their own; their options say only how fresh the answer must be."""
+"""Requests whose keys each carry a timeline.
+
+Their read options only set the consistency.
+"""
 
 
 def place(request: Any, number: int) -> None:
-    """Makes a request one about the timeline of a number."""
+    """Directs a request to the timeline with this number.
+
+    Raises `Unsupported` if it supports only main.
+    """
     name = request.DESCRIPTOR.name
     if name not in _OF_ANY_TIMELINE and not _put(request, number) and name not in _WITH_KEYS:
         raise Unsupported("this call supports only the main timeline; nothing was sent", "UNSUPPORTED")
 
 
 def _put(message: Any, number: int) -> bool:
-    """Whether there was a field for it."""
+    """Sets the timeline fields of a message recursively, and returns whether there were any."""
     is_put = _FIELD in message.DESCRIPTOR.fields_by_name
     if is_put:
         setattr(message, _FIELD, number)

@@ -1,7 +1,7 @@
-"""How far a replay or a watch has come, and the request that goes on from there: no gap, no duplicate.
+"""Tracks the position of a replay or a watch, so that it can resume without gaps or duplicates.
 
-A commit that is too large for one message comes in parts, which are put together here; one whose end did not come is begun
-again by the next stream.
+A commit that is too large for one message arrives in parts and is reassembled here. If the stream breaks before the
+last part, the next stream starts that commit again.
 """
 
 from typing import Any
@@ -11,13 +11,13 @@ from ._requests import Fields
 
 
 class CommitParts:
-    """Makes one event of a commit that comes as several messages."""
+    """Reassembles a commit that arrives as several messages into one event."""
 
     def __init__(self) -> None:
         self._whole: Any | None = None
 
     def take(self, part: Any) -> Any | None:
-        """The whole commit; None while more of it follows."""
+        """Adds a message, and returns the complete event, or None if more parts follow."""
         if self._whole is None:
             if part.part_of == 0:
                 return part
@@ -35,12 +35,12 @@ class CommitParts:
         return whole
 
     def clear(self) -> None:
-        """Forgets a commit whose end did not come."""
+        """Discards a partially received commit."""
         self._whole = None
 
 
 class ReplayPosition:
-    """The place of a replay: it goes on with the last commit that was seen, without it."""
+    """The position of a replay, which resumes after the last commit received."""
 
     method = _wire.REPLAY
     may_end = True
@@ -52,7 +52,7 @@ class ReplayPosition:
         self._last = 0
 
     def request(self) -> Fields:
-        """What to ask next: all of it at first, then what is left."""
+        """Returns the request for the remaining events."""
         self._parts.clear()
         if self._seen == 0:
             return self._request
@@ -64,13 +64,13 @@ class ReplayPosition:
 
     @property
     def is_over(self) -> bool:
-        """Whether there is certainly nothing left to ask for."""
+        """Whether the replay is known to have no events left."""
         limit = self._request.get("limit", 0)
         at_the_first = self._request.get("reverse", False) and self._last == 1
         return self._seen > 0 and (at_the_first or self._seen == limit)
 
     def take(self, message: Any) -> Any | None:
-        """The event that a message completes, if it does."""
+        """Consumes a message, and returns the event that it completes, if any."""
         event = self._parts.take(message)
         if event is not None:
             self._seen += 1
@@ -79,7 +79,7 @@ class ReplayPosition:
 
 
 class WatchPosition:
-    """The place of a watch: it goes on behind the last commit that was seen, or the last mark."""
+    """The position of a watch, which resumes after the last commit or progress marker received."""
 
     method = _wire.WATCH
     may_end = False
@@ -91,12 +91,15 @@ class WatchPosition:
         self.next: int | None = request.get("start_ts")
 
     def request(self) -> Fields:
-        """What to ask next."""
+        """Returns the request that starts or resumes the watch."""
         self._parts.clear()
         return self._request if self.next is None else self._request | {"start_ts": self.next}
 
     def take(self, message: Any) -> Any | None:
-        """The event that a message completes, if it does; a mark only moves the place."""
+        """Returns the event that a message completes, if any.
+
+        A progress marker only advances the position.
+        """
         if not message.HasField("event"):
             # A lagging node reports its own position, which must not move this one back.
             self.next = max(self.next or 0, message.progress_ts + 1)

@@ -1,4 +1,4 @@
-"""What callers ask, as the fields of the contract's messages."""
+"""Converts arguments to the fields of request messages."""
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
@@ -26,18 +26,27 @@ from .values import Lease, Read
 Fields = dict[str, Any]
 
 Moment = int | datetime | None
-"""A point of the past: right after a commit, or the latest commit at or before a time. None = now."""
+"""A point in history: just after a commit, or the latest commit at or before a time.
+
+None means now.
+"""
 
 Fresh = int | Literal["linearizable", "local"]
-"""What a node must have applied before it answers: every acknowledged commit, at least this one, or whatever it has."""
+"""Read consistency: a read sees every acknowledged commit, at least the given one, or whatever the node has applied."""
 
 OperationKind = Literal["put", "delete", "expiry"]
 
 Order = Literal["first_key", "last_key", "newest"]
-"""What comes first in a listing; "newest" is what was written last."""
+"""The sort order of a listing.
+
+"newest" puts the most recently written key first.
+"""
 
 Where = Iterable[tuple[str, Literal["==", "!=", "<", "<=", ">", ">="], Any]]
-"""What fields of listed objects must be like, such as `[("stars", ">=", 4)]`; a field that is not there is only unequal."""
+"""Filters on the fields of listed objects, such as `[("stars", ">=", 4)]`.
+
+A missing field matches only `!=`.
+"""
 
 _COMPARISONS = {
     "==": "EQUAL",
@@ -50,7 +59,7 @@ _COMPARISONS = {
 
 
 def point(at: Moment) -> Fields:
-    """A moment as one of two fields; none for now."""
+    """Returns a `commit_ts` or a `wall_time_ms` field, or no field for the current state."""
     if at is None:
         return {}
     if isinstance(at, datetime):
@@ -61,12 +70,12 @@ def point(at: Moment) -> Fields:
 
 
 def millis(time: datetime) -> int:
-    """A time in milliseconds since 1970."""
+    """Returns a time in milliseconds since the Unix epoch."""
     return int(_with_zone(time).timestamp() * 1000)
 
 
 def text(time: datetime | None) -> str | None:
-    """A time as methods of the agent layer take it."""
+    """Formats a time in ISO 8601, for the methods of the agent layer."""
     return None if time is None else _with_zone(time).isoformat()
 
 
@@ -77,7 +86,7 @@ def _with_zone(time: datetime) -> datetime:
 
 
 def read(at: Moment = None, fresh: Fresh = "linearizable") -> Fields:
-    """How a read is to be answered."""
+    """Returns the read options for a point in history and a consistency level."""
     how: Fields = {"format": "VALUE_FORMAT_JSON", "parts": True, **point(at)}
     if fresh == "local":
         how["consistency"] = "CONSISTENCY_LOCAL"
@@ -87,7 +96,7 @@ def read(at: Moment = None, fresh: Fresh = "linearizable") -> Fields:
 
 
 def listing(order: Order, limit: int | None, where: Where, after: str | None = None) -> Fields:
-    """Which entries are listed, and in which order."""
+    """Returns the order, limit, filters and start key of a listing."""
     conditions = []
     for field, sign, value in where:
         if sign not in _COMPARISONS:
@@ -95,7 +104,7 @@ def listing(order: Order, limit: int | None, where: Where, after: str | None = N
         comparison = f"COMPARISON_{_COMPARISONS[sign]}"
         conditions.append({"field": field, "comparison": comparison, "json": _json.encode(value, field)})
     if after and not limit:
-        # A node of 0.1 ignores `after`, and reports options that it takes for the defaults as not applied.
+        # A 0.1 node ignores `after`, and reports options that all look like defaults as not applied.
         limit = 2**62
     return {"order": f"LIST_ORDER_{order.upper()}", "limit": limit or 0, "where": conditions, "after": after}
 
@@ -108,7 +117,10 @@ def transaction(
     reads: Iterable[Read],
     origin: Fields,
 ) -> Fields:
-    """Everything one commit carries; its operations are those of `operation`."""
+    """Returns the transaction of a commit.
+
+    `operations` must have been converted with `operation`.
+    """
     conditions = [_condition(namespace, condition) for condition in require]
     for resource, token in fence.tokens.items() if fence else ():
         conditions.append(_condition(namespace, VersionIs(_contract.LEASES, _contract.LEASE_TOKEN + resource, token)))
@@ -124,7 +136,7 @@ def transaction(
 
 
 def origin(actor: str, trace_id: str, labels: Mapping[str, str]) -> Fields:
-    """Who and what a transaction comes from."""
+    """Returns the origin of a transaction: its actor, trace id and labels."""
     return {"actor": actor, "trace_id": trace_id, "labels": _labels(labels)}
 
 
@@ -136,7 +148,10 @@ _OPERATIONS = (Put, PutIfAbsent, Touch, Delete, DeletePrefix, Append, Add, Merge
 
 
 def operation(namespace: str, one: Operation) -> Fields:
-    """An operation with its value as JSON: what becomes of the caller's value later does not matter."""
+    """Converts an operation.
+
+    Its value is serialized at once, so the caller's later mutations have no effect.
+    """
     if not isinstance(one, _OPERATIONS):
         known = ", ".join(kind.__name__ for kind in _OPERATIONS)
         raise TypeError(f"{one!r} is not an operation; use one of {known}")
@@ -168,7 +183,7 @@ def operation(namespace: str, one: Operation) -> Fields:
 
 
 def ttl(seconds: float) -> int:
-    """A time to live in milliseconds."""
+    """Validates a time to live and converts it to milliseconds."""
     if not isinstance(seconds, int | float):
         raise TypeError(f"ttl is {seconds!r}; it must be a number of seconds")
     if seconds < 0.001:
@@ -194,7 +209,7 @@ _ROLES = ("reader", "writer", "operator", "admin")
 
 
 def grant(text: str) -> Fields:
-    """A role in a namespace, as ROLE:NAMESPACE."""
+    """Parses a grant of the form ROLE:NAMESPACE."""
     role, _, namespace = text.partition(":")
     if role not in _ROLES or not namespace:
         raise ValueError(f"{text!r} is not ROLE:NAMESPACE; roles are {', '.join(_ROLES)}, and * means all namespaces")
@@ -209,7 +224,7 @@ def event_filter(
     since: datetime | None = None,
     until: datetime | None = None,
 ) -> Fields:
-    """Which events a replay or a watch shows."""
+    """Returns the event filter of a replay or a watch."""
     fields: Fields = {"key_prefix": prefix, "actor": actor, "labels": _labels(labels)}
     if kind is not None:
         fields["kind"] = f"OPERATION_KIND_{kind.upper()}"

@@ -1,6 +1,6 @@
-"""The contract's messages as the values that callers see.
+"""Converts response messages to the client's result types.
 
-What a key holds is given beside its message: one that is too large for it was fetched apart.
+Values are passed separately from their messages, because large ones are fetched as parts.
 """
 
 from collections.abc import Sequence
@@ -33,23 +33,23 @@ from .values import (
 
 
 def time(millis: int) -> datetime:
-    """A wall time of the contract. Exact, as a float of seconds would not be."""
+    """Converts epoch milliseconds to a time, without the rounding errors of float seconds."""
     return EPOCH + timedelta(milliseconds=millis)
 
 
 def entry(key: str, response: Any, value: Any) -> Entry:
-    """What a read of one key answers."""
+    """Converts the response to a read of one key."""
     when = time(response.wall_time_ms)
     return Entry(key, value, response.version, response.commit_ts, when, response.exists, response.read_ts)
 
 
 def scanned(one: Any, read_ts: int, value: Any) -> Entry:
-    """One entry of a scan."""
+    """Converts one entry of a scan."""
     return Entry(one.key, value, one.version, one.commit_ts, time(one.wall_time_ms), True, read_ts)
 
 
 def commit(id: str, response: Any) -> Commit:
-    """What a commit answers."""
+    """Converts the response to a commit."""
     return _commit(id, response, response.replayed)
 
 
@@ -59,14 +59,14 @@ def _commit(id: str, response: Any, replayed: bool) -> Commit:
 
 
 def repeated(kind: Any, fate: Any, changed_keys: Sequence[str]) -> Any:
-    """What a write was answered, as a message of this kind, from its outcome."""
+    """Rebuilds the response of a committed write, as a message of type `kind`, from its resolved outcome."""
     fields = {field.name: value for field, value in fate.ListFields()}
     fields |= {"changed_keys": changed_keys, "replayed": True}
     return kind(**{name: value for name, value in fields.items() if name in kind.DESCRIPTOR.fields_by_name})
 
 
 def fate(id: str, response: Any) -> Fate:
-    """The outcome of a transaction id."""
+    """Converts the outcome of a transaction id."""
     names = response.DESCRIPTOR.fields_by_name["status"].enum_type.values_by_number
     known = names.get(response.status)
     status = known.name.removeprefix("TRANSACTION_STATUS_").lower() if known else "unknown"
@@ -85,7 +85,10 @@ def _origin(message: Any) -> dict[str, Any]:
 
 
 def event(message: Any, values: Sequence[Any]) -> Event:
-    """A committed transaction, with what each operation wrote."""
+    """Converts a committed transaction.
+
+    `values` holds the value that each operation wrote.
+    """
     operations = tuple(
         Change(
             one.namespace or message.namespace,
@@ -107,23 +110,23 @@ def event(message: Any, values: Sequence[Any]) -> Event:
 
 
 def key_version(one: Any, value: Any) -> KeyVersion:
-    """A version of a key."""
+    """Converts a version of a key."""
     when = time(one.wall_time_ms)
     return KeyVersion(one.version, value, one.exists, one.commit_ts, when, one.txn_id, **_origin(one))
 
 
 def key_diff(one: Any, patch: list[dict[str, Any]] | None) -> KeyDiff:
-    """A key that differs."""
+    """Converts one key of a diff."""
     return KeyDiff(one.key, one.version_before, one.version_after, patch)
 
 
 def revert(id: str, response: Any) -> Revert:
-    """What a revert answers."""
+    """Converts the response to a revert."""
     return Revert(id, response.commit_ts, time(response.wall_time_ms), tuple(response.changed_keys), response.replayed)
 
 
 def explained(one: Any, value: Any) -> ExplainedRead:
-    """Something that a transaction had read."""
+    """Converts one read of an explained transaction."""
     ref = one.ref
     return ExplainedRead(
         ref.agent_id, ref.key, ref.version, value, one.exists, ref.namespace, one.txn_id, one.commit_ts, one.erased
@@ -138,7 +141,7 @@ def later(one: Any) -> LaterRead:
 
 
 def activity(response: Any) -> Activity:
-    """When something was committed, and how much."""
+    """Converts a histogram of commits over time."""
     spans = tuple(
         ActivitySpan(
             one.index,
@@ -157,14 +160,14 @@ def activity(response: Any) -> Activity:
 
 
 def timeline(one: Any) -> Timeline:
-    """A branch of a namespace."""
+    """Converts the description of a timeline."""
     ends = time(one.ends_time_ms) if one.ends_time_ms else None
     made = (one.created_ts, time(one.created_time_ms))
     return Timeline(one.name, one.parent_name, one.fork_ts, *made, ends, not one.without_effects)
 
 
 def timeline_change(one: Any) -> TimelineChange:
-    """A key that differs on a timeline and its parent."""
+    """Converts a key that differs between a timeline and its parent."""
     versions = (one.version, one.parent_version)
     return TimelineChange(one.agent_id, one.key, *versions, one.deleted, one.appended, one.conflict)
 
@@ -175,7 +178,7 @@ def _role(message: Any) -> str:
 
 
 def cluster(response: Any) -> ClusterStatus:
-    """The cluster as one node sees it."""
+    """Converts one node's view of the cluster."""
     members = tuple(
         Member(one.node_id, _role(one), one.api_address, one.lag_entries if one.HasField("lag_entries") else None)
         for one in response.members
@@ -193,14 +196,14 @@ def cluster(response: Any) -> ClusterStatus:
 
 
 def token(one: Any) -> Token:
-    """What is known of an access token."""
+    """Converts the metadata of an access token."""
     expires = time(one.expires_time_ms) if one.expires_time_ms else None
     grants = tuple(f"{_role(grant)}:{grant.namespace}" for grant in one.grants)
     return Token(one.name, grants, one.created_by, time(one.created_time_ms), expires)
 
 
 def quota(response: Any) -> Quota:
-    """The quota of a namespace."""
+    """Converts the quota and usage of a namespace."""
     limits = response.quota
     return Quota(
         limits.bytes_max,
@@ -213,14 +216,14 @@ def quota(response: Any) -> Quota:
 
 
 def retention(response: Any) -> Retention:
-    """What a namespace keeps."""
+    """Converts the retention policy of a namespace."""
     policy = response.policy
     age = timedelta(milliseconds=policy.max_age_ms)
     return Retention(age, policy.max_commits, policy.keep_versions, response.floor_ts)
 
 
 def verification(message: Any) -> Verification:
-    """The verdict on a store."""
+    """Converts the result of verifying a store."""
     verdict = message.verdict
     hashes = (verdict.chain_hash.hex(), verdict.digest.hex())
     return Verification(verdict.intact, message.verified_ts, verdict.first_bad_ts, verdict.reason, *hashes)

@@ -1,4 +1,4 @@
-"""Text as people, editors, Windows and containers hand it over."""
+"""Reads text from files and environment variables, tolerating byte order marks, padding and quotes."""
 
 import codecs
 import os
@@ -7,7 +7,7 @@ import stat
 from collections.abc import Mapping
 from pathlib import Path
 
-# UTF-32 first: its little-endian mark begins with that of UTF-16.
+# UTF-32 comes first, because its little-endian byte order mark starts with that of UTF-16.
 _MARKS = (
     (codecs.BOM_UTF32_LE, "utf-32"),
     (codecs.BOM_UTF32_BE, "utf-32"),
@@ -15,7 +15,7 @@ _MARKS = (
     (codecs.BOM_UTF16_BE, "utf-16"),
 )
 
-# What nobody sees: NUL padding, blanks of web pages, zero-width marks.
+# Invisible characters: whitespace, NUL padding, no-break spaces and zero-width marks.
 _BLANKS = "\\s\0\xa0\u200b-\u200f\u2060\ufeff"
 _AROUND = re.compile(f"^[{_BLANKS}]+|[{_BLANKS}]+$")
 
@@ -23,7 +23,10 @@ Stamp = tuple[int, int, int] | None
 
 
 def read(file: str | os.PathLike[str]) -> str:
-    """All text of a file without blanks and one pair of quotes around it: UTF-8, or UTF-16 and UTF-32 that mark themselves."""
+    """Returns a file's text, trimmed by `bare`.
+
+    Accepts UTF-8, or UTF-16 and UTF-32 with a byte order mark.
+    """
     content = Path(file).read_bytes()
     encoding = next((name for mark, name in _MARKS if content.startswith(mark)), "utf-8-sig")
     try:
@@ -44,12 +47,12 @@ def stamp(file: str | os.PathLike[str] | None) -> Stamp:
 
 
 def variable(environment: Mapping[str, str], name: str) -> str:
-    """A variable as a shell would have set it; empty when it is not set or blank."""
+    """Returns an environment variable, trimmed by `bare`; empty if it is unset or blank."""
     return bare(environment.get(name, ""))
 
 
 def bare(text: str) -> str:
-    """Without blanks and one pair of quotes around it, which files of variables keep."""
+    """Strips surrounding invisible characters, and one pair of quotes such as env files leave in place."""
     text = _AROUND.sub("", text)
     is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "\"'"
     return _AROUND.sub("", text[1:-1]) if is_quoted else text

@@ -1,4 +1,4 @@
-"""What a failed try means: the one place where a gRPC status is read."""
+"""Classifies failed attempts by their gRPC status and the server's error."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -11,43 +11,52 @@ from .exceptions import Refused
 
 
 class Kind(Enum):
-    """From a final outcome to an unknown one."""
+    """The classes of failure, ordered from a final outcome to an unknown one."""
 
     DECIDED = "decided"
-    """The replicated state has decided this transaction id: it holds for every try of it."""
+    """The replicated state has decided this transaction id, so the outcome holds for every attempt."""
     REFUSED = "refused"
-    """This try was refused and so would be the next; earlier tries may have fared better."""
+    """This attempt was refused, and a retry would be too.
+
+    An earlier attempt may have been applied.
+    """
     NOT_APPLIED = "not applied"
-    """This try was certainly not applied; another node, or the same one later, may do it."""
+    """This attempt was definitely not applied.
+
+    A retry on this or another node may succeed.
+    """
     UNSENT = "unsent"
     """There was no connection, so nothing was sent."""
     DOUBT = "doubt"
-    """This try may have been applied."""
+    """This attempt may have been applied."""
 
 
 @dataclass(frozen=True)
 class Verdict:
-    """How one try failed."""
+    """The classification of one failed attempt."""
 
     kind: Kind
     code: str
     message: str
     details: Mapping[str, str] = field(default_factory=dict)
     is_silence: bool = False
-    """Nothing came in the time of the try, neither an answer nor a connection; that says less than any other failure."""
+    """Whether the attempt timed out without a response or a connection, which is the least informative failure."""
 
     @property
     def is_vague(self) -> bool:
-        """Whether any other failure says more: a name may have a second address, at which nobody listens."""
+        """Whether this is a timeout or a refused connection, which any other failure explains better.
+
+        A connection may be refused only because the host name has a second address on which nothing listens.
+        """
         return self.is_silence or self.message == _CAUSES["Connection refused"]
 
     def refusal(self) -> Refused:
-        """As the caller sees it."""
+        """Returns the exception to raise to the caller."""
         return _CLASSES.get(self.code, Refused)(self.message, self.code, self.details)
 
     @property
     def retry_after(self) -> float:
-        """How long an overloaded node asks to be left alone, in seconds; at most one."""
+        """The delay in seconds that an overloaded node requests before a retry, capped at one second."""
         retry_after_ms = self.details.get("retry_after_ms", "") if self.code == "OVERLOADED" else ""
         return min(int(retry_after_ms) / 1000, 1.0) if retry_after_ms.isdecimal() else 0.0
 
@@ -75,13 +84,13 @@ _CLASSES: dict[str, type[Refused]] = {
     "UNSUPPORTED": errors.Unsupported,
 }
 
-# Not PARTS_MISSING, which no replica keeps: parts may come after it, and an earlier try after them.
+# Excludes PARTS_MISSING, which replicas do not record: the parts may still arrive, followed by an earlier attempt.
 _DECIDED = {"CONFLICT", "NOT_APPLICABLE", "FENCED", "TXN_ID_REUSED", "TXN_ABORTED"}
 _NOT_APPLIED = {"NOT_LEADER", "NOT_READY", "OVERLOADED"}
 _DOUBT = {"OUTCOME_UNKNOWN", "STORAGE_ERROR", "INTERNAL_ERROR", "UNKNOWN"}
 
-# Without an error of the server's, a status comes from the transport or a proxy. These are given before a call reaches its
-# handler; all others may come after it.
+# A status without a server error comes from the transport or a proxy. These statuses are returned before the request
+# reaches its handler; any other may be returned after the handler ran.
 _BEFORE_THE_HANDLER = {
     "INVALID_ARGUMENT": "INVALID_REQUEST",
     "OUT_OF_RANGE": "INVALID_REQUEST",
@@ -94,7 +103,7 @@ _BEFORE_THE_HANDLER = {
     "FAILED_PRECONDITION": "OTHER",
 }
 
-# What gRPC says of a call for which it never had a connection. With any other text the outcome is unknown.
+# gRPC's messages for a call that never had a connection. With any other message the outcome is unknown.
 _UNCONNECTED = ("failed to connect to all addresses", "errors resolving", "DNS resolution failed")
 
 _REMEDIES = {
@@ -103,10 +112,10 @@ _REMEDIES = {
     "UNSUPPORTED": "the node is older than this client; upgrade the cluster",
 }
 
-# The connection was taken by a server that then said nothing.
+# The server accepted the connection but never responded.
 _MUTE = "before receiving SETTINGS"
 
-# What gRPC says about a connection, in words that name the cause.
+# Maps fragments of gRPC's connection errors to messages that name the cause.
 _CAUSES = {
     "Connection refused": "connection refused; is a node listening there?",
     "Domain name not found": "the host name does not resolve",
@@ -122,7 +131,7 @@ _CAUSES = {
 
 
 def judge(status: str, text: str, error: Any | None = None) -> Verdict:
-    """Judges a try by its gRPC status, its text and the server's own error, where it sent one."""
+    """Classifies an attempt by its gRPC status and message, or by the server's error if it sent one."""
     if error is not None:
         return of_error(error, text)
     if status == "UNAVAILABLE" and text.startswith(_UNCONNECTED):
@@ -136,13 +145,13 @@ def judge(status: str, text: str, error: Any | None = None) -> Verdict:
 
 
 def of_error(error: Any, text: str = "") -> Verdict:
-    """Judges the server's own error as it came."""
+    """Classifies the server's `StatehouseError` message."""
     code = error.DESCRIPTOR.fields_by_name["code"].enum_type.values_by_number.get(error.code)
     return of_server(code.name if code else "UNKNOWN", error.message or text, dict(error.details))
 
 
 def of_server(code: str, message: str, details: Mapping[str, str]) -> Verdict:
-    """Judges an error that the server itself named."""
+    """Classifies a server error by its code."""
     if code in _DECIDED:
         kind = Kind.DECIDED
     elif code in _NOT_APPLIED:
@@ -153,7 +162,7 @@ def of_server(code: str, message: str, details: Mapping[str, str]) -> Verdict:
 
 
 def of_failure(failure: Any) -> Verdict:
-    """Judges what a call of grpc or grpc.aio raised."""
+    """Classifies an exception raised by a `grpc` or `grpc.aio` call."""
     error = None
     for name, value in failure.trailing_metadata() or ():
         if name == "grpc-status-details-bin":
@@ -167,7 +176,7 @@ def _own_error(packed: bytes) -> Any | None:
             if detail.type_url.endswith("/statehouse.v1.StatehouseError"):
                 return _wire.StatehouseError.FromString(detail.value)
     except ValueError:
-        # Bytes that are no error of ours say nothing; the bare status is read instead.
+        # The details cannot be parsed, so the caller falls back to the plain status.
         return None
     return None
 

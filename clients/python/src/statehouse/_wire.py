@@ -1,7 +1,7 @@
-"""The messages and calls of the contract, made when this is imported.
+"""Builds the protobuf messages and gRPC methods of the API at import time.
 
-One descriptor set in a pool of its own instead of generated code: that would ask for a protobuf and a grpcio at least as new
-as its generator, and would clash with another copy of the contract in the same process.
+They come from a descriptor set in a private pool. Generated code would require protobuf and grpcio versions at least as
+new as its generator, and would clash with another copy of the API's definitions in the same process.
 """
 
 import reprlib
@@ -20,13 +20,16 @@ for _file in descriptor_pb2.FileDescriptorSet.FromString(
 
 
 def message(name: str) -> Any:
-    """The class of a message, by its full name."""
+    """Returns the message class with this full name."""
     return message_factory.GetMessageClass(_pool.FindMessageTypeByName(name))
 
 
 @dataclass(frozen=True)
 class Method:
-    """A call of the contract. Requests are written as plain dicts: `method.request(agent_id="ada")`."""
+    """A gRPC method.
+
+    Requests are built from plain fields: `method.request(agent_id="ada")`.
+    """
 
     name: str
     path: str
@@ -34,7 +37,10 @@ class Method:
     response: Any
 
     def make_request(self, fields: Mapping[str, Any]) -> Any:
-        """The request with these fields. Of one that is no text and should be, the error tells the name."""
+        """Builds a request.
+
+        If a string field has another type, the `TypeError` names the field.
+        """
         try:
             return self.request(**fields)
         except TypeError as error:
@@ -43,7 +49,10 @@ class Method:
 
 
 def _no_text(fields: Mapping[str, Any], kind: Any) -> str:
-    """Names the first field that should be text and is not; empty when there is none."""
+    """Describes the first string field that holds another type.
+
+    Returns "" if there is none.
+    """
     for name, value in fields.items():
         field = kind.fields_by_name[name]
         is_list = isinstance(value, (list, tuple))

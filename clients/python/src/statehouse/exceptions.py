@@ -151,7 +151,7 @@ class EffectUnknown(StatehouseError):
     """
 
 
-# What the class Statehouse raises.
+# The exceptions that the `Statehouse` class raises.
 
 
 class TransactionError(StatehouseError):

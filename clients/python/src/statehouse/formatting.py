@@ -5,7 +5,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 _KINDS = {"write": "WRITE", "delete": "DEL"}
-# The first part of a key says what an agent wrote, whatever was done to it.
+# A key's first path segment determines the displayed kind, regardless of the operation.
 _KINDS_BY_FOLDER = {"tool": "TOOL", "note": "NOTE", "annotation": "NOTE", "final": "FINAL", "answer": "FINAL"}
 _AGENT_LENGTH_MAX = 20
 _PREVIEW_LENGTH = 30

@@ -93,5 +93,5 @@ def reservation(told: Mapping[str, Any]) -> Reservation:
 
 
 def _time(text: str) -> datetime:
-    # Python 3.10 does not know the Z.
+    # Python 3.10 cannot parse the Z suffix.
     return datetime.fromisoformat(text.replace("Z", "+00:00"))

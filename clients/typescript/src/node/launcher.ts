@@ -19,7 +19,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 const POLL_INTERVAL_MS = 10;
 const REJOIN_INTERVAL_MS = 500;
 const ERROR_PREFIX = "statehoused: ";
-/** With 0, another node had the directory. With 1, Ratis lost its port to another process. */
+/** Exit code 0 means that another node held the directory; 1 that Ratis lost its port to another process. */
 const RETRIED_EXIT_CODES: readonly (number | null)[] = [0, 1];
 const FAILED_STARTS_MAX = 3;
 

@@ -32,7 +32,7 @@ export interface Write {
 /** The response of a method, which has `recorded` only if the events were written. */
 export type WithRecord<T> = T & { readonly recorded?: Recorded };
 
-/** What the journals of one agent share. */
+/** The state that the journals of one agent share. */
 export interface JournalOwner {
   readonly calls: Calls;
   readonly agent: string;

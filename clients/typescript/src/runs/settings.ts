@@ -12,7 +12,7 @@ import type { Price } from "./prices.js";
 export interface Settings {
   readonly journals: Journals;
   readonly guards: ReadonlyMap<string, Guard>;
-  /** What a model call holds from the budgets; undefined if budgets do not apply. */
+  /** The amounts that a model call reserves from the budgets; undefined if budgets do not apply. */
   readonly reserve: { readonly money: JsonText | undefined; readonly tokens: number | undefined } | undefined;
   readonly price: Price;
   /** Converts a value to JSON and masks it. */

@@ -48,7 +48,7 @@ class Parent:
 
 @dataclass(frozen=True)
 class Ticket:
-    """What the holder of a checkpoint id saw when it obtained that id."""
+    """The state that the holder of a checkpoint id saw when it obtained that id."""
 
     place: Place
     head: Head

@@ -1,4 +1,4 @@
-"""Carries calls to a node that can answer them, each within its time."""
+"""Sends requests, with retries and failover, within each call's timeout."""
 
 import time
 from collections.abc import Awaitable, Callable, Iterable
@@ -19,31 +19,44 @@ from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
 from ._members import AsyncMembers
 
-# A node that is asked to wait stops a tenth before the caller's time is over.
+# The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout
+# is left.
 _WAIT_MARGIN = 1.2
 
 _SECONDS_PER_BYTE = 2e-6
-"""So much longer a node may be silent about a large request: a busy one would never get to the end of it."""
+"""Extends the attempt timeout by request size.
+
+Otherwise a busy node might never finish a large request.
+"""
 
 _UNTOLD = (_wire.EXECUTE, _wire.MERGE_TIMELINE)
-"""Calls whose answer does not follow from the outcome of their id: the agent layer commits under ids of its own."""
+"""Calls whose response cannot be rebuilt by resolving their id.
+
+The agent layer commits under internal ids.
+"""
 
 _BY_STATE = ("KEY_NOT_FOUND", "QUOTA_EXCEEDED", "RULE_BROKEN")
-"""Why the agent layer refuses by what it reads.
+"""The codes with which the agent layer refuses a call because of the state that it read.
 
-For other reasons a node may refuse before it sees how far an earlier try got.
+With other codes, a node may refuse before it has checked how far an earlier attempt got.
 """
 
 _MAY_BE_NONE = ("input", "tool_input", "arguments")
-"""Parameters of the agent layer that are any JSON: there are tools without an input."""
+"""Agent layer parameters that accept any JSON, including null: some tools have no input."""
 
 
 Recover = Callable[[Refused], Awaitable[bool]]
-"""Sends the server what it lacked when it refused a call; False when that was not the reason."""
+"""Uploads the missing data that caused a refusal.
+
+Returns False if the refusal had another cause.
+"""
 
 
 class AsyncCalls:
-    """The calls of one client. Its views for other options share the connections and what is known of the nodes."""
+    """Sends the calls of one client.
+
+    Views with other options share its connections and node list.
+    """
 
     def __init__(self, options: Options) -> None:
         self.options: Options = options
@@ -54,7 +67,7 @@ class AsyncCalls:
         self.role: _ambient.Role = _ambient.Role.APPLICATION
 
     def view(self, **changed: Any) -> "AsyncCalls":
-        """The same with other options."""
+        """Returns a view with some options changed."""
         view = copy(self)
         view.options = replace(self.options, **changed)
         if changed.keys() & {"namespace", "timeline"}:
@@ -62,7 +75,7 @@ class AsyncCalls:
         return view
 
     def only(self, address: str) -> "AsyncCalls":
-        """The same to one node and no other."""
+        """Returns a view that calls only this node, without failover."""
         one = copy(self)
         one._nodes = Nodes((address,))
         return one
@@ -75,13 +88,16 @@ class AsyncCalls:
         try_timeout: float | None = None,
         began: float | None = None,
     ) -> Attempts:
-        """The tries of a call that begins now, or has begun already."""
+        """Returns the retry state of a call that started at `began`, by default now."""
         retry = self.options.retry
         call = Call(name, timeout or self.options.timeout, try_timeout or retry.try_timeout, id)
         return Attempts(self._nodes, call, retry, time.monotonic() if began is None else began)
 
     async def timeline(self) -> int:
-        """The number of the client's timeline. It is looked up once: the name may be given to another one later."""
+        """Returns the number of the client's timeline.
+
+        It is resolved only once, because names can be reused.
+        """
         if (fork := _ambient.fork(self.role, self.options)) is not None:
             return fork
         if self.options.timeline != MAIN and self._timeline == 0:
@@ -90,7 +106,7 @@ class AsyncCalls:
         return self._timeline
 
     async def request(self, method: Method, fields: Fields) -> Any:
-        """A request as it is sent: about the client's timeline."""
+        """Builds a request and directs it to the client's timeline."""
         message = method.make_request(fields)
         if number := await self.timeline():
             _placing.place(message, number)
@@ -104,13 +120,13 @@ class AsyncCalls:
     async def send(
         self, method: Method, request: Fields, id: str = "", server_wait: float = 0.0, recover: Recover | None = None
     ) -> Any:
-        """Calls a method until it is answered, refused, or its time is over.
+        """Sends a request, retrying until it succeeds, is refused or times out.
 
-        `id` is the transaction id of a write. `server_wait` is how long the node may wait to respond. `recover` is asked about
-        each refusal.
+        `id` is the transaction id of a write. `server_wait` is how long the node may wait before it responds. `recover`
+        is called for each refusal.
         """
         retry, timeout = self.options.retry, self.options.timeout
-        # The timeline may have to be looked up first.
+        # The timeout includes the lookup of the timeline.
         began = time.monotonic()
         message = await self.request(method, request)
         of_size = message.ByteSize() * _SECONDS_PER_BYTE
@@ -133,9 +149,10 @@ class AsyncCalls:
             return response
 
     async def _settled(self, method: Method, id: str, refusal: Refused, timeout: float) -> Any | None:
-        """The answer of a write that was refused on its last try, when an earlier one had been applied.
+        """Resolves a write whose last attempt was refused while an earlier one was in doubt.
 
-        None when the outcome is unknown; raises the refusal when none was applied.
+        Returns the response if an attempt was applied, or None if the outcome is unknown. Raises the refusal if no
+        attempt was applied.
         """
         attempts = self.attempts(_wire.RESOLVE_TRANSACTION.name, id, timeout)
         try:
@@ -177,12 +194,12 @@ class AsyncCalls:
         except StatehouseError as failure:
             if not attempts.is_in_doubt:
                 raise
-            # There is time to resolve the earlier try.
+            # Restarts the timeout, so that the earlier attempt can be resolved.
             attempts.renew(time.monotonic())
             raise attempts.give_up("the missing parts could not be sent") from failure
 
     async def on_response(self, address: str) -> None:
-        """A node has answered; it may know of others."""
+        """Refreshes the member list, if that is due, from a node that has just responded."""
         await self._members.learn(address)
 
     async def read(self, request: Request[Result], exact: bool = False) -> Result:
@@ -210,29 +227,30 @@ class AsyncCalls:
             response = await self.send(_wire.EXECUTE, request, request["txn_id"], server_wait * _WAIT_MARGIN)
         except OutcomeUnknown as unknown:
             refusal = unknown.__cause__
-            # The caller may want to use an id of its own again, and a call that waits commits under further ones.
+            # The caller may want to reuse an id that it supplied, and a call that waits commits under further ids.
             if id or server_wait or not isinstance(refusal, Refused) or refusal.code not in _BY_STATE:
                 raise
             try:
                 response = await self._repeated(request, refusal, end)
             except Interrupted as interruption:
-                # By itself it names the id that was asked about last, which may be one that a node made of this call's.
+                # Otherwise the cause would name the id resolved last, which may be one derived from this call's.
                 raise interruption from unknown
             if response is None:
                 raise
         return _json.decode_exact(response.result) if exact else _json.decode(response.result)
 
     async def _repeated(self, request: Fields, refusal: Refused, end: float) -> Any | None:
-        """The answer of a call of the agent layer that was refused on its last try, when an earlier one had been applied.
+        """Resolves an agent layer call whose last attempt was refused while an earlier one was in doubt.
 
-        Its id is ended first: then no earlier try can be applied any more, and a repetition hears what one has done, or that
-        the id was aborted. None when the outcome is unknown; raises the refusal when none was applied.
+        The id is resolved first, so that no earlier attempt can still be applied. A retry then gets the result of the
+        applied attempt, or learns that the id was aborted. Returns None if the outcome is unknown, and raises the
+        refusal if no attempt was applied.
         """
         id = attempt_id = request["txn_id"]
         conflicts = 0
         try:
             while isinstance(kept := await self._ended(attempt_id, end), Conflict):
-                # A node has decided anew then, under the next id of this row.
+                # After a conflict, the node retries under the next id of this sequence.
                 conflicts += 1
                 attempt_id = f"{id}#{conflicts}"
             if kept is None:
@@ -243,21 +261,24 @@ class AsyncCalls:
         raise refusal from None
 
     async def _ended(self, id: str, end: float) -> Refused | None:
-        """Why a transaction was refused for good, as for a quota; None when it was committed, or is aborted by this."""
+        """Resolves an id, and returns its final refusal, such as a quota error; None if committed or aborted."""
         fate = await self._until(end).send(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id)
         return _responses.fate(id, fate).refusal
 
     def _until(self, end: float) -> "AsyncCalls":
-        """The same for what is left of the time of a call."""
+        """Returns a view whose timeout is the time left until `end`."""
         return self.view(timeout=max(end - time.monotonic(), 0.001))
 
     def _named(self, method: str, params: Fields) -> Fields:
-        # What else is None was not given: a node would take it for the wish to empty a field.
+        # Builds an agent layer request. Omits most None parameters: a node would treat null as clearing the field.
         given = {name: value for name, value in params.items() if value is not None or name in _MAY_BE_NONE}
         return {"namespace": self.options.namespace, "method": method, "params": _json.encode(given, method)}
 
     async def next_node(self, attempts: Attempts) -> tuple[str, float]:
-        """The node to ask next, and how long to wait for the answer; raises when the call is over."""
+        """Returns the address and timeout of the next attempt, after any backoff.
+
+        Raises if the call has failed.
+        """
         while True:
             if self.connections.is_closed:
                 raise attempts.give_up("the client is closed")
@@ -271,5 +292,5 @@ class AsyncCalls:
                     raise error
 
     async def close(self) -> None:
-        """Ends all calls, also those of the views."""
+        """Closes the connections and ends all calls, including those of views."""
         await self.connections.close()

@@ -1,4 +1,4 @@
-"""Runs work again that has met a conflict."""
+"""Retries work after a conflict."""
 
 import random
 import time
@@ -16,10 +16,10 @@ T = TypeVar("T")
 
 
 async def until_no_conflict(options: Options, work: Callable[[], Awaitable[T]]) -> T:
-    """Runs work until it meets no conflict, as long as a call may take.
+    """Retries `work` on conflict until the call timeout expires.
 
-    Work that takes longer than a call may is still run ten times. When ten runs meet the same conflict, although nobody has
-    written meanwhile, it is one that does not go away.
+    Slow work still gets ten runs. If ten consecutive runs hit an identical conflict, there was no write in between, so
+    the conflict is permanent and is raised at once.
     """
     end = time.monotonic() + options.timeout
     runs, alike, last = 0, 0, ""
@@ -31,5 +31,5 @@ async def until_no_conflict(options: Options, work: Callable[[], Awaitable[T]]) 
             runs, alike, last = runs + 1, alike + 1 if signature == last else 1, signature
             if runs >= _RUNS_MIN and (alike >= _RUNS_MIN or time.monotonic() >= end):
                 raise
-        # Drawn from the whole range, so that the others find time to finish, and not growing for long.
+        # Full jitter gives competing writers time to finish. The low cap stops the backoff from growing for long.
         await pause(random.uniform(0, min(options.retry.first_wait * 2 ** min(runs - 1, 30), _PAUSE_MAX)))

@@ -1,4 +1,4 @@
-"""The events of one replay or watch, carried on from node to node."""
+"""Streams the events of a replay or a watch, with failover between nodes."""
 
 from collections.abc import AsyncIterator
 from typing import Any
@@ -14,9 +14,9 @@ _ENDED = Verdict(Kind.DOUBT, "UNAVAILABLE", "the stream ended")
 
 
 class AsyncFeed:
-    """Reads events one at a time, never more of them than are asked for.
+    """Reads events on demand, without reading ahead.
 
-    The client's time bounds the silence of a node, and then once more the search for one that goes on.
+    The client's timeout limits how long a node may be silent, and then applies again to the failover.
     """
 
     def __init__(self, calls: AsyncCalls, position: Position) -> None:
@@ -29,7 +29,7 @@ class AsyncFeed:
         self._is_closed = False
 
     async def events(self) -> AsyncIterator[Any]:
-        """All events, as messages."""
+        """Yields the remaining events as protobuf messages."""
         try:
             while not self._position.is_over:
                 message = await self.read()
@@ -42,7 +42,7 @@ class AsyncFeed:
             self.close()
 
     async def read(self) -> Any | None:
-        """The next message of whichever node sends it; None when the stream is over for good, or was closed."""
+        """Returns the next message, failing over if necessary; None if the stream has ended or was closed."""
         silence = self._calls.options.timeout
         while not self._is_closed:
             try:
@@ -77,18 +77,21 @@ class AsyncFeed:
     def _failed(self, verdict: Verdict) -> None:
         self._leave()
         if self._attempts is None or not self._is_failing:
-            # The time to find another node begins when this one has failed, not when it was asked.
+            # The failover timeout starts when the node fails, not when the stream was opened.
             self._attempts = self._calls.attempts(self._position.method.name)
             self._is_failing = True
         self._attempts.failed(self._address, verdict)
 
     def _leave(self) -> None:
-        """Lets the node stop; the next read goes on from here."""
+        """Cancels the stream on the node.
+
+        The next read resumes from the current position.
+        """
         stream, self._stream = self._stream, None
         if stream is not None:
             stream.cancel()
 
     def close(self) -> None:
-        """Ends the stream, also for a caller that is reading it."""
+        """Closes the feed, and ends any read in progress."""
         self._is_closed = True
         self._leave()

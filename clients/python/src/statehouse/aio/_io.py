@@ -1,4 +1,7 @@
-"""All that touches the network or waits, for asyncio. Its twin in `sync` does the same by blocking."""
+"""Network I/O and waiting for the asyncio client.
+
+`sync/_io.py` is the blocking counterpart.
+"""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
@@ -25,18 +28,21 @@ if TYPE_CHECKING:
 RpcError = grpc.RpcError
 
 Interrupted = asyncio.CancelledError
-"""What ends a call from outside."""
+"""The exception that interrupts a call."""
 
 Silence = asyncio.TimeoutError
-"""Raised by a stream on which nothing came in time."""
+"""Raised when a stream read times out."""
 
 Lock = asyncio.Lock
-"""Lets one caller in at a time."""
+"""The mutex type of this client."""
 
 
 @dataclass
 class _Opened:
-    """What belongs to one event loop; a client may be used by several, and outlive them."""
+    """The channels of one event loop.
+
+    A client may be used by several loops, and may outlive them.
+    """
 
     channels: dict[str, aio.Channel] = field(default_factory=dict)
     calls: dict[tuple[str, str], Any] = field(default_factory=dict)
@@ -44,7 +50,7 @@ class _Opened:
 
 
 class Connections:
-    """One connection per address, opened when it is first needed."""
+    """Holds one connection per address, opened on first use."""
 
     def __init__(self, options: Options) -> None:
         self.is_closed: bool = False
@@ -54,7 +60,7 @@ class Connections:
         self._loops: dict[asyncio.AbstractEventLoop, _Opened] = {}
 
     async def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
-        """One try of a call at one node."""
+        """Makes one attempt of a unary call on one node."""
         calls = self._opened().calls
         call = calls.get((address, method.path))
         if call is None:
@@ -73,7 +79,7 @@ class Connections:
             raise _cancelled_call() from None
 
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
-        """Opens a stream of answers at one node."""
+        """Starts a server-streaming call on one node."""
         opened = self._channel(address).unary_stream(
             method.path, method.request.SerializeToString, method.response.FromString
         )
@@ -100,7 +106,7 @@ class Connections:
         opened = self._loops.get(loop)
         if opened is None:
             _fork.require_asyncio_usable()
-            # Other threads may begin to use the client in loops of their own meanwhile.
+            # Iterates over a copy, because other threads may add their own loops concurrently.
             for other in list(self._loops):
                 if other.is_closed():
                     self._loops.pop(other, None)
@@ -128,7 +134,11 @@ class Connections:
 
 
 def _is_task_cancelled() -> bool:
-    """Whether a cancellation is the task's. gRPC raises the same when a connection is closed; Python 3.10 cannot tell."""
+    """Returns whether the current task is being canceled.
+
+    gRPC also raises `CancelledError` when a connection is closed. Python 3.10 cannot tell the two apart, so there the
+    result is always True.
+    """
     cancelling = getattr(asyncio.current_task(), "cancelling", None)
     return cancelling is None or bool(cancelling())
 
@@ -138,7 +148,7 @@ def _cancelled_call() -> aio.AioRpcError:
 
 
 class Stream:
-    """The answers of one call, one at a time."""
+    """The responses of a server-streaming call."""
 
     def __init__(self, call: Any, on_error: Callable[[Any], Awaitable[None]] | None = None) -> None:
         self._on_error = on_error
@@ -146,7 +156,10 @@ class Stream:
         self._is_cancelled = False
 
     async def read(self, timeout: float) -> Any | None:
-        """The next answer; None at the end."""
+        """Returns the next response, or None at the end of the stream.
+
+        Raises `Silence` on timeout.
+        """
         try:
             response = await asyncio.wait_for(self._call.read(), timeout)
         except grpc.RpcError as error:
@@ -162,7 +175,7 @@ class Stream:
         return None if response is aio.EOF else response
 
     def cancel(self) -> None:
-        """Lets the node stop."""
+        """Cancels the stream on the node."""
         self._is_cancelled = True
         self._call.cancel()
 
@@ -178,12 +191,15 @@ _unwanted: WeakSet["asyncio.Future[Any]"] = WeakSet()
 
 
 def is_wanted() -> bool:
-    """Whether a call that was not sent yet still has to be."""
+    """Returns False if the caller was canceled, so that a request that is still unsent can be dropped."""
     return asyncio.current_task() not in _unwanted
 
 
 async def unless_left(deed: Awaitable[T], undo: Callable[[T], Awaitable[object]] | None = None) -> T:
-    """Returns the result of an operation. It goes on when the caller is cancelled meanwhile, and is undone then."""
+    """Awaits an operation.
+
+    If the caller is canceled, the operation continues and `undo` receives its result.
+    """
     doing = asyncio.ensure_future(deed)
     try:
         return await asyncio.shield(doing)
@@ -207,20 +223,26 @@ async def _proceed(doing: "asyncio.Future[T]", undo: Callable[[T], Awaitable[obj
 
 
 async def result_of(effect: Callable[[], Any]) -> Any:
-    """What an effect answers; a function that is not asynchronous has done it when it returns."""
+    """Calls an effect and returns its result, awaiting it if it is awaitable."""
     done = effect()
     return await done if isawaitable(done) else done
 
 
 class Reading(Generic[T]):
-    """Repeats an operation for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
+    """Repeats an operation on demand.
+
+    If a caller stops waiting, it continues and the next caller gets its result.
+    """
 
     def __init__(self, deed: Callable[[], Coroutine[Any, Any, T]]) -> None:
         self._deed = deed
         self._doing: asyncio.Task[T] | None = None
 
     async def next(self, timeout: float | None = None) -> T:
-        """The next result; raises Silence when there is none in time."""
+        """Returns the next result.
+
+        Raises `Silence` on timeout.
+        """
         if self._doing is None:
             self._doing = asyncio.ensure_future(self._deed())
             # Retrieves the exception, so that asyncio does not log it when no caller returns.
@@ -229,18 +251,24 @@ class Reading(Generic[T]):
         await asyncio.wait((doing,), timeout=timeout)
         if not doing.done():
             raise Silence
-        # Another caller who waited for it may have begun the next one.
+        # Another waiter may already have started the next operation.
         if self._doing is doing:
             self._doing = None
         return doing.result()
 
 
 _AT_ONCE = 4
-"""As many calls as keep a line busy; more would be memory on both sides."""
+"""Enough concurrent calls to saturate a connection.
+
+More would only use memory on the client and the node.
+"""
 
 
 async def each(deed: Callable[[T], Awaitable[R]], items: Iterable[T]) -> list[R]:
-    """The result of `deed` for each item, in their order; a few are under way at once, and the first failure ends it."""
+    """Maps `deed` over the items with limited concurrency, preserving their order.
+
+    Stops at the first failure.
+    """
     free = asyncio.Semaphore(_AT_ONCE)
 
     async def do(item: T) -> R:
@@ -256,13 +284,13 @@ async def each(deed: Callable[[T], Awaitable[R]], items: Iterable[T]) -> list[R]
 
 
 async def pause(seconds: float) -> None:
-    """Waits."""
+    """Sleeps for the given number of seconds."""
     await asyncio.sleep(seconds)
 
 
 @asynccontextmanager
 async def repeating(seconds: float, deed: Callable[[], Awaitable[bool]]) -> "AsyncIterator[None]":
-    """Does something again and again beside the body, until that ends or `deed` returns False."""
+    """Calls `deed` periodically in the background until the block exits or `deed` returns False."""
 
     async def repeat() -> None:
         while True:

@@ -1,4 +1,4 @@
-"""The other members of the cluster, for when none of the given addresses answers any more."""
+"""Discovers the other cluster members, for failover when none of the configured addresses responds."""
 
 import time
 from typing import Any
@@ -11,15 +11,15 @@ from ._io import Connections, RpcError
 _LEARN_SECONDS = 60.0
 _RETRY_FIRST_SECONDS = 1.0
 _RESPONSE_SECONDS = 0.5
-# Failures that are retried early. A denial is not, because each one is written to the audit.
+# Failures that are retried early. A denial is not, because each one is written to the audit log.
 _TRANSIENT = frozenset({"DEADLINE_EXCEEDED", "UNAVAILABLE", "RESOURCE_EXHAUSTED"})
 
 
 class AsyncMembers:
-    """Learns where members are from one that answers, and turns to them only in need.
+    """Learns member addresses from a responding node, and uses them only after the known addresses fail.
 
-    Members may know each other by addresses that mean nothing here, or mean something else. So one is asked first whether it
-    is that member of that cluster. A token goes in clear text to no address that the caller did not name.
+    An advertised address may be unreachable from here or lead to another server, so its cluster id and node id are
+    verified before use. A token is never sent in plaintext to a discovered address, unless that is a loopback address.
     """
 
     def __init__(self, options: Options, connections: Connections, nodes: Nodes) -> None:
@@ -32,7 +32,7 @@ class AsyncMembers:
         self._spare: list[tuple[str, str]] = []
 
     async def learn(self, address: str) -> None:
-        """Asks a node that has just answered for the others: once a minute, or after doubling pauses if that failed."""
+        """Fetches the member list from a node once a minute, or with exponential backoff after a transient failure."""
         if time.monotonic() < self._due:
             return
         self._due = time.monotonic() + _LEARN_SECONDS
@@ -56,7 +56,7 @@ class AsyncMembers:
         return address if is_of_use else ""
 
     async def search(self, seconds: float) -> None:
-        """Asks one of the others whether it can be reached from here, for so long at most; calls go there too then."""
+        """Probes one discovered member for at most `seconds`, and adds it to the nodes if its identity matches."""
         if self._spare:
             name, address = self._spare.pop(0)
             try:

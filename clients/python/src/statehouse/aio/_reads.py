@@ -1,4 +1,4 @@
-"""Reads of keys, one or many."""
+"""Reads single keys, batches and paged listings."""
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
@@ -19,7 +19,7 @@ _KEYS_MAX = 1000
 async def get(
     calls: AsyncCalls, namespace: str, agent: str, key: str, at: Moment = None, fresh: Fresh = "linearizable"
 ) -> Entry:
-    """What a key holds, or held."""
+    """Returns the current or historical entry for a key."""
     request = {"namespace": namespace, "agent_id": agent, "key": key, "options": _requests.read(at, fresh)}
     gone = 0
     while True:
@@ -27,7 +27,7 @@ async def get(
         try:
             return _responses.entry(key, response, await _large.value(calls, namespace, response))
         except Compacted:
-            # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
+            # The value was overwritten and removed by retention during the fetch, so read the newer version.
             if at is not None or response.version == gone:
                 raise
             gone = response.version
@@ -40,7 +40,7 @@ async def get_many(
     at: Moment = None,
     fresh: Fresh = "linearizable",
 ) -> list[Entry]:
-    """What some keys hold, or held, all as of one moment; each is named with its agent."""
+    """Returns the entries for (agent, key) pairs, all from one snapshot."""
     found: list[Entry] = []
     left = [places[start : start + _KEYS_MAX] for start in range(0, len(places), _KEYS_MAX)]
     while left:
@@ -51,7 +51,7 @@ async def get_many(
         except LimitExceeded:
             if len(some) == 1:
                 raise
-            # Together they are larger than an answer may be.
+            # The response would exceed the size limit, so split the batch.
             left[:0] = [some[: len(some) // 2], some[len(some) // 2 :]]
             continue
         found += [
@@ -71,7 +71,7 @@ async def scan(
     fresh: Fresh = "linearizable",
     listing: Fields | None = None,
 ) -> AsyncIterator[Entry]:
-    """The keys of an agent that begin so, with what they hold."""
+    """Yields the agent's entries whose keys start with `prefix`."""
     request = {"namespace": namespace, "agent_id": agent, "prefix": prefix, "list": listing}
     async for page in pages(calls, _wire.SCAN_PREFIX, request, at, fresh):
         for one in page.entries:
@@ -81,7 +81,7 @@ async def scan(
 async def pages(
     calls: AsyncCalls, method: Method, request: Fields, at: Moment = None, fresh: Fresh = "linearizable"
 ) -> AsyncIterator[Any]:
-    """The pages of a listing, all from one cut of the state."""
+    """Yields the pages of a listing, all from one snapshot."""
     token = ""
     while True:
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
@@ -93,5 +93,5 @@ async def pages(
         token = page.next_page_token
         if not token:
             return
-        # The first page fixes the cut, so later ones need only a node that has it.
+        # The first page fixes the snapshot, so any node that has applied it can serve the later pages.
         fresh = page.read_ts

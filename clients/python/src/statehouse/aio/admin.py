@@ -61,7 +61,7 @@ class AsyncAdmin:
         return timedelta(milliseconds=(await self._change(_wire.RESET_LOG_TIME, {})).ahead_ms)
 
     async def _change(self, method: Method, request: Fields) -> Any:
-        # Asked again, each of them changes nothing more, so no id is needed.
+        # Sends a cluster change. These requests are idempotent, so they need no transaction id.
         return await self._calls.send(method, request, server_wait=self._calls.options.timeout)
 
     async def create_token(self, name: str, *grants: str, life: float | None = None) -> str:
@@ -72,7 +72,7 @@ class AsyncAdmin:
         """
         secret = secrets.token_urlsafe(32)
         id = new_id()
-        # By the time of the cluster it ends, whatever the clock here says.
+        # The token expires by the cluster's clock, which may differ from the local one.
         now = 0 if life is None else (await self._calls.send(_wire.LIST_TOKENS, {})).log_time_ms or time.time() * 1000
         request: Fields = {
             "name": name,

@@ -55,7 +55,7 @@ class AsyncStatehouse:
 
     @property
     def _client(self) -> AsyncClient:
-        # A wrong address fails in the first call, not before.
+        # Creates the client lazily, so that an invalid address fails in the first call, not in the constructor.
         if self._opened is None:
             self._opened = AsyncClient.of(AsyncCalls(read_options(*self._given)))
         return self._opened
@@ -77,7 +77,7 @@ class AsyncStatehouse:
         with _raising(TransactionError):
             home = namespace or self._client.options.namespace
         now = time.monotonic()
-        # Other threads begin and end theirs meanwhile.
+        # Iterates over a copy, because other threads may begin and end transactions concurrently.
         for id, staged in list(self._staged.items()):
             if staged.end <= now:
                 self._abort(id)
@@ -173,7 +173,7 @@ class AsyncStatehouse:
         return StateResult(value, entry.version, entry.commit_ts, entry.exists, entry.key)
 
     def _value(self, value: Any) -> dict[str, Any]:
-        # Other clients may write any JSON; the callers of this class know objects only.
+        # Wraps a non-object value in an object: other clients may write any JSON, but this API returns only dicts.
         found = value if isinstance(value, dict) else {"value": value}
         return _with_floats(found) if self._numbers == "float" else found
 

@@ -110,7 +110,7 @@ class AsyncClient(AsyncHistory):
     ) -> list[Entry]:
         """Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request."""
         if isinstance(keys, str):
-            # Its letters would be taken for keys.
+            # A string would be iterated as one key per character.
             raise TypeError(f"keys is {keys!r}; it must be a list of keys")
         return await self.get_pairs([(agent, key) for key in keys], at=at, fresh=fresh)
 
@@ -210,7 +210,7 @@ class AsyncClient(AsyncHistory):
         the prefix; it requires an order by key.
         """
         if limit == 0:
-            # For the server that would mean all.
+            # The server treats a limit of 0 as unlimited.
             return
         home = self.options.namespace
         is_plain = order == "first_key" and limit is None and not where and not after
@@ -225,7 +225,7 @@ class AsyncClient(AsyncHistory):
             yield self._observed(agent, entry)
         else:
             return
-        # A node of 0.1 ignores `after`, so the keys before it are skipped here.
+        # A 0.1 node ignores `after`, so the keys before it are skipped here.
         unlimited = _requests.listing(order, None, where, after)
         async for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, unlimited):
             if limit == 0:

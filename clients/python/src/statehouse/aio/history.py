@@ -49,7 +49,7 @@ class AsyncHistory:
         on demand. If the node fails, the stream resumes on another node without gaps or duplicates.
         """
         if limit == 0:
-            # For the server that would mean all.
+            # The server treats a limit of 0 as unlimited.
             return
         request: Fields = {
             "namespace": "" if all_namespaces else self._calls.options.namespace,
@@ -72,7 +72,7 @@ class AsyncHistory:
         state: dict[str, Any] | None = None
         async for event in self.replay(agent, start=start, end=end):
             if state is None:
-                # What was there before the first event may not be readable any more; what it led to is.
+                # The state before the first event may no longer be readable, but the state after it is.
                 moment = event.commit_ts
                 held = scan(self._calls, self._calls.options.namespace, agent, "", moment, moment)
                 state = {entry.key: entry.value async for entry in held}
@@ -251,13 +251,16 @@ class AsyncWatch:
         """The last commit that was delivered or filtered out. Pass it to `watch(after=…)` to resume."""
 
     async def _read(self) -> bool:
-        """Takes the next message; False when the watch was closed."""
+        """Reads the next message.
+
+        Returns False if the watch was closed.
+        """
         message = await self._feed.read()
         if message is None:
             return False
         event = self._position.take(message)
         if not self._ready:
-            # All before this event, or up to this mark, was delivered or passed over.
+            # Every commit before this event, or up to this progress marker, was delivered or filtered out.
             following = message.event.commit_ts if message.HasField("event") else self._position.next or 1
             self.resume_token = following - 1
         if event is not None:

@@ -103,7 +103,7 @@ def sign(renew: Callable[[], Awaitable[object]]) -> Callable[[], Awaitable[bool]
         except Refused:
             return False
         except StatehouseError:
-            # One failed renewal does not end it: the next may succeed.
+            # The next renewal may succeed, so keep renewing.
             return True
         return True
 

@@ -47,7 +47,7 @@ class AsyncTimelines:
             "without_effects": not effects,
         }
         await self._calls.send(_wire.CREATE_TIMELINE, request, chosen)
-        # The error of a read would say that nothing was applied.
+        # The read's own error would wrongly imply that nothing was applied.
         unread = OutcomeUnknown(
             f"timeline {name} was created, but reading it back failed; the same call with id='{chosen}' reads it",
             chosen,

@@ -32,7 +32,7 @@ _LARGE_RESULT_TTL = 31 * 86400.0
 _RECORD_BYTES = 1_000_000
 """The largest result that is stored inline in the record."""
 _PIECE = 250_000
-"""Characters, so at most as many bytes."""
+"""The chunk size in characters."""
 
 
 class _Claim(NamedTuple):

@@ -26,7 +26,7 @@ OK, FAILED, INTERRUPTED = 0, 1, 130
 def main(args: Sequence[str] | None = None) -> None:
     """Runs a command and ends the process with its exit code."""
     for stream in (sys.stdout, sys.stderr):
-        # What is stored is UTF-8, whatever the locale says or Windows takes for a pipe.
+        # Stored text is UTF-8, regardless of the locale or of the encoding that Windows uses for pipes.
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
     if not _is_understood(args):
@@ -38,14 +38,14 @@ cli = main
 
 
 def run(args: Sequence[str] | None = None) -> int:
-    """Runs a command; 0 = done, 1 = it failed or there is no such thing, 130 = interrupted."""
+    """Runs a command, and returns 0 on success, 1 on failure or a missing key, and 130 on interruption."""
     given = _parser().parse_args(args)
     try:
         namespace, timeline = (getattr(given, name, None) for name in ("namespace", "timeline"))
         with Client(given.address, namespace=namespace, timeline=timeline) as client:
             return OK if given.command(client, given) else FAILED
     except BrokenPipeError:
-        # As after "| head": the reader has all that it wanted. Python would complain of the rest at its end.
+        # The reader, such as "| head", is done. Redirecting keeps Python from reporting a failed flush at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return OK
     except (StatehouseError, ValueError, OSError) as error:

@@ -1,4 +1,7 @@
-"""What each command prints. It answers whether there was what was asked for."""
+"""The CLI commands.
+
+Each prints its output and returns whether it succeeded.
+"""
 
 import json
 import os
@@ -21,13 +24,16 @@ _EVENTS_SHOWN = 5
 
 
 def _print(*lines: str) -> None:
-    """Lines that this program has laid out; stored text in them neither steers the terminal nor makes lines of its own."""
+    """Prints lines with escaping, so that stored text can neither control the terminal nor add line breaks."""
     for line in lines:
         print(printable(line), flush=True)
 
 
 def _write(path: str, text: str) -> None:
-    """A file that appears under its name when it is complete, for its owner alone; devices and pipes take it as it comes."""
+    """Writes a file atomically, with owner-only permissions.
+
+    Devices and pipes are written directly.
+    """
     if Path(path).exists() and not Path(path).is_file():
         with open(path, "w", encoding="utf-8") as device:
             device.write(f"{text}\n")
@@ -44,21 +50,21 @@ def _write(path: str, text: str) -> None:
 
 
 def health(client: Client, given: Namespace) -> bool:
-    """Whether a node serves."""
+    """Prints whether a node is healthy."""
     status = client.health()
     _print("✓ Daemon is healthy" if status == "ok" else f"✗ Daemon returned: {status}")
     return status == "ok"
 
 
 def version(client: Client, given: Namespace) -> bool:
-    """The release of a node."""
+    """Prints the version of a node."""
     release, git_sha = client.version()
     _print(f"Version: {release}", f"Git SHA: {git_sha}")
     return True
 
 
 def get(client: Client, given: Namespace) -> bool:
-    """The value of a key."""
+    """Prints the value of a key."""
     entry = client.get(given.agent, given.key, at=given.at, version=given.version)
     if not entry.exists:
         _print(f"✗ Key not found: {given.key} of agent {given.agent} in namespace {given.namespace}")
@@ -75,7 +81,7 @@ def get(client: Client, given: Namespace) -> bool:
 
 
 def keys(client: Client, given: Namespace) -> bool:
-    """The keys of an agent."""
+    """Prints the keys of an agent."""
     found = list(client.keys(given.agent, given.prefix))
     if given.json:
         _print(json.dumps(found, ensure_ascii=False))
@@ -89,7 +95,7 @@ def keys(client: Client, given: Namespace) -> bool:
 
 
 def replay(client: Client, given: Namespace) -> bool:
-    """What an agent did."""
+    """Prints the events of an agent."""
     events = client.replay(given.agent, start=given.start_ts, end=given.end_ts, limit=given.limit)
     if given.json:
         for event in events:
@@ -100,7 +106,7 @@ def replay(client: Client, given: Namespace) -> bool:
 
 
 def tail(client: Client, given: Namespace) -> bool:
-    """The last events of an agent, and those that come."""
+    """Prints the latest events of an agent and, with `--follow`, new ones as they arrive."""
     watch = client.watch(given.agent) if given.follow else None
     newest = list(client.replay(given.agent, newest_first=True, limit=given.lines)) if given.lines > 0 else []
     if newest or watch is None:
@@ -112,7 +118,7 @@ def tail(client: Client, given: Namespace) -> bool:
 
 
 def dump(client: Client, given: Namespace) -> bool:
-    """The whole state of an agent, as of one commit."""
+    """Prints or saves the whole state of an agent, as of one commit."""
     state = {
         entry.key: {"value": entry.value, "version": entry.version, "commit_ts": entry.commit_ts}
         for entry in client.scan(given.agent)
@@ -127,7 +133,7 @@ def dump(client: Client, given: Namespace) -> bool:
 
 
 def inspect(client: Client, given: Namespace) -> bool:
-    """An agent at a glance."""
+    """Prints a summary of an agent's keys and events."""
     found = list(client.keys(given.agent))
     _print(f"=== Agent Inspect: {given.agent} ===", f"Namespace: {given.namespace}", f"Total keys: {len(found)}")
     _print(*(f"  - {name(key)}" for key in found[:_KEYS_SHOWN]))
@@ -147,7 +153,7 @@ def _shown(event: Event, given: Namespace) -> ReplayEvent:
 
 
 def _legible(event: ReplayEvent) -> ReplayEvent:
-    """The event with names that stay in their line."""
+    """Returns a copy of the event with its names escaped, so that they cannot break a line."""
     operations = [Operation(printable(name(one.key)), one.value, one.version) for one in event.operations]
     names = (printable(event.namespace), printable(event.agent_id))
     return ReplayEvent(printable(event.txn_id), event.commit_ts, operations, *names, event.time)

@@ -1,21 +1,21 @@
-"""Text as a terminal may show it, by the rules of the statehousectl that comes with the nodes."""
+"""Escapes text for safe display in a terminal, by the same rules as the server's `statehousectl`."""
 
 import re
 import unicodedata
 
-# More marks on one letter than any language has run into the lines around it.
+# No language needs more combining marks on one letter, and more would overlap the adjacent lines.
 _MARKS_MAX = 6
 _JOINERS = "\u200c\u200d"
-# In these scripts, whether two letters are joined is part of how a word is written.
+# Scripts in which joiners and non-joiners are part of a word's spelling.
 _JOINING = re.compile(
     "(ARABIC|SYRIAC|NKO|MONGOLIAN|DEVANAGARI|BENGALI|GURMUKHI|GUJARATI|ORIYA|TAMIL|TELUGU|KANNADA|MALAYALAM|SINHALA"
     "|KHMER|MYANMAR|TIBETAN) "
 )
-# Marks that are named after one script and used with others.
+# Combining marks that are named after one script but are also used with others.
 _OF_ALL_SCRIPTS = re.compile("[\u064b-\u0655\u0670\u0951-\u0954]")
 _IDEOGRAPH = re.compile("(CJK (UNIFIED|COMPATIBILITY)|TANGUT|NUSHU|KHITAN SMALL SCRIPT) ")
 _BLANK = re.compile("[\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0]")
-# Signs of numbers and verses that are format characters and are drawn.
+# Number and verse signs, which are visible although they are format characters.
 _SEEN_FORMAT = re.compile("[\u0600-\u0605\u06dd\u0890\u0891\u08e2\U000110bd\U000110cd]")
 _VARIANT = re.compile("[\ufe00-\ufe0f\U000e0100-\U000e01ef\u180b-\u180f]")
 _TAG = re.compile("[\U000e0020-\U000e007f]")
@@ -25,7 +25,7 @@ _WIDE = re.compile("[\u3001-\u30ff\uac00-\ud7a3\uff01-\uff60]")
 
 
 def printable(text: str) -> str:
-    """The text with what steers a terminal, breaks or reorders a line, or cannot be seen, as the escapes of JSON."""
+    """Replaces control, line-breaking, reordering and invisible characters with JSON escapes."""
     if text.isascii() and text.isprintable():
         return text
     shown = []
@@ -34,7 +34,7 @@ def printable(text: str) -> str:
         end = start + 1
         while end < len(text) and (_is_mark(text[end]) or _KOREAN_PART.match(text[end])):
             end += 1
-        # An accent of its own looks like the letter that has it.
+        # A decomposed letter looks like its precomposed form, so its marks are escaped.
         letter = text[start:end]
         is_decomposed = len(unicodedata.normalize("NFC", letter)) < len(letter)
         for at in range(start, end):
@@ -45,7 +45,7 @@ def printable(text: str) -> str:
 
 
 def name(text: str) -> str:
-    """A name among other text; in the quotes of JSON where one could take it for another name."""
+    """Returns a name for display, in JSON quotes if it could be mistaken for another name."""
     if text.startswith((" ", '"')) or text.endswith(" ") or "  " in text or "\\" in text:
         return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'
     return text
@@ -87,7 +87,7 @@ def _is_hidden_mark(text: str, at: int) -> bool:
 
 
 def _is_variant_in_place(character: str, before: str) -> bool:
-    """Whether it makes a form of an emoji, of a Chinese character or of a Mongolian letter."""
+    """Returns whether a variation selector follows an emoji, a CJK ideograph or a Mongolian letter."""
     if character in "\ufe0e\ufe0f":
         return _is_symbol(before) or before in "0123456789#*\u203c\u2049"
     return _is_ideograph(before) or _named(before).startswith("MONGOLIAN ")
@@ -101,7 +101,7 @@ def _is_joiner_in_place(character: str, before: str, after: str) -> bool:
 
 
 def _is_tag_of_flag(text: str, at: int) -> bool:
-    """The flags of Scotland and its like are a black flag and the letters of a region that nobody sees."""
+    """Returns whether a tag character is part of a regional flag such as Scotland's: a black flag plus tags."""
     start = at
     while start > 0 and _TAG.match(text[start]):
         start -= 1

@@ -1,5 +1,5 @@
 # Made from aio/_feed.py by tools/make_sync.py; change that one.
-"""The events of one replay or watch, carried on from node to node."""
+"""Streams the events of a replay or a watch, with failover between nodes."""
 
 from collections.abc import Iterator
 from typing import Any
@@ -15,9 +15,9 @@ _ENDED = Verdict(Kind.DOUBT, "UNAVAILABLE", "the stream ended")
 
 
 class Feed:
-    """Reads events one at a time, never more of them than are asked for.
+    """Reads events on demand, without reading ahead.
 
-    The client's time bounds the silence of a node, and then once more the search for one that goes on.
+    The client's timeout limits how long a node may be silent, and then applies again to the failover.
     """
 
     def __init__(self, calls: Calls, position: Position) -> None:
@@ -30,7 +30,7 @@ class Feed:
         self._is_closed = False
 
     def events(self) -> Iterator[Any]:
-        """All events, as messages."""
+        """Yields the remaining events as protobuf messages."""
         try:
             while not self._position.is_over:
                 message = self.read()
@@ -43,7 +43,7 @@ class Feed:
             self.close()
 
     def read(self) -> Any | None:
-        """The next message of whichever node sends it; None when the stream is over for good, or was closed."""
+        """Returns the next message, failing over if necessary; None if the stream has ended or was closed."""
         silence = self._calls.options.timeout
         while not self._is_closed:
             try:
@@ -78,18 +78,21 @@ class Feed:
     def _failed(self, verdict: Verdict) -> None:
         self._leave()
         if self._attempts is None or not self._is_failing:
-            # The time to find another node begins when this one has failed, not when it was asked.
+            # The failover timeout starts when the node fails, not when the stream was opened.
             self._attempts = self._calls.attempts(self._position.method.name)
             self._is_failing = True
         self._attempts.failed(self._address, verdict)
 
     def _leave(self) -> None:
-        """Lets the node stop; the next read goes on from here."""
+        """Cancels the stream on the node.
+
+        The next read resumes from the current position.
+        """
         stream, self._stream = self._stream, None
         if stream is not None:
             stream.cancel()
 
     def close(self) -> None:
-        """Ends the stream, also for a caller that is reading it."""
+        """Closes the feed, and ends any read in progress."""
         self._is_closed = True
         self._leave()

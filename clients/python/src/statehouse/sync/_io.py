@@ -1,4 +1,7 @@
-"""All that touches the network or waits, by blocking. Its twin in `aio` does the same for asyncio."""
+"""Network I/O and waiting for the blocking client.
+
+`aio/_io.py` is the asyncio counterpart.
+"""
 
 import threading
 import time
@@ -19,19 +22,22 @@ from ..options import Options
 RpcError = grpc.RpcError
 
 Interrupted = KeyboardInterrupt
-"""What ends a call from outside."""
+"""The exception that interrupts a call."""
 
 
 class Silence(Exception):
-    """Raised by a stream on which nothing came in time."""
+    """Raised when a stream read times out."""
 
 
 Lock = threading.Lock
-"""Lets one caller in at a time."""
+"""The mutex type of this client."""
 
 
 class Connections:
-    """One connection per address, opened when it is first needed. Safe for many threads."""
+    """Holds one connection per address, opened on first use.
+
+    Thread-safe.
+    """
 
     def __init__(self, options: Options) -> None:
         self.is_closed: bool = False
@@ -45,7 +51,7 @@ class Connections:
         self._watchdog = _Watchdog()
 
     def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
-        """One try of a call at one node."""
+        """Makes one attempt of a unary call on one node."""
         key = (address, method.path)
         calls = self._calls
         call = calls.get(key)
@@ -61,7 +67,7 @@ class Connections:
             raise
 
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
-        """Opens a stream of answers at one node."""
+        """Starts a server-streaming call on one node."""
         opened = self._channel(address).unary_stream(
             method.path, method.request.SerializeToString, method.response.FromString
         )
@@ -106,7 +112,7 @@ class Connections:
 
 
 class Stream:
-    """The answers of one call, one at a time."""
+    """The responses of a server-streaming call."""
 
     def __init__(self, call: Any, watchdog: "_Watchdog", on_error: Callable[[Any], None]) -> None:
         self._on_error = on_error
@@ -114,7 +120,10 @@ class Stream:
         self._watchdog = watchdog
 
     def read(self, timeout: float) -> Any | None:
-        """The next answer; None at the end."""
+        """Returns the next response, or None at the end of the stream.
+
+        Raises `Silence` on timeout.
+        """
         token = self._watchdog.expect(self._call, timeout)
         try:
             return next(self._call, None)
@@ -127,12 +136,12 @@ class Stream:
             self._watchdog.heard(token)
 
     def cancel(self) -> None:
-        """Lets the node stop."""
+        """Cancels the stream on the node."""
         self._call.cancel()
 
 
 class _Watchdog:
-    """Cancels streams on which nothing came in time: a blocking read of gRPC has no time limit."""
+    """Cancels streams whose read has timed out, because gRPC's blocking read has no timeout."""
 
     def __init__(self) -> None:
         self._changed = threading.Condition()
@@ -147,7 +156,7 @@ class _Watchdog:
             self._last += 1
             end = time.monotonic() + timeout
             if self._thread is None or not self._thread.is_alive():
-                # A process that was forked has neither the thread of its parent nor those who wait there.
+                # A forked child has neither the parent's watchdog thread nor its waiting readers.
                 self._waiting.clear()
                 self._wakes_at = end
                 self._thread = threading.Thread(target=self._watch, name="statehouse-streams", daemon=True)
@@ -167,7 +176,7 @@ class _Watchdog:
             return token in self._bitten
 
     def _watch(self) -> None:
-        """Runs while there is something to wait for, and ends at the first look that finds nothing."""
+        """Cancels overdue reads, and exits at the first check that finds no pending read."""
         with self._changed:
             while self._waiting:
                 now = time.monotonic()
@@ -186,7 +195,7 @@ R = TypeVar("R")
 
 
 def is_wanted() -> bool:
-    """Whether a call that was not sent yet still has to be. A waiting thread cannot be cancelled."""
+    """Returns True: a blocking caller cannot be canceled, so its requests are always sent."""
     return True
 
 
@@ -196,7 +205,10 @@ def unless_left(done: T, undo: Callable[[T], object] | None = None) -> T:
 
 
 def result_of(effect: Callable[[], Any]) -> Any:
-    """What an effect answers. That of an asynchronous function would never be done."""
+    """Calls an effect and returns its result.
+
+    Rejects a coroutine, which would never be awaited.
+    """
     done = effect()
     if iscoroutine(done):
         done.close()
@@ -205,7 +217,10 @@ def result_of(effect: Callable[[], Any]) -> Any:
 
 
 class Reading(Generic[T]):
-    """Repeats an operation for callers who may stop waiting for it: it goes on then, and the next one gets its result."""
+    """Repeats an operation on demand.
+
+    If a caller stops waiting, it continues and the next caller gets its result.
+    """
 
     def __init__(self, deed: Callable[[], T]) -> None:
         self._deed = deed
@@ -213,7 +228,10 @@ class Reading(Generic[T]):
         self._doing: Future[T] | None = None
 
     def next(self, timeout: float | None = None) -> T:
-        """The next result; raises Silence when there is none in time."""
+        """Returns the next result.
+
+        Raises `Silence` on timeout.
+        """
         began = time.monotonic()
         if not self._turn.acquire(timeout=-1 if timeout is None else timeout):
             raise Silence
@@ -238,29 +256,35 @@ class Reading(Generic[T]):
             except BaseException as error:
                 doing.set_exception(error)
 
-        # A pool would keep the program from ending.
+        # A thread pool would keep the process from exiting.
         threading.Thread(target=do, name="statehouse-watch", daemon=True).start()
         return doing
 
 
 _AT_ONCE = 4
-"""As many calls as keep a line busy; more would be memory on both sides."""
+"""Enough concurrent calls to saturate a connection.
+
+More would only use memory on the client and the node.
+"""
 
 
 def each(deed: Callable[[T], R], items: Iterable[T]) -> list[R]:
-    """The result of `deed` for each item, in their order; a few are under way at once, and the first failure ends it."""
+    """Maps `deed` over the items with limited concurrency, preserving their order.
+
+    Stops at the first failure.
+    """
     with ThreadPoolExecutor(_AT_ONCE, "statehouse-parts") as threads:
         return list(threads.map(deed, items))
 
 
 def pause(seconds: float) -> None:
-    """Waits."""
+    """Sleeps for the given number of seconds."""
     time.sleep(seconds)
 
 
 @contextmanager
 def repeating(seconds: float, deed: Callable[[], bool]) -> Iterator[None]:
-    """Does something again and again beside the body, until that ends or `deed` returns False."""
+    """Calls `deed` periodically in the background until the block exits or `deed` returns False."""
     is_over = threading.Event()
 
     def repeat() -> None:

@@ -45,7 +45,7 @@ def _uploader(calls: Calls, id: str, parts: _parts.Parts) -> Recover:
 
     def recover(refusal: Refused) -> bool:
         nonlocal uploads
-        # A release that knows no parts finds an operation without an action; the next call says that it is too old.
+        # A node without support for parts rejects the operation as empty. The upload then reports that it is too old.
         is_lacking = refusal.code == "PARTS_MISSING" or refusal.details.get("field") == "operations"
         if not is_lacking or uploads == _UPLOADS_MAX:
             return False
@@ -82,27 +82,30 @@ def payload(calls: Calls, reference: PayloadParts) -> Any:
 
 
 def value(calls: Calls, namespace: str, message: Any) -> Any:
-    """The value that a message has, or says the parts of; None when there is none."""
+    """Returns a message's value, fetching its parts if necessary; None if it has no value."""
     if message.HasField("parts"):
         return _json.decode(_text(calls, namespace, message.parts.sha256))
     return _json.decode(message.json) if message.HasField("json") else None
 
 
 def values(calls: Calls, event: Any) -> list[Any]:
-    """What each operation of an event wrote. One whose value retention has removed is marked as erased."""
+    """Returns the value that each operation of an event wrote.
+
+    Marks those removed by retention as erased.
+    """
     found: list[Any] = []
     for one in event.operations:
         try:
             found.append(value(calls, one.namespace or event.namespace, one))
         except Compacted:
-            # It does not come back, and a watch would never get past it.
+            # The value is gone permanently, so raising would block a watch at this event forever.
             one.erased = True
             found.append(None)
     return found
 
 
 def patch(calls: Calls, namespace: str, diff: Any) -> list[dict[str, Any]] | None:
-    """What makes the later value of a key that differs; None = it was deleted."""
+    """Returns the JSON Patch that produces a changed key's later value; None if the key was deleted."""
     if diff.HasField("parts"):
         return [{"op": "replace", "path": "", "value": value(calls, namespace, diff)}]
     return None if diff.deleted else list(_json.decode(diff.json_patch))

@@ -1,5 +1,5 @@
 # Made from aio/_reads.py by tools/make_sync.py; change that one.
-"""Reads of keys, one or many."""
+"""Reads single keys, batches and paged listings."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -18,7 +18,7 @@ _KEYS_MAX = 1000
 
 
 def get(calls: Calls, namespace: str, agent: str, key: str, at: Moment = None, fresh: Fresh = "linearizable") -> Entry:
-    """What a key holds, or held."""
+    """Returns the current or historical entry for a key."""
     request = {"namespace": namespace, "agent_id": agent, "key": key, "options": _requests.read(at, fresh)}
     gone = 0
     while True:
@@ -26,7 +26,7 @@ def get(calls: Calls, namespace: str, agent: str, key: str, at: Moment = None, f
         try:
             return _responses.entry(key, response, _large.value(calls, namespace, response))
         except Compacted:
-            # Replaced while its parts were fetched, and erased by retention: the key has a newer version by now.
+            # The value was overwritten and removed by retention during the fetch, so read the newer version.
             if at is not None or response.version == gone:
                 raise
             gone = response.version
@@ -39,7 +39,7 @@ def get_many(
     at: Moment = None,
     fresh: Fresh = "linearizable",
 ) -> list[Entry]:
-    """What some keys hold, or held, all as of one moment; each is named with its agent."""
+    """Returns the entries for (agent, key) pairs, all from one snapshot."""
     found: list[Entry] = []
     left = [places[start : start + _KEYS_MAX] for start in range(0, len(places), _KEYS_MAX)]
     while left:
@@ -50,7 +50,7 @@ def get_many(
         except LimitExceeded:
             if len(some) == 1:
                 raise
-            # Together they are larger than an answer may be.
+            # The response would exceed the size limit, so split the batch.
             left[:0] = [some[: len(some) // 2], some[len(some) // 2 :]]
             continue
         found += [
@@ -70,7 +70,7 @@ def scan(
     fresh: Fresh = "linearizable",
     listing: Fields | None = None,
 ) -> Iterator[Entry]:
-    """The keys of an agent that begin so, with what they hold."""
+    """Yields the agent's entries whose keys start with `prefix`."""
     request = {"namespace": namespace, "agent_id": agent, "prefix": prefix, "list": listing}
     for page in pages(calls, _wire.SCAN_PREFIX, request, at, fresh):
         for one in page.entries:
@@ -80,7 +80,7 @@ def scan(
 def pages(
     calls: Calls, method: Method, request: Fields, at: Moment = None, fresh: Fresh = "linearizable"
 ) -> Iterator[Any]:
-    """The pages of a listing, all from one cut of the state."""
+    """Yields the pages of a listing, all from one snapshot."""
     token = ""
     while True:
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
@@ -92,5 +92,5 @@ def pages(
         token = page.next_page_token
         if not token:
             return
-        # The first page fixes the cut, so later ones need only a node that has it.
+        # The first page fixes the snapshot, so any node that has applied it can serve the later pages.
         fresh = page.read_ts

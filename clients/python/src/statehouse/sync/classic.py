@@ -56,7 +56,7 @@ class Statehouse:
 
     @property
     def _client(self) -> Client:
-        # A wrong address fails in the first call, not before.
+        # Creates the client lazily, so that an invalid address fails in the first call, not in the constructor.
         if self._opened is None:
             self._opened = Client.of(Calls(read_options(*self._given)))
         return self._opened
@@ -76,7 +76,7 @@ class Statehouse:
         with _raising(TransactionError):
             home = namespace or self._client.options.namespace
         now = time.monotonic()
-        # Other threads begin and end theirs meanwhile.
+        # Iterates over a copy, because other threads may begin and end transactions concurrently.
         for id, staged in list(self._staged.items()):
             if staged.end <= now:
                 self._abort(id)
@@ -170,7 +170,7 @@ class Statehouse:
         return StateResult(value, entry.version, entry.commit_ts, entry.exists, entry.key)
 
     def _value(self, value: Any) -> dict[str, Any]:
-        # Other clients may write any JSON; the callers of this class know objects only.
+        # Wraps a non-object value in an object: other clients may write any JSON, but this API returns only dicts.
         found = value if isinstance(value, dict) else {"value": value}
         return _with_floats(found) if self._numbers == "float" else found
 

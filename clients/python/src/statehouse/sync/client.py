@@ -111,7 +111,7 @@ class Client(History):
     ) -> list[Entry]:
         """Returns the entries for `keys`, in order and from one snapshot. Up to 1,000 keys take one request."""
         if isinstance(keys, str):
-            # Its letters would be taken for keys.
+            # A string would be iterated as one key per character.
             raise TypeError(f"keys is {keys!r}; it must be a list of keys")
         return self.get_pairs([(agent, key) for key in keys], at=at, fresh=fresh)
 
@@ -211,7 +211,7 @@ class Client(History):
         the prefix; it requires an order by key.
         """
         if limit == 0:
-            # For the server that would mean all.
+            # The server treats a limit of 0 as unlimited.
             return
         home = self.options.namespace
         is_plain = order == "first_key" and limit is None and not where and not after
@@ -226,7 +226,7 @@ class Client(History):
             yield self._observed(agent, entry)
         else:
             return
-        # A node of 0.1 ignores `after`, so the keys before it are skipped here.
+        # A 0.1 node ignores `after`, so the keys before it are skipped here.
         unlimited = _requests.listing(order, None, where, after)
         for entry in _reads.scan(self._calls, home, agent, prefix, at, fresh, unlimited):
             if limit == 0:

@@ -20,7 +20,7 @@ from .leases import fences
 _PAGE = 1000
 
 _INLINE_BYTES_MAX = (1 << 20) - 64
-"""An event must fit a value of 1 MiB together with what the node adds."""
+"""An event, including the fields that the node adds, must fit in a 1 MiB value."""
 
 
 class Sessions:
@@ -214,7 +214,7 @@ class Sessions:
 
 
 def _time(text: str) -> datetime:
-    # Python 3.10 reads neither a Z nor a fraction of other than three or six digits.
+    # Parses a UTC timestamp. Python 3.10 accepts neither a Z nor fractions of other than three or six digits.
     seconds, _, fraction = text.removesuffix("Z").partition(".")
     try:
         return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}+00:00")

@@ -69,7 +69,7 @@ class ClientTransaction:
 
     def _fetch(self, full: tuple[str, str, str]) -> Entry:
         if self._read_ts == 0:
-            # At that moment nothing had ever been committed.
+            # The snapshot predates the first commit.
             return Entry(full[2], None, 0, 0, EPOCH, False)
         entry = get(self._calls, *full, at=self._read_ts, fresh=self._fresh())
         self._read_ts = entry.read_ts if self._read_ts is None else self._read_ts
