@@ -31,10 +31,10 @@ public record Access(
 
     private static final int TOKEN_FILE_BYTES_MAX = 1 << 16;
 
-    /** What stands before a token in a header, from which people copy it. */
+    /** Matches the prefix of a token that was copied from an Authorization header. */
     private static final Pattern SCHEME = Pattern.compile("^(authorization:\\s*)?bearer\\s+", Pattern.CASE_INSENSITIVE);
 
-    /** What {@code statehousectl token create --json} prints. */
+    /** Matches the output of {@code statehousectl token create --json}. */
     private static final Pattern JSON = Pattern.compile("^\\{.*\"token\"\\s*:\\s*\"([^\"]+)\".*\\}$", Pattern.DOTALL);
 
     /**
@@ -158,7 +158,7 @@ public record Access(
         return text.isEmpty() ? access : new Access(access.tls(), text, tokenFile);
     }
 
-    /** A word that is not understood must not mean plain text. */
+    /** Rejects an unrecognized value, so that a typo does not disable TLS. */
     private static boolean isWanted(@Nullable String tls) {
         return tls != null
                 && YesOrNo.of(tls)

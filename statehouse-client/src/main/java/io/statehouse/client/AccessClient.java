@@ -114,7 +114,10 @@ public final class AccessClient {
         new QuotaClient(caller, ids).set(namespace, bytesMax, agentsMax, operationsPerSecondMax);
     }
 
-    /** A release that does not tell the time by which tokens expire goes by its own clock; then this one has to do. */
+    /**
+     * Returns the cluster's log time. An older release does not report it and expires tokens by its own clock, so the
+     * local clock is used as an approximation.
+     */
     private long clusterMillis() {
         long millis = list().getLogTimeMs();
         return millis == 0 ? System.currentTimeMillis() : millis;

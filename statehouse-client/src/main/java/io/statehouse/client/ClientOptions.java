@@ -73,7 +73,7 @@ public record ClientOptions(
             null,
             true);
 
-    /** For a node it is where it listens. */
+    /** A node also reads this variable, as its listen address. */
     private static final String LISTEN_VARIABLE = "STATEHOUSE_ADDR";
 
     private static final List<String> ADDRESS_VARIABLES =
@@ -367,7 +367,7 @@ public record ClientOptions(
         }
     }
 
-    /** The options one by one, so that one of them can be changed. */
+    /** A mutable copy of the options, used to change one of them. */
     private static final class Parts {
         private List<String> endpoints;
         private String namespace;

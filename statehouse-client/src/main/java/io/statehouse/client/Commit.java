@@ -38,7 +38,7 @@ public final class Commit {
         this.origin = new Origin(builder.actor, builder.traceId, builder.labels);
     }
 
-    /** What is done to a key. A null time to live is for ever. */
+    /** An operation on one key. A null time to live means no expiry. */
     record Change(StateKey key, @Nullable Duration timeToLive, Consumer<TransactionOperation.Builder> action) {}
 
     /** {@return a new, empty builder} */
@@ -107,7 +107,9 @@ public final class Commit {
             return this;
         }
 
-        /** A null, which only callers without checks for nulls give, is sent as no text: the server refuses it. */
+        /**
+         * Encodes a value. A null from a caller that ignores nullness is sent as empty text, which the server refuses.
+         */
         private static ByteString utf8(@Nullable Json value) {
             return ByteString.copyFromUtf8(value == null ? "" : value.text());
         }

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 public final class ErasureClient {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** An agent id has at most 1,024 bytes, and that of a session has a prefix of 8. A longer id has no session. */
+    /** An agent id has at most 1,024 bytes, and a session's agent id adds an 8-byte prefix to the session id. */
     private static final int SESSION_ID_BYTES_MAX = 1_016;
 
     private final CallSender caller;

@@ -64,7 +64,7 @@ public final class HistoryClient {
 
     private CompletableFuture<Page<KeyVersion>> versions(VersionQuery query, @Nullable Page<?> after) {
         StateKey key = query.key().in(namespace());
-        // Later pages look at the cut of the first, wherever they are asked for.
+        // Later pages read the snapshot of the first page, whichever node serves them.
         Read how = after == null ? query.read() : query.read().butAtLeast(after.readTs());
         var request = ListVersionsRequest.newBuilder()
                 .setNamespace(key.namespace())
@@ -216,7 +216,7 @@ public final class HistoryClient {
                 .setVersion(ref(read.key(), read.version()).setTimeline(read.timeline()))
                 .setOptions(RequestMapper.read(how))
                 .build();
-        // The version says on which timeline it is, which may be another than this client's.
+        // The request carries the version's own timeline, which may differ from this client's.
         var response = caller.await(caller.onTimeline(0).read(ActivityServiceGrpc.getGetCommitMethod(), request, how));
         return response.hasNext() ? ResponseMapper.replacement(response.getNext()) : null;
     }

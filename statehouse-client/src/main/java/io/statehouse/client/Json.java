@@ -138,12 +138,12 @@ public final class Json {
         }
     }
 
-    /** A text of so many bytes that is fetched when it is asked for. */
+    /** Returns a value of a known size whose text is fetched on first use. */
     static Json later(long bytes, Supplier<String> text) {
         return new Json(null, text, bytes);
     }
 
-    /** Wraps text that a server sent, which has checked it. */
+    /** Wraps text that the server has already validated. */
     static Json ofTrusted(String text) {
         return new Json(text);
     }
@@ -287,7 +287,7 @@ public final class Json {
         return reader;
     }
 
-    // Skipping a value would let control characters inside strings pass; reading it does not.
+    // Reads every value, because skipValue would accept control characters inside strings.
     private static void walk(JsonReader reader) throws IOException {
         for (JsonToken token = reader.peek(); token != JsonToken.END_DOCUMENT; token = reader.peek()) {
             switch (token) {
@@ -310,7 +310,7 @@ public final class Json {
         }
     }
 
-    // The parser's messages end in " at line 1 column 2 path $.a"; what stands before may quote the value.
+    // The parser's messages end in " at line 1 column 2 path $.a". The text before that may quote the value.
     private static String placeIn(Exception e) {
         String message = String.valueOf(e.getMessage());
         int place = message.indexOf("line ");
@@ -319,7 +319,10 @@ public final class Json {
                 : message.substring(place).lines().findFirst().orElse("");
     }
 
-    /** Names a character that JSON has within strings only: editors and web pages make them of quotes, dashes and blanks. */
+    /**
+     * Returns a hint about the first non-ASCII character outside a string, such as a typographic quote, dash or space
+     * pasted from an editor or a web page.
+     */
     private static String invalidCharacterIn(String text) {
         boolean isInString = false;
         boolean isEscaped = false;

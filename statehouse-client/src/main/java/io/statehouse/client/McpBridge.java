@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests and subscriptions fail over between nodes. A message is applied at most once, even if it is retried.
  */
 public final class McpBridge implements AutoCloseable {
-    /** How long a subscription that was cancelled is not noticed while nothing happens. */
+    /** Interval between checks for cancellation while a subscription has no events. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final int INTERNAL_ERROR = -32603;
@@ -37,7 +37,7 @@ public final class McpBridge implements AutoCloseable {
     private final Consumer<String> out;
     private final Map<String, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
 
-    /** The ids of the requests that subscribe and are not cancelled, as JSON. */
+    /** The JSON-encoded request ids of the active subscriptions. */
     private final Set<String> subscribed = ConcurrentHashMap.newKeySet();
 
     McpBridge(CallSender caller, UuidV7 ids, Consumer<String> out) {
@@ -60,7 +60,7 @@ public final class McpBridge implements AutoCloseable {
         }
         String id = Json.of(read.get("id")).text();
         if ("subscriptions/listen".equals(read.get("method"))) {
-            // Before it is answered: it may be cancelled until then.
+            // Register before sending, because a cancellation may arrive before the response.
             subscribed.add(id);
         }
         String transactionId = ids.next();
@@ -84,7 +84,7 @@ public final class McpBridge implements AutoCloseable {
         var unused = reported.whenComplete((response, failure) -> inFlight.remove(transactionId));
     }
 
-    /** The node says what is wrong with a message that cannot be read. */
+    /** Parses a message. Returns an empty map if it is invalid, and leaves reporting the error to the node. */
     private static Map<String, @Nullable Object> read(String message) {
         try {
             return Json.parse(message).toMap();
@@ -137,7 +137,7 @@ public final class McpBridge implements AutoCloseable {
                 + Json.of(error).text() + "}";
     }
 
-    /** Sends what a request has subscribed to, until it is cancelled or no node goes on with it. */
+    /** Sends the notifications of a subscription until it is canceled or its watch fails. */
     private void follow(String id, McpResponse response) {
         boolean hasBegun = false;
         try (Watch watch = Watch.open(caller, watch(response, caller.options().namespace()))) {
@@ -153,13 +153,14 @@ public final class McpBridge implements AutoCloseable {
             }
         } catch (StatehouseException e) {
             if (subscribed.remove(id)) {
-                // After a subscription that has ended the program may subscribe again; this one may have been refused.
+                // End a started subscription normally, so that the client can subscribe again. One that never started
+                // may have been refused, so report the error.
                 send(hasBegun ? response.getJson().toStringUtf8() : refusal(id, e));
             }
         }
     }
 
-    /** What must be watched, as over HTTP: an empty name stands for all agents. */
+    /** Builds the watch for a subscription, as the HTTP transport does. An empty agent id selects all agents. */
     static WatchRequest watch(McpResponse response, String namespace) {
         var agents = response.getSubscription().getNotificationsList().stream()
                 .map(McpNotification::getAgentId)

@@ -27,7 +27,7 @@ final class NodeStream<Q, R> implements AutoCloseable {
 
     private boolean isBegun;
 
-    /** @param ahead the maximum number of messages in flight */
+    /** Prepares a call that has at most {@code ahead} messages in flight. */
     NodeStream(CallSender caller, NodeAddress endpoint, MethodDescriptor<Q, R> method, int ahead) {
         caller.failover().requireOpen();
         this.caller = caller;

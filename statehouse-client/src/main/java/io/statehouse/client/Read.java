@@ -80,7 +80,7 @@ public record Read(
         return new Read(freshness, atLeastCommitTs, null, time);
     }
 
-    /** This read, on a node that has applied at least {@code commitTs}. */
+    /** Returns a copy that requires a node that has applied at least {@code commitTs}. */
     Read butAtLeast(long commitTs) {
         return new Read(Freshness.AT_LEAST, commitTs, asOfCommitTs, asOfTime);
     }

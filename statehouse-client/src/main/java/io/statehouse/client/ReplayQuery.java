@@ -190,7 +190,7 @@ public record ReplayQuery(
         return draft.query();
     }
 
-    /** The same fields while one of them is changed. */
+    /** A mutable copy of the query, used to change one field. */
     private static final class Draft {
         private final String agentId;
         private final boolean isOfAllNamespaces;

@@ -27,7 +27,7 @@ public record RetryPolicy(Duration initialDelay, Duration maxDelay, int triesMax
     /** A policy that never retries. */
     public static final RetryPolicy NONE = new RetryPolicy(Duration.ofMillis(10), Duration.ofMillis(250), 1, 1);
 
-    // Doubling further would leave the range of a long; maxDelay cuts long before.
+    // More doublings could overflow a long; maxDelay caps the delay much earlier.
     private static final int DOUBLINGS_MAX = 30;
 
     /**

@@ -29,7 +29,7 @@ public record StateKey(String namespace, String agentId, String key) {
         return new StateKey(namespace, agentId, key + String.format(Locale.ROOT, "/%019d", number));
     }
 
-    /** The same key with an empty namespace replaced. */
+    /** Returns this key, using the client's namespace if its own is empty. */
     StateKey in(String clientNamespace) {
         return namespace.isEmpty() ? new StateKey(clientNamespace, agentId, key) : this;
     }

@@ -73,7 +73,7 @@ public final class TimelineClient {
         try {
             return get(made.name());
         } catch (StatehouseException.Refused | StatehouseException.Unavailable e) {
-            // By themselves they would say that nothing was made.
+            // Unwrapped, these would tell the caller that the timeline was not created.
             throw new StatehouseException.OutcomeUnknown(
                     id, "timeline " + made.name() + " was created, but reading it back failed: " + e.getMessage(), e);
         }
@@ -200,7 +200,7 @@ public final class TimelineClient {
         });
     }
 
-    /** These calls name timelines themselves. */
+    /** Returns a sender that sets no timeline, because these requests specify their timelines explicitly. */
     private CallSender main() {
         return caller.onTimeline(0);
     }

@@ -91,7 +91,7 @@ public record ToolOptions(
         return new ToolOptions(claim, attemptsMax, retryAfter, isRepeatable, id);
     }
 
-    /** How long to wait after a failed attempt, counted from 1. */
+    /** Returns the backoff after a failed attempt; attempts are numbered from 1. */
     Duration waitAfter(long attempt) {
         Duration wait = retryAfter;
         for (long doubled = 1; doubled < attempt && wait.compareTo(RETRY_AFTER_MAX) < 0; doubled++) {

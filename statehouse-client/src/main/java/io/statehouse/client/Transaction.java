@@ -72,7 +72,7 @@ public final class Transaction implements AutoCloseable {
 
     private Entry fetch(StateKey key) {
         if (readTs == 0) {
-            // At that moment nothing had ever been committed.
+            // The snapshot precedes the first commit, so no key exists in it.
             return new Entry(key.key(), null, 0, 0, java.time.Instant.EPOCH, 0);
         }
         Read how = readTs < 0 ? Read.linearizable() : Read.atLeast(readTs).asOf(readTs);
@@ -226,7 +226,7 @@ public final class Transaction implements AutoCloseable {
         }
     }
 
-    /** Runs a body, and commits what it has not committed itself. */
+    /** Runs a body, then commits the transaction unless the body already has. */
     static <T> T run(Transaction transaction, Function<Transaction, T> body) {
         try (transaction) {
             T result = body.apply(transaction);

@@ -23,7 +23,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         this.resumeTs = request.getStartTs();
     }
 
-    /** Opens a watch and waits until it has its place: what commits after that is delivered. */
+    /** Opens a watch and waits until its start position is known, so that all later commits are delivered. */
     static Watch open(CallSender caller, WatchRequest request) {
         var watch = new Watch(caller, request);
         try {
@@ -100,7 +100,7 @@ public final class Watch implements Iterator<Event>, AutoCloseable {
         return event;
     }
 
-    /** Waits for what comes next; false = nothing came within the time. */
+    /** Waits for the next signal, and returns false on timeout. */
     private boolean awaitNext(long nanos) {
         arrived.requireOpen();
         if (failure != null) {

@@ -24,7 +24,7 @@ final class SessionReplay {
 
     private SessionReplay() {}
 
-    /** @param audit the result of {@code session.audit} */
+    /** Formats the result of {@code session.audit}. */
     static List<String> of(String audit) {
         var replay = new SessionReplay();
         replay.box("SESSION REPLAY");

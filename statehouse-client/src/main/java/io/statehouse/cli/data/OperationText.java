@@ -38,7 +38,11 @@ final class OperationText {
 
     private OperationText() {}
 
-    /** @param lifetime the TTL to use if the operation has none; null for no expiry */
+    /**
+     * Parses an operation and adds it to a transaction.
+     *
+     * @param lifetime the TTL to use if the operation has none; null for no expiry
+     */
     static void read(Commit.Builder transaction, String json, @Nullable Duration lifetime) {
         Map<String, String> fields = TransactionText.fields(json, WHERE);
         StateKey key = TransactionText.takeKey(fields, WHERE);

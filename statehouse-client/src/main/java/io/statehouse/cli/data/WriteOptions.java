@@ -59,7 +59,7 @@ final class WriteOptions {
         report(result, isIdChosen, session, "nothing to do");
     }
 
-    /** @param ifNoVersion the text to print if the only operation created no version */
+    /** Prints the result of a commit, with {@code ifNoVersion} if its only operation created no version. */
     static void report(CommitResult result, boolean isIdChosen, CommandContext session, String ifNoVersion) {
         if (session.isJson()) {
             session.output().line(json(result));

@@ -18,7 +18,7 @@ final class LiveTail {
     private final long eventsMax;
     private boolean isConnected = true;
 
-    /** @param eventsMax the number of events after which to stop */
+    /** Creates a tail that stops after {@code eventsMax} events. */
     LiveTail(CommandContext session, EventPrinter printer, long eventsMax) {
         this.session = session;
         this.printer = printer;
