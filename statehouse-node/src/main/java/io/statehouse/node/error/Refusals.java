@@ -20,16 +20,16 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Creates every {@link ServiceException}: the only place where refusals and failures are translated. */
+/** Creates the {@link ServiceException} for a rejected request, and translates internal failures into one. */
 public final class Refusals {
     public static final String NAMESPACE = "namespace";
 
-    /** Longer texts of exceptions are cut. */
+    /** Longer exception messages are truncated. */
     private static final int CAUSE_CHARS_MAX = 240;
 
     static final String RETRY_AFTER_MILLIS = "200";
 
-    /** Freeing a disk takes at least this long. */
+    /** Longer than the default, because freeing disk space takes time. */
     private static final String STORAGE_RETRY_AFTER_MILLIS = "5000";
 
     private Refusals() {}
@@ -52,7 +52,7 @@ public final class Refusals {
                 reached(limit, max, actual));
     }
 
-    /** Deletes are still taken. */
+    /** Returns the error for a write on a nearly full disk. Deletes are still accepted. */
     public static ServiceException storageFull(long freeBytes, long reserveBytes) {
         return new ServiceException(
                 ErrorKind.STORAGE_FULL,
@@ -65,7 +65,7 @@ public final class Refusals {
         return Map.of("limit", limit, "max", Long.toString(max), "actual", Long.toString(actual));
     }
 
-    /** The details of a limit that there may be room under later. */
+    /** Returns the details of a temporary limit, including a retry delay. */
     static Map<String, String> reached(String limit, long max, long actual) {
         return with(limit(limit, max, actual), "retry_after_ms", RETRY_AFTER_MILLIS);
     }
@@ -86,7 +86,7 @@ public final class Refusals {
                 key.agent().namespace());
     }
 
-    /** A watch whose reader takes nothing is closed; it can go on from the commit named. */
+    /** Returns the error that closes a stalled watch, with the commit from which to resume. */
     public static ServiceException tooSlow(CommitTs resume, long stallMillis) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
@@ -94,7 +94,7 @@ public final class Refusals {
                 Map.of("limit", "watchStallMax", "resume_ts", resume.toString(), "retry_after_ms", RETRY_AFTER_MILLIS));
     }
 
-    /** A stream whose reader takes nothing is ended, and with it what it was for. */
+    /** Returns the error that closes a stalled stream and abandons its operation. */
     public static ServiceException tooSlow(long stallMillis, String lost) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
@@ -109,7 +109,7 @@ public final class Refusals {
                 Map.of("retry_after_ms", RETRY_AFTER_MILLIS));
     }
 
-    /** A change of members that was not finished, and may go on; asked for again it goes on from what there is. */
+    /** Returns the error for a membership change that may still be in progress. Repeating the request resumes it. */
     public static ServiceException unfinished(String reason) {
         return new ServiceException(
                 ErrorKind.NOT_READY,
@@ -122,7 +122,7 @@ public final class Refusals {
                 ErrorKind.OUTCOME_UNKNOWN, reason + "; look up the transaction id to learn the outcome", Map.of());
     }
 
-    /** The same refusal with the id to ask for, where the outcome is unknown and no id is named yet. */
+    /** Adds the transaction id to an OUTCOME_UNKNOWN error that lacks one, so that the caller can look it up. */
     public static ServiceException naming(TxnId id, ServiceException refusal) {
         return refusal.kind() != ErrorKind.OUTCOME_UNKNOWN || refusal.details().containsKey("txn_id")
                 ? refusal
@@ -132,7 +132,7 @@ public final class Refusals {
                         with(refusal.details(), "txn_id", id.value()));
     }
 
-    /** The same whether there is no token, or no such one, or its secret is another. */
+    /** Returns one error for a missing token, an unknown token and a wrong secret. */
     public static ServiceException unauthenticated() {
         return new ServiceException(
                 ErrorKind.UNAUTHENTICATED,
@@ -141,7 +141,7 @@ public final class Refusals {
                 Map.of());
     }
 
-    /** The same whether the namespace exists or not. */
+    /** Returns an error that does not reveal whether the namespace exists. */
     public static ServiceException denied(Role role, @Nullable String namespace) {
         String where = namespace == null ? "any namespace" : namespace;
         return new ServiceException(
@@ -150,7 +150,7 @@ public final class Refusals {
                 Map.of("role", role.name().toLowerCase(Locale.ROOT), NAMESPACE, where));
     }
 
-    /** Nothing is administered that cannot be written down first. */
+    /** Returns the error for an administrative call that is rejected because it cannot be audited first. */
     public static ServiceException unaudited(UncheckedIOException failure) {
         return new ServiceException(
                 ErrorKind.STORAGE_ERROR,
@@ -218,14 +218,14 @@ public final class Refusals {
                 Map.of("resource", resource));
     }
 
-    /** What a reply other than a commit says to its caller. */
+    /** Translates a state machine reply other than a new commit into an error. */
     public static ServiceException of(TxnId id, Reply reply) {
         return switch (reply) {
             case Reply.Committed committed -> TransactionRefusals.alreadyCommitted(id, committed.commitTs());
             case Reply.Conflict conflict -> conflict(conflict);
             case Reply.NotApplicable edit -> notApplicable(edit);
             case Reply.Done done -> throw new IllegalArgumentException("unexpected reply: " + done);
-            // A policy was set under the id, so it cannot be a transaction's.
+            // The id was used to set a policy, so a transaction cannot use it.
             case Reply.RetentionSet set -> TransactionRefusals.reused(id);
             case Reply.TokensChanged changed -> TransactionRefusals.reused(id);
             case Reply.Aborted aborted -> TransactionRefusals.aborted(id);
@@ -320,7 +320,7 @@ public final class Refusals {
                 details);
     }
 
-    /** What any failure of a future says to its caller. */
+    /** Translates any failure of a future into an error for the caller. */
     public static ServiceException of(Throwable failure) {
         return switch (unwrap(failure)) {
             case ServiceException service -> service;
@@ -337,7 +337,7 @@ public final class Refusals {
         };
     }
 
-    /** What caused a failure, in one line without a stack: the innermost cause that says something. */
+    /** Returns a one-line summary of the innermost cause that has a message. */
     public static String line(Throwable failure) {
         Throwable told = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -349,7 +349,7 @@ public final class Refusals {
         return line.length() <= CAUSE_CHARS_MAX ? line : line.substring(0, CAUSE_CHARS_MAX) + "...";
     }
 
-    /** What a future failed with. */
+    /** Returns the failure without its CompletionException wrappers. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;

@@ -3,7 +3,7 @@ package io.statehouse.node.error;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A failed call with the details for its caller. Never holds a value. */
+/** The failure of a call, with details for the caller. Never contains a stored value. */
 public final class ServiceException extends RuntimeException {
     private final ErrorKind kind;
     private final Map<String, String> details;
@@ -13,7 +13,7 @@ public final class ServiceException extends RuntimeException {
     }
 
     public ServiceException(ErrorKind kind, String message, Map<String, String> details, @Nullable Throwable cause) {
-        // An answer to the caller, not a fault of this process: no stack trace.
+        // No stack trace: this is a response to the caller, not a fault of this process.
         super(message, cause, false, false);
         this.kind = kind;
         this.details = Map.copyOf(details);
@@ -27,7 +27,7 @@ public final class ServiceException extends RuntimeException {
         return details;
     }
 
-    /** The words for the caller. */
+    /** Returns the message for the caller. */
     public String text() {
         String message = getMessage();
         return message == null ? kind.name() : message;

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TxnId;
 import java.util.Map;
 
-/** The refusals of calls that name a transaction: what became of it, or why nothing can be done under its id. */
+/** Creates the errors that report a transaction's outcome or explain why its id cannot be used. */
 public final class TransactionRefusals {
     private TransactionRefusals() {}
 
@@ -35,7 +35,7 @@ public final class TransactionRefusals {
         return of(ErrorKind.TXN_ID_REUSED, "transaction id was already used for a different request", id);
     }
 
-    /** The refusal of a transaction without its contents, for callers that may not read them. */
+    /** Returns a transaction's error without its details, for callers that may not read them. */
     public static ServiceException withoutContents(TxnId id, ErrorKind kind) {
         return of(
                 kind,

@@ -15,26 +15,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how many commits there were in each of some spans of time.
+ * Computes a histogram of commits over time spans.
  *
- * <p>Bounded work, however long the history is: where a span ends is found by halving, its commits are counted up to a bound, and
- * some of those behind them tell how many there are about.
+ * <p>The work is bounded regardless of the length of the history: span boundaries are found by binary search, commits
+ * are counted up to a limit, and the rest is estimated by sampling.
  */
 public final class ActivityService {
     public static final int SPANS_MAX = 400;
 
-    /** So many commits are looked at for an answer, shared by its spans; of a short span some are looked at all the same. */
+    /** Commits scanned per request, divided among its spans; each span gets at least the minimum below. */
     private static final int COUNTED_MAX = 5_000;
 
     private static final int COUNTED_OF_SPAN_MIN = 64;
 
-    /** Behind what was counted of a span, each further look counts so small a part of it. */
+    /** Each sample after the exact count scans the span's budget divided by this number. */
     private static final int LOOKS = 16;
 
-    /** What is left of a span is not looked at when it is this much shorter than what was: each look costs more than it counts. */
+    /**
+     * The remainder of a span is extrapolated once it is this many times shorter than the part already covered, because
+     * each sample has a high fixed cost.
+     */
     private static final int REST = 4;
 
-    /** No time is later, so that sums of times stay numbers. */
+    /** Upper bound on timestamps, so that arithmetic on them cannot overflow. */
     private static final long MILLIS_MAX = Long.MAX_VALUE / (2 * SPANS_MAX);
 
     private final StateService state;
@@ -46,11 +49,11 @@ public final class ActivityService {
     }
 
     /**
-     * What to count.
+     * The range to count.
      *
-     * @param start null = the oldest commit in scope
-     * @param end null = the newest one
-     * @param spans how many there are
+     * @param start null for the oldest commit in scope
+     * @param end null for the newest commit
+     * @param spans the number of spans
      */
     public record Query(
             JournalQuery.Scope scope,
@@ -60,9 +63,9 @@ public final class ActivityService {
             ReadPoint.Freshness freshness) {}
 
     /**
-     * One span that has commits, by its place among all of them.
+     * A nonempty span and its index among all spans.
      *
-     * @param isEstimate whether there are too many to be counted
+     * @param isEstimate whether there were too many commits to count exactly
      */
     public record Span(int index, long commits, boolean isEstimate, Mark first, Mark last) {}
 
@@ -70,10 +73,10 @@ public final class ActivityService {
     public record Mark(CommitTs at, long wallMillis) {}
 
     /**
-     * The commits of a time.
+     * The histogram for a time range.
      *
-     * @param floor the oldest commit as of which there is something to read; zero = all of them
-     * @param at the latest commit that was looked at
+     * @param floor the oldest readable commit; zero if all history is retained
+     * @param at the latest commit at the time of the query
      */
     public record Activity(
             List<Span> spans, long startMillis, long endMillis, CommitTs floor, long floorMillis, CommitTs at) {
@@ -94,7 +97,7 @@ public final class ActivityService {
                 past -> new Count(past, query).activity());
     }
 
-    /** One question on its way. */
+    /** The evaluation of one query. */
     private static final class Count {
         private final JournalQuery.Scope scope;
         private final int spans;
@@ -102,7 +105,7 @@ public final class ActivityService {
         private final CommitTs floor;
         private final CommitTs at;
 
-        /** The time that is divided, and the commits in it. */
+        /** The time range that is divided into spans, followed by its first and last commits. */
         private final long startMillis;
 
         private final long endMillis;
@@ -188,9 +191,9 @@ public final class ActivityService {
         }
 
         /**
-         * All that were counted, and about how many lie behind them. It looks there again: right behind them, then each time twice
-         * as far from the first one, at last halfway to the end. Between two looks they lie about as densely as at both, and in a short rest as at the
-         * last.
+         * Returns the counted commits plus an estimate of the rest. Samples are taken right after the counted commits,
+         * then at doubling distances from the first commit, but never more than halfway to the end. A gap is assumed to
+         * have the mean density of its two samples, and a short remainder that of the last sample.
          */
         private long estimate(Journal.Listed listed) {
             int scannedMax = countedMax() / LOOKS;
@@ -204,7 +207,7 @@ public final class ActivityService {
                 long start = end + passed;
                 Journal.Listed more = journal.count(between(new CommitTs(start + 1), listed.last()), scannedMax);
                 if (more.commits() == 0) {
-                    // Retention has let them go by now.
+                    // Retention has removed them in the meantime.
                     break;
                 }
                 end = more.counted().value();
@@ -219,7 +222,9 @@ public final class ActivityService {
             return Math.round(commits);
         }
 
-        /** Finds the last commit of each span between two whose last ones are known; where these are the same there is nothing to find. */
+        /**
+         * Recursively finds the last commit of each span between two known boundaries. Equal boundaries need no search.
+         */
         private void place(CommitTs[] ends, int low, int high) {
             if (high - low < 2) {
                 return;

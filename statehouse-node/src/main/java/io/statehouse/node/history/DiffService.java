@@ -28,9 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Says what makes one state of another: two versions of a key, one agent at two moments, or two agents. */
+/** Computes the difference between two versions of a key, one agent at two points in time, or two agents. */
 public final class DiffService {
-    /** What a key costs an answer besides its name and its patch. */
+    /** Response overhead per key, in addition to its name and patch. */
     private static final int ITEM_BYTES = 48;
 
     private final StateService state;
@@ -38,7 +38,11 @@ public final class DiffService {
     private final LimitGuard guard;
     private final long pageBytesMax;
 
-    /** @param pageBytesMax largest sum of names and patches of one answer */
+    /**
+     * Creates the service.
+     *
+     * @param pageBytesMax the maximum total size of the names and patches in one response
+     */
     public DiffService(StateService state, StateService.Node node, long pageBytesMax) {
         this.state = state;
         this.policy = node.policy();
@@ -47,20 +51,20 @@ public final class DiffService {
     }
 
     /**
-     * One side of a difference.
+     * One side of a diff.
      *
-     * @param key null = the whole agent
-     * @param version this version of the key, whatever the moment; 0 = none
+     * @param key null for the whole agent
+     * @param version a version of the key, which overrides the moment; 0 if unset
      */
     public record Side(Agent agent, @Nullable String key, long version, ReadPoint.Moment moment) {}
 
     /**
-     * What to compare, and how much of it to answer.
+     * A diff request.
      *
-     * @param freshness how much this node must have applied
-     * @param from only keys after this one; null = from the first
-     * @param keysMax end after this many differing keys; 0 = all, or an error if they are too large for one answer
-     * @param hasPatches false = only which keys differ is asked
+     * @param freshness how up to date this node must be
+     * @param from the key after which to start, or null to start at the first
+     * @param keysMax the page size in differing keys; 0 returns all, or fails if they exceed one response
+     * @param hasPatches false to report only which keys differ
      */
     public record Query(
             Side before,
@@ -73,11 +77,11 @@ public final class DiffService {
     /**
      * One key that differs.
      *
-     * @param versionBefore 0 = it held nothing
-     * @param versionAfter 0 = it holds nothing
-     * @param patch applied to the value before, null where there was none, it gives the value after; null = deleted, or not asked
-     *     for, or there is {@code large}
-     * @param large the value after itself where it is in parts, which are not compared; else null
+     * @param versionBefore 0 if the key had no value
+     * @param versionAfter 0 if the key has no value
+     * @param patch turns the old value (JSON null if there was none) into the new one; null if the key was deleted,
+     *     patches were not requested, or {@code large} is set
+     * @param large the new value if it is stored in parts, which are not compared; otherwise null
      */
     public record Difference(
             String key,
@@ -90,7 +94,7 @@ public final class DiffService {
         }
 
         private long bytes() {
-            // The wire has a few bytes more for each part.
+            // The wire format adds a few bytes per part.
             return ITEM_BYTES
                     + key.getBytes(StandardCharsets.UTF_8).length
                     + (patch == null ? 0L : patch.length())
@@ -99,9 +103,9 @@ public final class DiffService {
     }
 
     /**
-     * Some differing keys in byte order.
+     * A page of differing keys in byte order.
      *
-     * @param next after which key the next page begins; null = there is none
+     * @param next the key after which the next page starts, or null on the last page
      */
     public record Differences(
             List<Difference> keys,
@@ -161,7 +165,7 @@ public final class DiffService {
         return new Found(entry.isTombstone() ? null : entry, entry.commitTs());
     }
 
-    /** A difference of agents on its way: a few names at a time, so that no question is long. */
+    /** A diff of two agents in progress. It compares a few keys per step to keep each query short. */
     private final class Walk {
         private final Query query;
         private final CommitTs before;
@@ -177,7 +181,7 @@ public final class DiffService {
             this.from = query.from();
         }
 
-        /** Empty = there are more keys to compare. */
+        /** Compares the next keys; returns empty if more remain. */
         private Optional<Differences> step(PastViews past) {
             var was = new EntryPairs.Side(past.at(before), query.before().agent());
             var is = new EntryPairs.Side(past.at(after), query.after().agent());
@@ -197,7 +201,7 @@ public final class DiffService {
             return from == null ? Optional.of(new Differences(keys, before, after, null)) : Optional.empty();
         }
 
-        /** The next page goes on behind the last key. */
+        /** Ends the page; the next one starts after its last key. */
         private Differences fullPage() {
             if (query.keysMax() == 0 || keys.isEmpty()) {
                 throw Refusals.limitExceeded("responseBytesMax (set page_size to read more)", pageBytesMax, bytes);
@@ -230,7 +234,7 @@ public final class DiffService {
         return entry != null && entry.value() != null && entry.value().isInParts();
     }
 
-    /** What is in parts is replaced as a whole, whatever it was. */
+    /** Returns a placeholder that differs from the node, so that the patch replaces an old large value entirely. */
     private static JsonNode unlike(JsonNode node) {
         return node instanceof JsonNode.JsonNull ? new JsonNode.JsonBoolean(true) : new JsonNode.JsonNull();
     }

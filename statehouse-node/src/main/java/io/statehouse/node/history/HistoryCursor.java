@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a replay. Between two looks it is a few numbers: a reader that pauses holds no page, no snapshot and no iterator.
+ * A position in a replay. Between reads it holds no page, snapshot or iterator, so an idle reader is cheap.
  *
- * <p>For one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class HistoryCursor {
     private final Source source;
@@ -20,13 +20,13 @@ public final class HistoryCursor {
     private @Nullable JournalQuery rest;
     private long eventsLeft;
 
-    /** A request for the last ten events does not wait for hundreds. */
+    /** Starts at the requested limit, so that a request for ten events does not read hundreds. */
     private final PageSize size;
 
     /**
-     * Where the events come from.
+     * The source of the events.
      *
-     * @param viewer who looks
+     * @param viewer the reader's access
      */
     record Source(ReplicatedLog log, EventAccess viewer) {}
 
@@ -42,7 +42,7 @@ public final class HistoryCursor {
         return rest == null || eventsLeft == 0;
     }
 
-    /** The commit from which on the rest would be read, by another cursor too; null when this one is done. */
+    /** Returns the commit from which this or another cursor would resume, or null if the replay is done. */
     public @Nullable CommitTs next() {
         JournalQuery query = rest;
         if (query == null || eventsLeft == 0) {
@@ -51,7 +51,7 @@ public final class HistoryCursor {
         return query.isReverse() ? query.to() : query.from();
     }
 
-    /** Reads one page and hands its events to the reader, all of them. Bounded work. */
+    /** Reads one page of bounded size and passes all its matching events to the reader. */
     public void advance(Consumer<CommittedTransaction> reader) {
         JournalQuery query = rest;
         if (query == null || eventsLeft == 0) {

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets events through that match every part of it, cut down to the operations that match; empty or widest parts match all.
+ * Selects the transactions that match every criterion and trims them to the matching operations. An empty or unbounded
+ * criterion matches everything.
  *
  * @param fromWallMillis inclusive
  * @param toWallMillis inclusive
@@ -22,11 +23,11 @@ public record HistoryFilter(
     public static final HistoryFilter ALL =
             new HistoryFilter("", Kind.ANY, List.of(), "", Long.MIN_VALUE, Long.MAX_VALUE);
 
-    /** Which operations. */
+    /** The kind of operation to match. */
     public enum Kind {
         ANY,
         PUTS,
-        /** Those of expiries too. */
+        /** Includes expirations. */
         DELETES,
         EXPIRIES
     }
@@ -35,7 +36,7 @@ public record HistoryFilter(
         labels = List.copyOf(labels);
     }
 
-    /** The part of the transaction that matches; null when there is none. */
+    /** Returns the matching part of the transaction, or null if nothing matches. */
     @Nullable
     CommittedTransaction apply(CommittedTransaction transaction) {
         if (!matchesWhole(transaction)) {

@@ -5,11 +5,11 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.journal.JournalQuery;
 
 /**
- * Which events a caller wants to see again.
+ * A request to replay events.
  *
- * @param from first commit_ts, inclusive; 0 = the first that retention keeps
- * @param to last commit_ts, inclusive
- * @param limit at most this many events
+ * @param from the first commit_ts, inclusive; 0 for the oldest retained commit
+ * @param to the last commit_ts, inclusive
+ * @param limit the maximum number of events
  */
 public record HistoryQuery(
         JournalQuery.Scope scope,
@@ -19,6 +19,6 @@ public record HistoryQuery(
         long limit,
         HistoryFilter filter,
         ReadPoint point) {
-    /** The bound that stands for none. */
+    /** The upper bound that means no limit. */
     public static final CommitTs UNBOUNDED = new CommitTs(Long.MAX_VALUE);
 }

@@ -26,8 +26,8 @@ public final class HistoryService {
     }
 
     /**
-     * A cursor over a set of events that is fixed now: what commits later is not in it. It fails when it begins below what
-     * retention keeps, or is overtaken by that.
+     * Opens a cursor over a fixed range that excludes later commits. The cursor fails if it starts below the retention
+     * floor or the floor overtakes it.
      */
     public CompletableFuture<HistoryCursor> open(CallContext caller, HistoryQuery query) {
         String namespace = namespaceOf(query.scope());
@@ -46,10 +46,7 @@ public final class HistoryService {
         });
     }
 
-    /**
-     * A cursor from a commit on, which may lie in the future; without one, from the first commit that is not acknowledged
-     * yet.
-     */
+    /** Opens a watch from a commit, which may be in the future, or by default from the next commit. */
     public CompletableFuture<WatchCursor> watch(
             CallContext caller, JournalQuery.Scope scope, HistoryFilter filter, @Nullable CommitTs start) {
         EventAccess viewer = state.viewer(caller, namespaceOf(scope));
@@ -68,7 +65,7 @@ public final class HistoryService {
         });
     }
 
-    /** Whose events they are; {@code *} = those of all namespaces. */
+    /** Returns the namespace of a scope, or {@code *} for all namespaces. */
     static String namespaceOf(JournalQuery.Scope scope) {
         return switch (scope) {
             case JournalQuery.Scope.Whole whole -> Grant.EVERYWHERE;

@@ -3,8 +3,8 @@ package io.statehouse.node.history;
 import io.statehouse.statemachine.journal.JournalPage;
 
 /**
- * How much of a history is read at once. A page is handed on whole, so it begins small; while part of what was read did not
- * match, the next one is twice as large.
+ * An adaptive page size for reading history. Pages start small because each is delivered whole, and double while the
+ * filter discards some of their events.
  */
 final class PageSize {
     static final int ROWS_MAX = 512;
@@ -14,7 +14,11 @@ final class PageSize {
     private int rows;
     private long bytes = BYTES_MIN;
 
-    /** @param rows of the first page, {@link #ROWS_MAX} at most */
+    /**
+     * Creates a page size.
+     *
+     * @param rows the rows of the first page, at most {@link #ROWS_MAX}
+     */
     PageSize(int rows) {
         this.rows = rows;
     }
@@ -23,16 +27,16 @@ final class PageSize {
         return rows;
     }
 
-    /** About so many; a page has one event at least, however large. */
+    /** Returns a soft limit: a page contains at least one event, however large. */
     long bytes() {
         return bytes;
     }
 
     /**
-     * After a page.
+     * Adjusts the size after a page was read.
      *
-     * @param matching how many of its events matched
-     * @param wanted how many more are
+     * @param matching the number of its events that matched
+     * @param wanted the number of events that are still wanted
      */
     void follow(JournalPage page, int matching, long wanted) {
         if (matching > 0 && matching == page.events().size()) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Explains a decision: what it wrote, what it had read, as it was then, and which later ones had read what it wrote. */
+/** Explains a transaction: its writes, the values that it read, and the later transactions that read its writes. */
 public final class ProvenanceService {
     public static final int PAGE_SIZE_MAX = 1_000;
 
@@ -28,14 +28,18 @@ public final class ProvenanceService {
     private final LimitGuard guard;
     private final long responseBytesMax;
 
-    /** @param responseBytesMax largest sum of values of one answer */
+    /**
+     * Creates the service.
+     *
+     * @param responseBytesMax the maximum total size of the values in one response
+     */
     public ProvenanceService(StateService state, StateService.Node node, long responseBytesMax) {
         this.state = state;
         this.guard = node.guard();
         this.responseBytesMax = responseBytesMax;
     }
 
-    /** What to explain. */
+    /** The transaction to explain. */
     public sealed interface Subject {
         /** The transaction committed under an id. */
         record Transaction(TxnId id) implements Subject {}
@@ -45,12 +49,12 @@ public final class ProvenanceService {
     }
 
     /**
-     * A question.
+     * A provenance request.
      *
-     * @param readsFrom which of the reads to begin with, of which there are then as many as an answer has room for; null = all of
-     *     them, or the question is refused
-     * @param readersFrom where among the later transactions to begin; null = they are not asked for
-     * @param readersMax at most so many of them
+     * @param readsFrom the index of the first read to return, followed by as many as fit in a response; null to return
+     *     all reads or fail
+     * @param readersFrom the position at which to start listing later readers; null to omit them
+     * @param readersMax the maximum number of readers
      */
     public record Query(
             Subject subject,
@@ -60,9 +64,9 @@ public final class ProvenanceService {
             int readersMax) {}
 
     /**
-     * A decision explained.
+     * The provenance of a transaction.
      *
-     * @param next where the next page of readers begins; null = there is none
+     * @param next the start of the next page of readers, or null on the last page
      */
     public record Explanation(
             CommittedTransaction commit,
@@ -75,7 +79,7 @@ public final class ProvenanceService {
         }
     }
 
-    /** Explains a transaction, as far as the caller may read the namespaces that it and those after it are about. */
+    /** Explains a transaction, showing only the parts of it and of its readers that the caller may read. */
     public CompletableFuture<Explanation> explain(CallContext caller, Query query) {
         check(query.subject());
         if (query.readersMax() > PAGE_SIZE_MAX) {
@@ -89,15 +93,15 @@ public final class ProvenanceService {
     }
 
     /**
-     * A commit, and what came after the version that it was found by.
+     * A commit and, if it was found by version, the commit of the following version.
      *
-     * @param commit null = the key had never been written
-     * @param next the commit that made the next version; null = there is none, or no version was named
+     * @param commit null if the key had never been written
+     * @param next the commit that wrote the next version; null if there is none or no version was given
      */
     public record Found(
             @Nullable CommittedTransaction commit, @Nullable CommittedTransaction next) {}
 
-    /** Finds a commit alone, as far as the caller may read the namespaces that it is about. */
+    /** Finds a commit without its provenance, showing only the namespaces that the caller may read. */
     public CompletableFuture<Found> find(CallContext caller, Subject subject, ReadPoint.Freshness freshness) {
         check(subject);
         ReadPoint point = ReadPoint.present(freshness);

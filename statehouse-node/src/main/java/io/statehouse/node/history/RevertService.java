@@ -34,17 +34,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a key or an agent back to what it was, by a transaction like any other.
+ * Restores a key or an agent to an earlier state with an ordinary transaction, so history stays append-only.
  *
- * <p>It puts or deletes the keys that differ, on the condition that the key or the whole agent is still as it was compared; so
- * a change in between is a conflict, that of a new key too, and history is only added to. A value comes back with the deadline
- * that it had; one whose deadline has passed does not come back. Its event carries a label that says what was asked, by which a
- * repetition under the same id is known again.
+ * <p>The transaction puts or deletes the keys that differ, on the condition that the key or the whole agent is
+ * unchanged since the comparison. Any concurrent change, including a new key, is a conflict. A restored value keeps its
+ * original expiry, and an expired value is not restored. A label on the commit records the request, so that a retry
+ * under the same id is recognized.
  */
 public final class RevertService {
     public static final String LABEL = "statehouse.revert";
 
-    /** The label that says in which namespace it was. */
+    /** The label that records the namespace of the revert. */
     static final String NAMESPACE_LABEL = LABEL + ".namespace";
 
     private final StateService state;
@@ -58,14 +58,14 @@ public final class RevertService {
     }
 
     /**
-     * What to put back.
+     * A revert request.
      *
-     * @param key null = the whole agent
-     * @param toVersion what this version of the key held; 0 = what was held at the moment
+     * @param key null for the whole agent
+     * @param toVersion the version of the key to restore; 0 to restore the state at the given moment
      */
     public record Request(
             Agent agent, @Nullable String key, ReadPoint.Moment to, long toVersion, TxnId txnId, CommitOrigin origin) {
-        /** In words, for the event. */
+        /** Describes the request for the commit's label. */
         private String text() {
             String point = toVersion > 0
                     ? "version " + toVersion
@@ -88,7 +88,10 @@ public final class RevertService {
             return new CommitOrigin.Label(NAMESPACE_LABEL, agent.namespace());
         }
 
-        /** Whether a commit is what this asks for. Those of earlier releases do not say where they were, but what they changed. */
+        /**
+         * Returns whether this request made the commit. Commits of earlier releases lack the namespace label, so their
+         * events are checked instead.
+         */
         private boolean isMadeBy(CommittedTransaction commit) {
             List<CommitOrigin.Label> labels = commit.origin().labels();
             boolean includesNamespace =
@@ -115,10 +118,10 @@ public final class RevertService {
         }
     }
 
-    /** Reverts, or answers what an earlier call under the same id did. Every outcome but a commit fails the future. */
+    /** Reverts, or returns the result of an earlier call with the same id. Any other outcome fails the future. */
     public CompletableFuture<Reverted> revert(CallContext caller, Request request) {
         check(request);
-        // It may be larger than what one node sends to another.
+        // Run on the leader: the transaction may be too large to forward.
         CompletableFuture<Void> place = mayBeLarge() ? state.leading() : CompletableFuture.completedFuture(null);
         return place.thenCompose(leading -> readAndBegin(caller, request)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -159,20 +162,20 @@ public final class RevertService {
         return state.look(caller, request.agent().namespace(), ReadPoint.NOW, past -> begin(past, request));
     }
 
-    /** How far a revert has come before it is committed. */
+    /** The state of a revert before it is committed. */
     private sealed interface Begun {}
 
     /** This id was committed before. */
     private record Known(Reverted reverted) implements Begun {}
 
     /**
-     * All that is to be put back.
+     * The complete list of changes.
      *
-     * @param guard what must still hold when it is committed
+     * @param guard the condition that must hold at commit time
      */
     private record Compared(CommitCondition guard, List<Change> changes) implements Begun {}
 
-    /** An agent beside what it was: a few keys are compared at a time, so that no question is long. */
+    /** Compares an agent with its earlier state, a few keys per step to keep each query short. */
     private final class Comparison implements Begun {
         private final Agent agent;
         private final CommitTs present;
@@ -187,7 +190,7 @@ public final class RevertService {
             this.target = target;
         }
 
-        /** Empty = there are more keys to compare. */
+        /** Compares the next keys; returns empty if more remain. */
         private Optional<Compared> step(PastViews past) {
             var now = new EntryPairs.Side(past.at(present), agent);
             var old = new EntryPairs.Side(past.at(target), agent);
@@ -214,7 +217,7 @@ public final class RevertService {
         }
     }
 
-    /** A key to put back to what it held, null = nothing. */
+    /** A key and the entry to restore, which is null if the key did not exist. */
     private record Change(Key key, @Nullable StoredEntry old) {
         private KeyOperation operation() {
             JsonBytes value = old == null ? null : old.value();
@@ -223,7 +226,7 @@ public final class RevertService {
                     : new KeyOperation.Put(key, value, PastViews.lifetime(old));
         }
 
-        /** A revert is made of what it restored, not of what was there before. */
+        /** Returns the restored version, which the read set records instead of the overwritten one. */
         private RecordedRead read() {
             return new RecordedRead(key, old == null ? 0 : old.version());
         }
@@ -252,12 +255,14 @@ public final class RevertService {
         return new Compared(guard, isThere ? List.of() : List.of(new Change(key, old)));
     }
 
-    /** Whether a key holds what is left of an old entry, with the same deadline. */
+    /**
+     * Returns whether the key already matches the old entry, including its expiry. An expired entry counts as absent.
+     */
     private static boolean isThere(@Nullable StoredEntry current, @Nullable StoredEntry old, long nowMillis) {
         return EntryPairs.isSame(current, old == null ? null : old.at(nowMillis));
     }
 
-    /** What the id stands for already; null = nothing yet. */
+    /** Returns the result of an earlier revert with this id, or null if the id is unused. */
     private @Nullable Reverted known(PastViews past, Request request) {
         Reply reply = null;
         for (TxnId id :
@@ -281,14 +286,14 @@ public final class RevertService {
     }
 
     /**
-     * Whether every member knows the mark of a transaction that may be large. Until then reverts are small, and made where they
-     * are asked for: an older leader would take any timeline for main.
+     * Returns whether all members support large transactions. Until then a revert is limited to the normal size and
+     * computed on the receiving node, because an older leader would treat any timeline as main.
      */
     private boolean mayBeLarge() {
         return state.featureLevel() >= FeatureLevel.TIMELINES;
     }
 
-    /** No more is held than can be committed. */
+    /** Fails as soon as the collected changes exceed what can be committed, which bounds memory. */
     private static void requireFit(String limit, long max, long actual) {
         if (actual > max) {
             throw new ServiceException(
@@ -318,7 +323,7 @@ public final class RevertService {
                 .exceptionallyCompose(failure -> settle(caller, request, failure));
     }
 
-    /** An earlier try under this id may have been committed while this one compared. */
+    /** Recovers the result if an earlier attempt with this id committed during the comparison. */
     private CompletableFuture<Reverted> settle(CallContext caller, Request request, Throwable failure) {
         if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);

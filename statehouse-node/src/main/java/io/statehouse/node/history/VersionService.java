@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the versions of a key with who made them, newest first. */
+/** Lists the versions of a key and their origins, newest first. */
 public final class VersionService {
     public static final int PAGE_SIZE_MAX = 1_000;
 
@@ -24,7 +24,11 @@ public final class VersionService {
     private final LimitGuard guard;
     private final long pageBytesMax;
 
-    /** @param pageBytesMax a page ends with the version that passes this many bytes of values */
+    /**
+     * Creates the service.
+     *
+     * @param pageBytesMax a page ends with the version that takes its values over this size
+     */
     public VersionService(StateService state, StateService.Node node, long pageBytesMax) {
         this.state = state;
         this.guard = node.guard();
@@ -32,21 +36,21 @@ public final class VersionService {
     }
 
     /**
-     * Which versions to list.
+     * A request for a page of versions.
      *
-     * @param newest the version to begin with; larger than any = the newest
-     * @param versionsMax at most this many
+     * @param newest the first version to list; a value above all versions starts at the newest
+     * @param versionsMax the maximum number of versions
      */
     public record Query(Key key, ReadPoint point, long newest, int versionsMax) {}
 
-    /** A version and what is known of the transaction that made it. */
+    /** A version and the origin of the transaction that wrote it. */
     public record Made(StoredEntry entry, CommitOrigin origin) {}
 
     /**
-     * Some versions, newest first.
+     * A page of versions, newest first.
      *
-     * @param at the commit that all pages of the listing look at
-     * @param next the version with which the next page begins; 0 = there is none
+     * @param at the commit at which all pages of the listing are read
+     * @param next the first version of the next page, or 0 on the last page
      */
     public record Versions(List<Made> versions, CommitTs at, long next) {
         public Versions {
@@ -74,9 +78,7 @@ public final class VersionService {
             }
             made.add(new Made(entry, commit == null ? CommitOrigin.NONE : commit.origin()));
         }
-        // Versions are counted from 1 without gaps: below the last one shown there is one, or retention has let it go
-        // and the
-        // next page is empty, or it was the first.
+        // Versions count from 1 without gaps. If retention has removed the older ones, the next page is empty.
         long next = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).version() - 1;
         return new Versions(made, view.at(), next);
     }

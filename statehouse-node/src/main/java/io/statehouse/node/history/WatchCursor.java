@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A place in a history that goes on: a replay without an end, which waits where the replay would be over.
+ * A position in a watch: an unbounded replay that waits for new commits at the end of the journal.
  *
- * <p>Nothing is pushed to it. It reads the journal as a replay does, so it misses nothing and repeats nothing, and a reader
- * that is slow is slow only for itself. For one thread at a time.
+ * <p>The cursor pulls from the journal like a replay, so it never skips or repeats an event, and a slow reader delays
+ * nobody else. Not thread-safe.
  */
 public final class WatchCursor {
     private final ReplicatedLog log;
@@ -26,18 +26,18 @@ public final class WatchCursor {
     private boolean isAtEnd;
 
     /**
-     * What is looked at.
+     * The events to watch.
      *
-     * @param viewer who looks
+     * @param viewer the reader's access
      */
     public record Range(JournalQuery.Scope scope, HistoryFilter filter, EventAccess viewer) {}
 
-    /** A cursor that begins at a commit, which may lie in the future. */
+    /** Creates a cursor that starts at a commit, which may be in the future. */
     public WatchCursor(ReplicatedLog log, Range range, CommitTs start) {
         this(log, range, start, PageSize.ROWS_MAX);
     }
 
-    /** The same with so many rows in the first page. */
+    /** Creates a cursor with the given number of rows in its first page. */
     public WatchCursor(ReplicatedLog log, Range range, CommitTs start, int pageRows) {
         this.log = log;
         this.range = range;
@@ -45,12 +45,12 @@ public final class WatchCursor {
         this.size = new PageSize(pageRows);
     }
 
-    /** The first commit that has not been looked at: where to resume. */
+    /** Returns the first commit not yet read, from which the watch can be resumed. */
     public CommitTs next() {
         return next;
     }
 
-    /** Whether everything that has happened here was looked at, as far as the last {@link #advance} could see. */
+    /** Returns whether the last {@link #advance} reached the latest commit applied on this node. */
     public boolean isAtEnd() {
         return isAtEnd;
     }
@@ -60,12 +60,12 @@ public final class WatchCursor {
         return log.leadership().leader() != null;
     }
 
-    /** Completes when there may be something new in scope; cancelling it frees the wait. */
+    /** Completes when there may be a new commit in scope. Canceling the future removes the wait. */
     public CompletableFuture<Void> awaitNext() {
         return log.awaitCommit(range.scope, next);
     }
 
-    /** Reads one page and hands on what matches, all of it. Bounded work. */
+    /** Reads one page of bounded size and passes all its matching events to the reader. */
     public void advance(Consumer<CommittedTransaction> reader) {
         range.viewer.require();
         Seen seen = log.query(machine -> {
@@ -98,7 +98,8 @@ public final class WatchCursor {
             if (!isAtEnd) {
                 throw e;
             }
-            // Retention may have followed commits of others past a cursor that waited. Only one in scope can be lost.
+            // Commits outside the scope may have moved the retention floor past an idle cursor. Fail only if a commit
+            // in scope was lost.
             Journal.Listed listed = journal.count(query, 1);
             return listed.commits() == 0
                     ? new JournalPage(List.of(), null)

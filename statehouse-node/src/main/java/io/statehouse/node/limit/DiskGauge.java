@@ -8,11 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much room the disk of the data directory has.
+ * Tracks the free space on the disk of the data directory.
  *
- * <p>With less than the reserve only deletes are taken: a full disk ends the process, and what frees space must still be
- * possible. A disk that was full takes writes again when there is a little more than the reserve, so that it does not
- * change its mind with every file that RocksDB drops.
+ * <p>Below the reserve only deletes are accepted, because a full disk halts the process and freeing space must remain
+ * possible. Writes resume slightly above the reserve, so that the state does not flap with every file that RocksDB
+ * deletes.
  */
 public final class DiskGauge {
     private static final Logger LOG = LoggerFactory.getLogger(DiskGauge.class);
@@ -30,9 +30,9 @@ public final class DiskGauge {
     }
 
     /**
-     * What a disk has; both 0 when there is none.
+     * The free and total bytes of a disk; both are 0 if there is no disk.
      *
-     * @param reserveBytes with less than this free, only deletes are taken
+     * @param reserveBytes the free space below which only deletes are accepted
      */
     public record Space(long freeBytes, long totalBytes, long reserveBytes) {
         static final Space UNKNOWN = new Space(0, 0, 0);
@@ -44,9 +44,9 @@ public final class DiskGauge {
     }
 
     /**
-     * A gauge of the disk that holds a directory.
+     * Creates a gauge for the disk that holds a directory.
      *
-     * @param directory null = everything is kept in memory
+     * @param directory null for an in-memory node
      */
     public static DiskGauge of(@Nullable Path directory, long reserveBytes) {
         return new DiskGauge(
@@ -60,7 +60,7 @@ public final class DiskGauge {
                 reserveBytes);
     }
 
-    /** Looks again; true when the disk has become full since the last look. */
+    /** Measures the disk and returns whether it has become full since the last measurement. */
     public boolean measure() {
         try {
             space = probe.measure(reserveBytes);

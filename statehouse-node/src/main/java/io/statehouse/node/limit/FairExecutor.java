@@ -8,15 +8,15 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that work for the callers of a node. Callers take turns, a task each, so one that brings many tasks waits for itself.
+ * Schedules callers' tasks round-robin on a shared pool, so that a caller with many tasks delays only itself.
  *
- * <p>One caller never has all threads, and all callers together leave some to what must go on when they are busy: calls that have
- * just arrived, calls of admins and probes.
+ * <p>No caller can occupy all threads, and some threads are reserved for urgent work: newly arrived calls, admin calls
+ * and probes.
  */
 public final class FairExecutor {
     private static final String NOBODY = "";
 
-    /** What this thread runs, while it is one. */
+    /** The arrival task that the current thread is running, if any. */
     private static final ThreadLocal<@Nullable Arrival> ARRIVING = new ThreadLocal<>();
 
     private final Executor threads;
@@ -25,7 +25,7 @@ public final class FairExecutor {
     private final Turns urgent;
     private final Turns ordinary;
 
-    /** A task that ends by giving these threads one more: its own thread takes that, and no other is woken. */
+    /** A task that ends by submitting a follow-up, which its own thread picks up instead of waking another. */
     private final class Arrival implements Runnable {
         private final Runnable task;
         private @Nullable Runnable given;
@@ -50,10 +50,10 @@ public final class FairExecutor {
     }
 
     /**
-     * Divides the threads of a pool.
+     * Creates an executor over a pool.
      *
-     * @param threads has {@link #count} of them
-     * @param callerMax tasks of one caller that run at once
+     * @param threads a pool of {@link #count} threads
+     * @param callerMax the maximum number of concurrent tasks per caller
      */
     public FairExecutor(Executor threads, int callerMax) {
         this.threads = threads;
@@ -61,7 +61,7 @@ public final class FairExecutor {
         this.ordinary = new Turns(callerMax + kept(callerMax), callerMax);
     }
 
-    /** How many threads it takes: what one caller gets, and half as many each for the others and for what is urgent. */
+    /** Returns the required pool size: one caller's maximum, plus half of it each for other callers and urgent work. */
     public static int count(int callerMax) {
         return callerMax + 2 * kept(callerMax);
     }
@@ -70,17 +70,19 @@ public final class FairExecutor {
         return (callerMax + 1) / 2;
     }
 
-    /** What a caller's tasks are given to. */
+    /** Returns the executor for a caller's tasks. */
     public Executor of(String caller) {
         return task -> execute(ordinary, caller, task);
     }
 
-    /** The same for calls of admins and for probes. */
+    /** Returns the priority executor for admin calls and probes. */
     public Executor urgent(String caller) {
         return task -> execute(urgent, caller, task);
     }
 
-    /** Finds out whose a call is: short tasks, each of which gives at most one more to these threads, as its last act. */
+    /**
+     * Returns the executor for short tasks that identify a caller. Each may submit one more task, as its last action.
+     */
     public Executor arrivals() {
         return task -> execute(urgent, NOBODY, new Arrival(task));
     }
@@ -95,7 +97,7 @@ public final class FairExecutor {
             return;
         }
         try {
-            // The first free thread takes the next task in turn.
+            // The first free thread takes the next task in round-robin order.
             threads.execute(this::work);
         } catch (RejectedExecutionException e) {
             synchronized (this) {
@@ -107,7 +109,7 @@ public final class FairExecutor {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // it is about this very task
+    @SuppressWarnings("ReferenceEquality") // identity comparison is intended
     private void work() {
         Turn turn = next(null);
         while (turn != null) {
@@ -125,16 +127,16 @@ public final class FairExecutor {
         }
     }
 
-    /** For a task for which no thread was woken, and that this thread does not take. */
+    /** Wakes a thread for a follow-up task that this thread did not pick up. */
     private void wakeAnother() {
         try {
             threads.execute(this::work);
         } catch (RejectedExecutionException e) {
-            // The node stops. This thread goes on until nothing is left.
+            // The node is stopping. This thread drains the remaining tasks.
         }
     }
 
-    /** Ends a turn and begins another; null when there is nothing to do, or none that may be done before another has ended. */
+    /** Finishes a task and takes the next; returns null if none is queued or the concurrency limits allow none. */
     private synchronized @Nullable Turn next(@Nullable Turn done) {
         if (done != null) {
             done.of.end(done.line);
@@ -157,7 +159,7 @@ public final class FairExecutor {
         }
     }
 
-    /** Callers in the order in which each has its next turn; those that may run no more tasks now are left out. */
+    /** A round-robin queue of callers, excluding those that are at their concurrency limit. */
     private static final class Turns {
         private final int runningMax;
         private final int callerMax;
@@ -183,7 +185,7 @@ public final class FairExecutor {
             }
         }
 
-        /** Takes a task back; false when it has begun. */
+        /** Removes a queued task; returns false if it has already started. */
         private boolean withdraw(String caller, Runnable task) {
             Line line = lines.get(caller);
             if (line == null || !line.tasks.remove(task)) {

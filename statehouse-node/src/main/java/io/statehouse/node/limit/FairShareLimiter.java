@@ -10,27 +10,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One limit of a node, divided among its callers: a caller may hold at most {@value #TIMES_FREE} times as much as is free.
+ * Divides a node's limit among its callers: a caller may hold at most {@value #TIMES_FREE} times the free amount.
  *
- * <p>So a caller alone gets three quarters of the limit, and however much some callers hold, something is left for the next.
+ * <p>A single caller therefore gets three quarters of the limit, and some capacity remains for the next one.
  */
 public final class FairShareLimiter {
-    /** How many times what is free a caller may hold. */
+    /** A caller's maximum share, as a multiple of the free amount. */
     public static final int TIMES_FREE = 3;
 
     private final String limit;
-    /** What refusals and the log tell: the setting. */
+    /** The configured value, which errors and the log report. */
     private final long configuredMax;
 
     private final long max;
     private final AtomicLong taken = new AtomicLong();
 
-    /** Only callers that hold something. */
+    /** The amount held by each caller; callers that hold nothing are absent. */
     private final ConcurrentHashMap<String, Long> held = new ConcurrentHashMap<>();
 
     private final LimitLog log;
 
-    /** @param limit its name in refusals and in the log */
+    /**
+     * Creates a limiter.
+     *
+     * @param limit the name of the limit in errors and in the log
+     */
     public FairShareLimiter(String limit, long max) {
         this(limit, max, max);
     }
@@ -42,16 +46,16 @@ public final class FairShareLimiter {
         this.log = new LimitLog(limit);
     }
 
-    /** A limit of which a caller alone gets all that a setting says; what is kept for others comes on top. */
+    /** Creates a limiter that allows a single caller the full setting, with extra capacity for other callers. */
     public static FairShareLimiter beyond(String limit, long setting) {
         return new FairShareLimiter(
                 limit, setting, setting < TIMES_FREE ? setting : setting + (setting + 2) / TIMES_FREE);
     }
 
     /**
-     * Takes an amount for a caller, who must {@link #release} it.
+     * Acquires an amount for a caller, which must {@link #release} it.
      *
-     * @throws ServiceException OVERLOADED when the limit or the caller's share of it is reached; then nothing is taken
+     * @throws ServiceException OVERLOADED if the limit or the caller's share is reached; nothing is acquired then
      */
     public void take(String caller, long amount) {
         add(caller, amount);
@@ -63,13 +67,13 @@ public final class FairShareLimiter {
         }
     }
 
-    /** Takes an amount that cannot be refused any more, such as an answer that tells of a commit. */
+    /** Acquires an amount unconditionally, such as for the response to a commit, which can no longer be rejected. */
     public void add(String caller, long amount) {
         taken.addAndGet(amount);
         held.merge(caller, amount, Long::sum);
     }
 
-    /** Refuses a caller who holds more than its share by now. */
+    /** Throws if the caller currently holds more than its share. */
     public void requireRoom(String caller) {
         Long own = held.get(caller);
         long all = taken.get();
@@ -83,7 +87,7 @@ public final class FairShareLimiter {
         taken.addAndGet(-amount);
     }
 
-    /** A limit too small to be divided is first come, first served. */
+    /** A limit that is too small to divide is first come, first served. */
     private boolean isBeyondShare(long own, long all) {
         return max > TIMES_FREE && own > TIMES_FREE * (max - all);
     }
@@ -95,14 +99,14 @@ public final class FairShareLimiter {
                 : CallerRefusals.beyondShare(limit, configuredMax, caller, own);
     }
 
-    /** The caller that a connection is charged to. */
+    /** Returns the caller that a connection is charged to. */
     public static String host(@Nullable SocketAddress remote) {
         return remote instanceof InetSocketAddress internet
                 ? "host " + internet.getAddress().getHostAddress()
                 : "host " + remote;
     }
 
-    /** Whether a caller who holds nothing would be refused. */
+    /** Returns whether even a caller that holds nothing would be rejected. */
     public boolean isFull() {
         return taken.get() >= max;
     }

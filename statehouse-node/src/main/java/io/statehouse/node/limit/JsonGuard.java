@@ -8,12 +8,12 @@ import io.statehouse.statemachine.json.JsonParser;
 import io.statehouse.statemachine.json.JsonSyntaxException;
 
 /**
- * Lets through exactly one JSON value that is well formed by the core's own rules. What passes is kept byte for byte.
+ * Validates that input is exactly one well-formed JSON value, and preserves it byte for byte.
  *
- * <p>The rules are those of {@link JsonParser}, so the edge never accepts what the core would stumble over.
+ * <p>It uses the core's {@link JsonParser}, so the node never accepts a value that the core cannot parse.
  */
 public final class JsonGuard {
-    /** Deeper values have never been let in. */
+    /** No deeper value has ever been accepted. */
     private static final int STORED_DEPTH_MAX = 1_000;
 
     private final int depthMax;
@@ -22,13 +22,13 @@ public final class JsonGuard {
         this.depthMax = depthMax;
     }
 
-    /** Takes text from outside; a {@link ServiceException} names what is wrong with it. */
+    /** Validates untrusted text, or throws a {@link ServiceException} that describes the problem. */
     public JsonBytes check(String field, byte[] utf8) {
         parse(field, utf8);
         return JsonBytes.ofTrusted(utf8);
     }
 
-    /** The same, taken apart. */
+    /** Validates untrusted text and returns the parsed value. */
     public JsonNode parse(String field, byte[] utf8) {
         try {
             return JsonParser.parse(utf8, depthMax);
@@ -38,7 +38,7 @@ public final class JsonGuard {
         }
     }
 
-    /** A value that was checked when it was written. */
+    /** Parses a value that was validated when it was written. */
     public static JsonNode stored(JsonBytes value) {
         try {
             return JsonParser.parse(value.utf8(), STORED_DEPTH_MAX);
@@ -47,7 +47,7 @@ public final class JsonGuard {
         }
     }
 
-    /** The parser refuses what is too deep, too, and names no limit. */
+    /** Reports excessive nesting as a limit error, because the parser's own error does not name the limit. */
     private void requireDepth(byte[] utf8) {
         int depth = 0;
         boolean isInString = false;

@@ -21,18 +21,18 @@ import io.statehouse.statemachine.decide.RequestRules;
 import io.statehouse.statemachine.journal.JournalQuery;
 import io.statehouse.statemachine.json.LoneSurrogates;
 
-/** Checks what a caller sends against the node's bounds, before anything is proposed, and names the bound that was passed. */
+/** Checks requests against the node's limits before they are proposed, and names the limit that was exceeded. */
 public final class LimitGuard {
     private final Limits limits;
     private final long requestBytesMax;
 
-    /** A guard without a bound on what is sent to the leader. */
+    /** Creates a guard that does not limit the size of forwarded requests. */
     public LimitGuard(Limits limits) {
         this.limits = limits;
         requestBytesMax = Long.MAX_VALUE;
     }
 
-    /** A guard that also bounds what is sent to the leader. */
+    /** Creates a guard that also limits the size of forwarded requests. */
     public LimitGuard(NodeLimits node) {
         limits = node.core();
         requestBytesMax = node.requestBytesMax();
@@ -43,13 +43,13 @@ public final class LimitGuard {
         return limits.prefixDeletesMax();
     }
 
-    /** Refuses what this node has put together and could not send to a leader, also while it leads itself. */
+    /** Rejects a transaction built on this node that would be too large to forward, even if this node is the leader. */
     public void checkSendable(CommitTransaction transaction) {
         long idBytes = Sizes.PART + Sizes.of(transaction.txnId().value());
         atMost("requestBytesMax", requestBytesMax, transaction.bytes() + idBytes);
     }
 
-    /** Checks everything about a transaction but the inside of its values. */
+    /** Checks a transaction, except for the contents of its values. */
     public void check(CommitTransaction transaction) {
         requireId("txn_id", transaction.txnId().value());
         Limits most = limitsOf(transaction);
@@ -131,7 +131,7 @@ public final class LimitGuard {
         }
     }
 
-    /** A node that is to take smaller values than its cluster takes none in parts. */
+    /** Checks a value in parts. A node with a lowered value limit applies that limit to such values too. */
     private void check(LargeValue value) {
         if (limits.valueBytesMax() < Limits.DEFAULT.valueBytesMax()) {
             atMost("valueBytesMax", limits.valueBytesMax(), value.bytes());
@@ -146,12 +146,12 @@ public final class LimitGuard {
         return limits.jsonDepthMax();
     }
 
-    /** Bytes of the operation that count towards the bound on a transaction. */
+    /** Returns the bytes of the operation that count toward the transaction size limit. */
     public static long sizeOf(KeyOperation operation) {
         return Sizes.of(operation.key()) + operation.valueBytes();
     }
 
-    /** Checks that one more operation still makes a transaction that could commit. */
+    /** Checks that a staged transaction stays within the commit limits with one more operation. */
     public void checkStaged(int operations, long bytes) {
         atMost("transactionOperationsMax", limits.transactionOperationsMax(), operations);
         atMost("transactionBytesMax", limits.transactionBytesMax(), bytes);

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log who has reached a limit: once a minute, however often it is reached. */
+/** Logs the caller that reached a limit, at most once a minute. */
 public final class LimitLog {
     private static final Logger LOG = LoggerFactory.getLogger(LimitLog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -13,17 +13,21 @@ public final class LimitLog {
     private final String limit;
     private final AtomicLong writtenNanos = new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
 
-    /** @param limit its name in refusals */
+    /**
+     * Creates a log for one limit.
+     *
+     * @param limit the name of the limit in errors
+     */
     public LimitLog(String limit) {
         this.limit = limit;
     }
 
     /**
-     * A caller was refused for it.
+     * Records that a caller was rejected by the limit.
      *
-     * @param max what the limit is
-     * @param taken by all callers
-     * @param holds the caller alone
+     * @param max the value of the limit
+     * @param taken the amount held by all callers
+     * @param holds the amount held by this caller
      */
     public void reached(String caller, long max, long taken, long holds) {
         long now = System.nanoTime();

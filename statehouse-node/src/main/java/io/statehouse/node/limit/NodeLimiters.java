@@ -5,17 +5,17 @@ import io.statehouse.node.config.NodeLimits;
 import java.lang.management.ManagementFactory;
 
 /**
- * What the callers of a node share, whichever port they come through.
+ * The limiters that all callers of a node share, across its ports.
  *
- * @param calls calls with an answer, and streams of commits and of reads
- * @param feeds streams that send until their reader has enough: watches and replays; they keep no call from being taken
+ * @param calls unary calls, and streams of commits and reads
+ * @param feeds watches and replays, limited separately so that they cannot crowd out calls
  * @param healthWatches watches of grpc.health.v1, by remote host
- * @param adminCalls calls of operators and admins, which are taken when all others are refused
- * @param requestBytes requests that come or are worked on
- * @param streamedBytes requests that come in calls of many
- * @param responseBytes answers that their callers have not taken yet
- * @param apiConnections connections to the API, by remote host
- * @param httpConnections the same of HTTP
+ * @param adminCalls operator and admin calls, which are accepted even when other calls are rejected
+ * @param requestBytes requests that are being received or processed
+ * @param streamedBytes requests received on streaming calls
+ * @param responseBytes responses that their callers have not read yet
+ * @param apiConnections API connections, by remote host
+ * @param httpConnections HTTP connections, by remote host
  */
 public record NodeLimiters(
         FairShareLimiter calls,
@@ -29,14 +29,14 @@ public record NodeLimiters(
         FairShareLimiter httpConnections) {
     private static final int ADMIN_CALLS_MAX = 256;
 
-    /** As much as may wait at the leader to be committed. */
+    /** Matches the capacity of the leader's commit queue. */
     private static final long REQUEST_BYTES_MAX = 64L << 20;
 
     private static final long BUFFERED_BYTES_LEAST = 64L << 20;
     private static final long BUFFERED_BYTES_MOST = 256L << 20;
     private static final int HEAP_PER_BUFFERED = 4;
 
-    /** Where the system does not say how many file descriptors a process may have. */
+    /** Used if the operating system does not report a file descriptor limit. */
     private static final long CONNECTIONS_DEFAULT = 10_000;
 
     private static final long CONNECTIONS_MOST = 50_000;
@@ -58,7 +58,7 @@ public record NodeLimiters(
                 new FairShareLimiter("httpConnectionsMax", connectionsMax));
     }
 
-    /** Of each of the two ports, so that half of all file descriptors are left for the files of the store. */
+    /** Returns the limit for each of the two ports, which leaves half of the file descriptors for the store. */
     private static long connectionsMax() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, 1, CONNECTIONS_MOST)

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the transactions of namespaces with a quota to so many operations a second.
+ * Enforces the operations-per-second quotas of namespaces.
  *
- * <p>Each node counts what is proposed through it, in memory: a rate need not be the same on all replicas, and after a change of
- * leader a namespace may take a second's worth anew. What only deletes is not counted. A transaction larger than what is left is
- * taken, and those that follow wait the longer.
+ * <p>Each node counts its own proposals in memory, since rates need not agree across replicas; after a leader change a
+ * namespace gets a fresh one-second burst. Delete-only transactions are not counted. A transaction larger than the
+ * remaining budget is accepted, and later ones wait correspondingly longer.
  */
 public final class Rates {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -24,7 +24,7 @@ public final class Rates {
     private final ReplicatedLog log;
     private final LongSupplier nanoTime;
 
-    /** No more than there are namespaces with a quota. */
+    /** At most one bucket per namespace with a quota. */
     private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
 
     public Rates(ReplicatedLog log, LongSupplier nanoTime) {
@@ -32,7 +32,7 @@ public final class Rates {
         this.nanoTime = nanoTime;
     }
 
-    /** Counts a transaction, or refuses it. */
+    /** Charges a transaction to its namespaces, or throws if one is over its rate. */
     public void take(CommitTransaction transaction) {
         if (!log.query(StateMachine::hasQuotas)
                 || transaction.operations().stream().allMatch(KeyOperation::isDelete)) {
@@ -51,7 +51,7 @@ public final class Rates {
         });
     }
 
-    /** Fills with operations, and runs out by so many a second. */
+    /** A leaky bucket of operations that drains at the quota's rate. */
     private static final class Bucket {
         private long seenNanos;
         private double level;

@@ -11,22 +11,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends waits that take too long, and tells when to try again. One thread looks at intervals: a timer for each wait would wake a
+ * Provides timeouts and retry backoff. A single thread ticks at fixed intervals, because a timer per wait would wake a
  * thread twice for almost every read.
  */
 public final class WaitDeadlines implements AutoCloseable {
-    /** A wait ends so much too late at most. */
+    /** The timer resolution: a timeout fires at most this late. */
     static final Duration TICK = Duration.ofMillis(20);
 
     private static final int TICKS_PER_WHEEL = 512;
 
-    /** Before the first repetition; each further one waits twice as long, up to the longest. */
+    /** The backoff before the first retry; it doubles with each retry up to the maximum. */
     private static final Duration DELAY_MIN = Duration.ofMillis(10);
 
     private static final Duration DELAY_MAX = Duration.ofMillis(250);
     private static final int DOUBLINGS_MAX = 5;
 
-    /** While a node stops, others may still elect. */
+    /** How long a stopping node keeps retrying, since the other members may still be electing a leader. */
     private static final Duration FINAL_RETRY_WINDOW = Duration.ofSeconds(2);
 
     private final RandomGenerator random;
@@ -39,18 +39,22 @@ public final class WaitDeadlines implements AutoCloseable {
 
     private volatile @Nullable Long retriesEndNanos;
 
-    /** @param random spreads repetitions; used by many threads */
+    /**
+     * Creates the timer.
+     *
+     * @param random the source of jitter; must be thread-safe
+     */
     public WaitDeadlines(RandomGenerator random) {
         this.random = random;
     }
 
-    /** How long to wait before a repetition, counted from 0; half of it is drawn, or those who failed together would come back together. */
+    /** Returns the backoff for a zero-based retry, with up to 50% jitter so that callers do not retry in lockstep. */
     public Duration delay(int round) {
         long longest = Math.min(DELAY_MIN.toNanos() << Math.min(round, DOUBLINGS_MAX), DELAY_MAX.toNanos());
         return Duration.ofNanos(longest - random.nextLong(longest / 2));
     }
 
-    /** Completes after the time; fails with the failure when this node stops and nothing is worth trying any more. */
+    /** Completes after the delay, or fails with the given failure if this node is stopping and no longer retries. */
     public CompletableFuture<Void> pause(Duration time, Throwable failure) {
         Long end = retriesEndNanos;
         if (end != null && System.nanoTime() - end > 0) {
@@ -65,17 +69,17 @@ public final class WaitDeadlines implements AutoCloseable {
         return pause;
     }
 
-    /** This node stops: what fails is tried again only for a moment. */
+    /** Starts the final retry window of a stopping node. */
     public void stopping() {
         retriesEndNanos = System.nanoTime() + FINAL_RETRY_WINDOW.toNanos();
     }
 
-    /** The same wait, failed with a {@link TimeoutException} when it takes longer, and by a refusal after the end. */
+    /** Adds a timeout that fails with {@link TimeoutException}. Fails with NOT_READY if the timer is already closed. */
     public <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> wait) {
         return within(timeout, wait, TimeoutException::new, () -> Refusals.notReady("this node has stopped"));
     }
 
-    /** The same for a commit, which may still be applied after the timeout: then its outcome is unknown. */
+    /** Adds a timeout to a commit. It fails with OUTCOME_UNKNOWN, because the commit may still be applied. */
     public <T> CompletableFuture<T> committedWithin(Duration timeout, CompletableFuture<T> commit) {
         return within(
                 timeout,
@@ -84,7 +88,7 @@ public final class WaitDeadlines implements AutoCloseable {
                 () -> Refusals.outcomeUnknown("this node is stopping"));
     }
 
-    /** The same with the failures that say so. */
+    /** Adds a timeout, with the given exceptions for expiry and for a closed timer. */
     public <T> CompletableFuture<T> within(
             Duration timeout, CompletableFuture<T> wait, Supplier<Exception> late, Supplier<Exception> stopped) {
         if (wait.isDone()) {
@@ -101,7 +105,7 @@ public final class WaitDeadlines implements AutoCloseable {
         }
     }
 
-    /** Waits under way are not ended any more. */
+    /** Stops the timer; pending timeouts never fire. */
     @Override
     public void close() {
         wheel.stop();

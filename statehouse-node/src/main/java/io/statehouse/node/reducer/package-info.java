@@ -1,4 +1,4 @@
-/** What an operator's own reducers of event sessions implement. */
+/** The plugin interface for operator-supplied reducers of event sessions. */
 @NullMarked
 package io.statehouse.node.reducer;
 

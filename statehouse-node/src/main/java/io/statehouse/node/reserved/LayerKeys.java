@@ -5,41 +5,41 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.Key;
 import java.util.stream.Stream;
 
-/** Which keys of the agent layer are no values of their own, so that a merge must not treat each by itself. */
+/** Identifies the agent-layer keys that are not independent values and need special handling in a merge. */
 public final class LayerKeys {
-    /** Begins the id of the agent that an event session is. */
+    /** The agent id prefix of event sessions. */
     public static final String SESSION = ReservedKeys.SESSION;
 
-    /** What a session is called, and who may write to it. */
+    /** The key of a session's document, which holds its name and its permitted writer. */
     public static final String SESSION_DOCUMENT = "session";
 
     public static final String EVENTS = ReservedKeys.SESSION_EVENTS;
 
-    /** The sums of all events; those of a model, tool or worker have it before a slash. */
+    /** The key of the totals over all events; followed by a slash, the prefix of per-model, tool or worker totals. */
     public static final String TOTALS = "totals";
 
-    /** Before the type of an event: its latest payload. */
+    /** The prefix of the keys that hold the latest payload of each event type. */
     public static final String LATEST = "latest/";
 
-    /** Begins the keys of event payloads that are stored in parts. */
+    /** The key prefix of event payloads that are stored in parts. */
     public static final String PAYLOAD = "payload/";
 
-    /** Begins the markers of the idempotency keys of recorded events. */
+    /** The key prefix of the idempotency markers of recorded events. */
     public static final String RECORDED = "recorded/";
 
-    /** Begins the keys of a session's open pauses. */
+    /** The key prefix of a session's open pauses. */
     public static final String PAUSE = "pause/";
 
     /** The agent that lists and indexes the event sessions of a namespace. */
     public static final String SESSION_CATALOGUE = ReservedKeys.SESSION_CATALOG;
 
-    /** Begins the id of the agent that the documents of a guild belong to. */
+    /** The id prefix of the agents that hold a guild's documents. */
     public static final String GUILD = ReservedKeys.GUILD;
 
-    /** The agent that the document for all belongs to. */
+    /** The agent that holds the global document. */
     public static final String GLOBAL = ReservedKeys.GLOBAL_DOCUMENT;
 
-    /** Before the names of documents, which count their changes. */
+    /** The key prefix of documents, which carry their own version counter. */
     public static final String DOCUMENTS = "state/";
 
     public static final String CHECKPOINTS = ReservedKeys.CHECKPOINT_PREFIX;
@@ -57,7 +57,7 @@ public final class LayerKeys {
         return agent.id().startsWith(SESSION);
     }
 
-    /** Whether a key means something on its own timeline alone: how far that is merged, or a commit of it. */
+    /** Returns whether a key is meaningful only on its own timeline: a merge mark or a checkpoint. */
     public static boolean isOfOneTimeline(Key key) {
         String agent = key.agent().id();
         return agent.equals(MERGE_MARKS)
@@ -69,7 +69,7 @@ public final class LayerKeys {
                 && (key.name().equals(TOTALS) || key.name().startsWith(TOTALS + "/"));
     }
 
-    /** Whether a key follows from the events of its session, and is merged as they are. */
+    /** Returns whether a key is derived from its session's events and is merged together with them. */
     public static boolean followsEvents(Key key) {
         return isSum(key)
                 || (isOfSession(key.agent())

@@ -7,23 +7,26 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.CommitTransaction;
 
-/** The keys that stand for leases, so that a condition on one can be told from any other. */
+/** The keys that represent leases, by which a fencing condition is distinguished from other conditions. */
 public final class LeaseKeys {
-    /** The agent whose keys they are, in every namespace. */
+    /** The agent that holds the lease keys in each namespace. */
     public static final String AGENT = ReservedKeys.LEASES;
 
-    /** Before the name of a resource: who holds it, for as long as it is held. */
+    /** Followed by the resource name: holds the current holder while the lease is held. */
     public static final String HELD = ReservedKeys.LEASE_HELD;
 
-    /** Before the name of a resource: written whenever it is taken; the version is the fencing token. */
+    /** Followed by the resource name: written on every acquisition, so that its version is the fencing token. */
     public static final String TOKEN = ReservedKeys.LEASE_TOKEN;
 
-    /** Before the hash of a resource's name: the list of who waits for it. No such name begins another, so no list holds one. */
+    /**
+     * Followed by the hash of the resource name: the list of waiters. No hash is a prefix of another, so one list's
+     * keys never fall inside another list.
+     */
     public static final String QUEUE = ReservedKeys.LEASE_QUEUE;
 
     private LeaseKeys() {}
 
-    /** Whether a condition of a transaction names a lease that its caller should hold, and does not take. */
+    /** Returns whether a condition checks a lease that the caller should already hold and is not acquiring. */
     public static boolean isFence(CommitTransaction transaction, int condition) {
         if (condition < 0 || condition >= transaction.conditions().size()) {
             return false;
@@ -37,13 +40,13 @@ public final class LeaseKeys {
                                 && operation.key().agent().equals(failed.key().agent()));
     }
 
-    /** The resource whose lease makes a writer of an event session. On each timeline a session has a writer of its own. */
+    /** Returns the lease resource of an event session's writer. A session has a separate writer on each timeline. */
     public static String writerOf(TimelineId timeline, String sessionId) {
         String session = "event-session/" + sessionId;
         return timeline.equals(TimelineId.MAIN) ? session : "timeline/" + timeline.id() + "/" + session;
     }
 
-    /** The key that holds this lease of a session for as long as it has a writer. */
+    /** Returns the key that holds a session's writer lease while it has a writer. */
     public static Key heldByWriterOf(Agent session) {
         String id = session.id().substring(LayerKeys.SESSION.length());
         return new Agent(session.namespace(), AGENT).key(HELD + writerOf(session.timeline(), id));

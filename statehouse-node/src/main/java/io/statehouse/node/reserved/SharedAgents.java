@@ -6,19 +6,19 @@ import io.statehouse.statemachine.TimelineId;
 import java.util.Set;
 
 /**
- * The agents whose keys all timelines of a namespace share: what they hold stands for the world outside, which has no branches.
+ * The agents whose keys all timelines of a namespace share, because they represent the outside world.
  *
- * <p>They are those of main. So an effect that was done on one timeline is done on each, and a lease, an approval or a budget cannot be used once
- * for every timeline.
+ * <p>Their keys live on main. A side effect performed on one timeline therefore counts on all of them, and a lease, an
+ * approval or a budget cannot be used once per timeline.
  */
 public final class SharedAgents {
-    /** What has become of the effects of tools. */
+    /** Holds the outcomes of tool side effects. */
     public static final String TOOLS = ReservedKeys.TOOLS;
 
-    /** Whose claims on effects are alive. */
+    /** Holds the live claims on side effects. */
     public static final String TOOL_CLAIMS = ReservedKeys.TOOL_CLAIMS;
 
-    /** What is reserved and spent of budgets. */
+    /** Holds the reserved and spent amounts of budgets. */
     public static final String SPENDING = ReservedKeys.SPENDING;
 
     /** The limits of budgets. */
@@ -28,7 +28,7 @@ public final class SharedAgents {
 
     private SharedAgents() {}
 
-    /** The agent whose keys a call on a timeline means. */
+    /** Returns the agent that a call on the timeline addresses; a shared agent resolves to main. */
     public static Agent agent(TimelineId timeline, String namespace, String id) {
         return new Agent(IDS.contains(id) ? TimelineId.MAIN : timeline, namespace, id);
     }

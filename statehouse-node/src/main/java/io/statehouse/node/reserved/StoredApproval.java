@@ -21,16 +21,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An approval as a view shows it, made of ordinary keys.
+ * An approval, assembled from the ordinary keys that store it.
  *
- * <p>{@code request/ID} holds the request and never changes. {@code open/ID} holds a value while the request can be decided. Both
- * belong to {@link #REQUESTS}. {@code decision/ID} holds the decision, and {@code grant/ID/DIGEST} a value while an approval can
- * be used. Both belong to {@link #DECISIONS}, whose keys only operators put. A transaction uses an approval up by deleting the
- * grant on the condition that it exists.
+ * <p>{@code request/ID} holds the immutable request, and {@code open/ID} has a value while the request is pending. Both
+ * belong to {@link #REQUESTS}. {@code decision/ID} holds the decision, and {@code grant/ID/DIGEST} has a value while
+ * the approval can be used. Both belong to {@link #DECISIONS}, whose keys only operators can put. A transaction
+ * consumes an approval by deleting the grant on the condition that it exists.
  *
- * @param deadlineMillis the log time from which on it can neither be decided nor used
- * @param decision null = there is none
- * @param usedMillis the log time at which it was used; 0 = it was not
+ * @param deadlineMillis the log time from which it can no longer be decided or used
+ * @param decision null if undecided
+ * @param usedMillis the log time at which it was used, or 0 if unused
  */
 public record StoredApproval(
         String id,
@@ -56,11 +56,11 @@ public record StoredApproval(
 
     private static final Pattern WHOLE = Pattern.compile("\\d{1,15}");
 
-    /** What can be done with an approval. */
+    /** The lifecycle state of an approval. */
     public enum Status {
-        /** It can be decided. */
+        /** Awaiting a decision. */
         PENDING,
-        /** It can be used. */
+        /** Approved and not yet used. */
         APPROVED,
         REFUSED,
         USED,
@@ -87,7 +87,7 @@ public record StoredApproval(
         return new Agent(namespace, DECISIONS).key(GRANT + id + "/" + digest);
     }
 
-    /** The approval that a grant belongs to; null = the key is no grant. */
+    /** Returns the approval id of a grant key, or null if the key is not a grant. */
     public static @Nullable String idOfGrant(Key key) {
         String name = key.name();
         int end = name.lastIndexOf('/');
@@ -96,12 +96,12 @@ public record StoredApproval(
                 : null;
     }
 
-    /** One that was asked for just now. */
+    /** Returns a newly requested approval. */
     public static StoredApproval pending(String id, Written request) {
         return new StoredApproval(id, request, deadlineOf(request), null, Status.PENDING, 0);
     }
 
-    /** Null = it was not requested. */
+    /** Returns the approval, or null if it was never requested. */
     public static @Nullable StoredApproval find(StateView view, String namespace, String id) {
         Written request = written(view.find(requestKey(namespace, id)));
         if (request == null) {
@@ -126,11 +126,11 @@ public record StoredApproval(
     }
 
     /**
-     * When the key ends that holds a value for as long as a request can be decided, or an approval used. An import puts it again
-     * for what is left of its time, while the request looks as if it had been made only then.
+     * Returns the expiry of the open or grant key. The request's own deadline is not enough: an import keeps the key's
+     * remaining lifetime, but gives the request a new write time.
      */
     private static long deadlineOf(StateView view, Key key, Written request) {
-        // The newest version is a tombstone once the value has ended or was deleted.
+        // The newest version is a tombstone once the value has expired or was deleted.
         return view.versions(key, Long.MAX_VALUE, 2, Long.MAX_VALUE).stream()
                 .mapToLong(StoredEntry::expiresMillis)
                 .filter(expiresMillis -> expiresMillis != 0)
@@ -168,12 +168,12 @@ public record StoredApproval(
                         : 0);
     }
 
-    /** The same with a decision. */
+    /** Returns a copy with a decision. */
     public StoredApproval decided(Written by, Status now) {
         return new StoredApproval(id, request, deadlineMillis, by, now, 0);
     }
 
-    /** The same after its use. */
+    /** Returns a copy marked as used. */
     public StoredApproval used(long atMillis) {
         return new StoredApproval(id, request, deadlineMillis, decision, Status.USED, atMillis);
     }
@@ -197,7 +197,7 @@ public record StoredApproval(
         return text(request, "digest");
     }
 
-    /** Says why it cannot be decided or used any more, or not yet. */
+    /** Returns the error that explains why the current status prevents deciding or using the approval. */
     public ServiceException refusal() {
         String by = decision == null ? "" : " by " + text(decision, "by");
         return refusal(
@@ -212,7 +212,7 @@ public record StoredApproval(
                 });
     }
 
-    /** Says why a grant that a transaction names cannot be used. */
+    /** Returns the error that explains why a transaction cannot use a grant. */
     public static ServiceException refusal(StateView view, Key grant) {
         String id = Objects.requireNonNull(idOfGrant(grant));
         StoredApproval approval = find(view, grant.agent().namespace(), id);
@@ -222,7 +222,7 @@ public record StoredApproval(
         return grant.name().endsWith("/" + approval.digest()) ? approval.refusal() : approval.changed();
     }
 
-    /** Says that it is for something else. */
+    /** Returns the error for an action or arguments that differ from the requested ones. */
     public ServiceException changed() {
         return refusal(id, "changed", "is for another action or other arguments");
     }
@@ -231,7 +231,7 @@ public record StoredApproval(
         return reason.isEmpty() ? "" : ": " + reason;
     }
 
-    /** A refusal that names the approval and, for programs, the reason. */
+    /** Creates an error with the approval id and a machine-readable reason. */
     private static ServiceException refusal(String id, String reason, String words) {
         return new ServiceException(
                 ErrorKind.FENCED,

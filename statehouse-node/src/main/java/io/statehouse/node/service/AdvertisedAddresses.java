@@ -7,21 +7,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where clients reach the members, if not where the members reach each other: behind published ports or a proxy.
+ * The members' addresses for clients, where they differ from the internal ones, such as behind a proxy.
  *
- * @param byNode host:port by the name of the node; a node that is not in it is told with its own address
+ * @param byNode host:port by node id; an unlisted node is advertised with its own API address
  */
 public record AdvertisedAddresses(Map<String, String> byNode) {
     public AdvertisedAddresses {
         byNode = Map.copyOf(byNode);
     }
 
-    /** What a client is told of a member. */
+    /** Returns the address at which clients reach the member. */
     public String of(Member member) {
         return byNode.getOrDefault(member.id(), member.apiAddress());
     }
 
-    /** The same outcome; a refusal that names the leader names it for clients. */
+    /** Rewrites a not-leader failure of the future to use the leader's advertised address. */
     <T> CompletableFuture<T> withAdvertisedAddress(CompletableFuture<T> outcome) {
         return byNode.isEmpty()
                 ? outcome

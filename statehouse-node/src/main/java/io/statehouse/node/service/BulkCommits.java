@@ -36,7 +36,10 @@ final class BulkCommits {
     private static final String SIZE_LIMIT = "bulkSerializedBytesMax";
     private static final Limits LIMITS = Limits.DEFAULT;
 
-    /** The leader holds the transaction, and apply its parts, events, rows and journal row, some of them in growing buffers. */
+    /**
+     * Covers the leader's copy of the transaction and apply's parts, events, rows and journal row, some of which use
+     * growing buffers.
+     */
     private static final long HEAP_PER_BYTE = 12;
 
     private static final long HEAP_PER_OPERATION = 2_560;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Walks two agents, or one at two moments, side by side: what each key held there and holds here. */
+/** Iterates over two agents, or one agent at two points in time, and pairs their entries by key. */
 public final class EntryPairs {
     private static final int NAMES_PER_STEP = 256;
     private static final long BYTES_PER_STEP = 1 << 20;
@@ -29,7 +29,7 @@ public final class EntryPairs {
             return view.scan(agent, new PageRequest("", after, NAMES_PER_STEP, BYTES_PER_STEP));
         }
 
-        /** What the key holds; null when it holds nothing. */
+        /** Returns the key's entry, or null if it has no value. */
         public @Nullable StoredEntry find(String name) {
             StoredEntry entry = view.find(agent.key(name));
             return isNothing(entry) ? null : entry;
@@ -40,7 +40,7 @@ public final class EntryPairs {
         return entry == null || entry.isTombstone();
     }
 
-    /** Whether two keys hold the same, with the same deadline, or both nothing. */
+    /** Returns whether two entries have the same value and expiry, or are both absent. */
     public static boolean isSame(@Nullable StoredEntry one, @Nullable StoredEntry other) {
         if (one == null || other == null || one.isTombstone() || other.isTombstone()) {
             return isNothing(one) && isNothing(other);
@@ -48,12 +48,12 @@ public final class EntryPairs {
         return Objects.equals(one.value(), other.value()) && one.expiresMillis() == other.expiresMillis();
     }
 
-    /** What a key held on both sides; null = nothing. */
+    /** A key's entries on both sides; null where it has no value. */
     public record Pair(
             String name,
             @Nullable StoredEntry before,
             @Nullable StoredEntry after) {
-        /** Whether both sides hold the same bytes, or nothing. */
+        /** Returns whether both sides have identical bytes or are both absent. */
         public boolean isSame() {
             if (before == null || after == null) {
                 return before == null && after == null;
@@ -62,7 +62,7 @@ public final class EntryPairs {
         }
     }
 
-    /** The pairs that are wanted among the next few names, in byte order. Bounded work. */
+    /** Returns the wanted pairs from the next bounded page of keys, in byte order. */
     public static ListPage<Pair> step(Side before, Side after, @Nullable String from, Predicate<Pair> isWanted) {
         ListPage<NamedEntry> left = before.scan(from);
         ListPage<NamedEntry> right = after.scan(from);
@@ -76,7 +76,7 @@ public final class EntryPairs {
             StoredEntry was = known == null ? null : known.before();
             pairs.put(entry.name(), new Pair(entry.name(), was, entry.entry()));
         }
-        // What lies behind the shorter page's end has been seen on one side only.
+        // Keys after the end of the shorter page have been read on one side only.
         var seen = last == null ? pairs : pairs.headMap(last, true);
         return new ListPage<>(seen.values().stream().filter(isWanted).toList(), last);
     }

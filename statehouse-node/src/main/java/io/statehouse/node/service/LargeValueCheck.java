@@ -28,15 +28,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure, before a commit is proposed, that the parts of its large values are JSON together. Only the leader does it: it has every part that was
- * acknowledged. It reads a part at a time.
+ * Verifies that the parts of a commit's large values form valid JSON before the commit is proposed. It runs on the
+ * leader, which has every acknowledged part, and reads one part at a time.
  */
 final class LargeValueCheck {
     private static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
     /**
-     * One at a time in this process, and in the place of no other call: the largest transaction takes a second or two, and a request
-     * for it is small. So callers take turns.
+     * Runs checks on one dedicated thread per process, round-robin among callers, because a small request can trigger a
+     * check that takes a second or two.
      */
     private static final FairExecutor CHECKS = new FairExecutor(
             new ThreadPoolExecutor(
@@ -65,14 +65,14 @@ final class LargeValueCheck {
         return false;
     }
 
-    /** Completes when all is well; what is wrong fails the future. */
+    /** Completes if all large values are complete and valid, and fails otherwise. */
     CompletableFuture<Void> passed(CallContext caller, CommitTransaction transaction) {
         Leadership known = log.leadership();
         if (known.role() != ClusterView.Role.LEADER) {
             return CompletableFuture.failedFuture(new LogException.NotLeader(known.leader()));
         }
         Executor turns = CHECKS.of(caller.authority().account());
-        // A new leader may not have applied yet what was acknowledged before, the commit itself among it.
+        // Recheck after a read barrier: a new leader may not have applied acknowledged parts, or this commit, yet.
         return CompletableFuture.supplyAsync(() -> firstLacking(caller, transaction), turns)
                 .thenCompose(lacking -> lacking.isEmpty()
                         ? CompletableFuture.completedFuture(lacking)
@@ -82,7 +82,7 @@ final class LargeValueCheck {
                 }));
     }
 
-    /** The first key whose value lacks a part. Of an id that has its answer nothing is looked at: its parts may be gone. */
+    /** Returns the first key with a missing part. Skips an id that already has an outcome, whose parts may be gone. */
     private Optional<Key> firstLacking(CallContext caller, CommitTransaction transaction) {
         boolean hasResponded = log.query(machine -> machine.fate(transaction.txnId()) != null);
         for (KeyOperation operation : transaction.operations()) {
@@ -94,7 +94,7 @@ final class LargeValueCheck {
         return Optional.empty();
     }
 
-    /** Whether all parts are here; then they are JSON. */
+    /** Returns whether all parts are present; throws if they are not valid JSON of the declared size. */
     private boolean isWhole(CallContext caller, Key key, LargeValue value) {
         Text text = new Text(caller, key.agent().namespace(), value);
         try {
@@ -110,7 +110,7 @@ final class LargeValueCheck {
         return !text.isLacking;
     }
 
-    /** What the parts are one after another; it ends before one that is not here. */
+    /** Streams the parts in order, stopping at the first missing one. */
     private final class Text {
         private final CallContext caller;
         private final String namespace;

@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The parts of large values: taken ahead of their commits, and read one by one. */
+/** Stores the parts of large values ahead of their commits, and reads them one at a time. */
 public final class LargeValueService {
-    /** Parts take turns of their own, so that a caller's commits do not wait behind the caller's parts. */
+    /** Account suffix that queues parts separately, so that a caller's commits do not wait behind its own uploads. */
     static final String TURNS = " parts";
 
     private final StateService state;
@@ -41,7 +41,7 @@ public final class LargeValueService {
         this.bulk = new BulkCommits(state, log);
     }
 
-    /** Keeps a part for a commit to come. A refusal fails the future. */
+    /** Stores a part for a later commit. A rejection fails the future. */
     public CompletableFuture<PartId> put(CallContext caller, StorePart part) {
         policy.require(caller, Role.WRITER, part.namespace());
         guard.checkNamespace(part.namespace());
@@ -68,7 +68,7 @@ public final class LargeValueService {
         return bulk.commit(caller, uploaded, parser);
     }
 
-    /** The content of a part. This node is asked first: what refers to a part is never applied before it. */
+    /** Returns a part's content. Tries a local read first, since a part is applied before any reference to it. */
     public CompletableFuture<byte[]> get(CallContext caller, String namespace, PartId part) {
         guard.checkNamespace(namespace);
         return find(caller, namespace, part, ReadPoint.HERE)
@@ -78,7 +78,7 @@ public final class LargeValueService {
                 .thenApply(found -> found.orElseThrow(() -> gone(namespace, part)));
     }
 
-    /** The caller was told of the part by an answer: its version was there by then. */
+    /** Reports a missing part as compacted: the caller learned of it from a response, so it once existed. */
     private ServiceException gone(String namespace, PartId part) {
         CommitTs oldest = log.query(
                 machine -> machine.retention(TimelineId.MAIN, namespace).floor());

@@ -17,22 +17,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader execute what only a leader can, wherever it is.
+ * Routes leader-only requests to the current leader.
  *
- * <p>A request with a transaction id is sent again until its caller's time is over: the leader may die, lose leadership or hand it
- * over at any moment, and the ledger answers a repetition with what the first try did. One try is under way at a time.
+ * <p>A request with a transaction id is retried until the caller's deadline, because the leader can crash or change at
+ * any time and the ledger answers a retry with the original result. Only one attempt is in flight at a time.
  */
 final class LeaderRoute {
-    /** Tries that follow each other without a wait: the leader that is known here may be the last one. */
+    /** Maximum redirects that are followed without backoff, since the locally known leader may be stale. */
     private static final int HOPS_MAX = 2;
 
-    /** What an answer needs to reach its caller in time. */
+    /** Time reserved for the response to reach the caller before its deadline. */
     private static final Duration RESPONSE_TIME = Duration.ofMillis(100);
 
-    /** How often it is asked whether a member that owes an answer still leads. */
+    /** The interval for checking whether the member that has not responded yet is still the leader. */
     private static final Duration REPLACED_CHECK = Duration.ofMillis(500);
 
-    /** What the replicated state decided about an id, and keeps under it, holds for every try of it. */
+    /** Outcomes that the state machine records under the id, and that therefore hold for every attempt. */
     private static final Set<ErrorKind> DECIDED = EnumSet.of(
             ErrorKind.CONFLICT,
             ErrorKind.NOT_APPLICABLE,
@@ -48,7 +48,7 @@ final class LeaderRoute {
         this.deadlines = deadlines;
     }
 
-    /** Executes a request that would be done twice if it were repeated: it is sent on only when nothing was proposed. */
+    /** Executes a non-idempotent request, forwarding it only if nothing was proposed. */
     <T> CompletableFuture<T> once(CompletableFuture<T> here, Function<Member, CompletableFuture<T>> there) {
         return once(here, there, HOPS_MAX);
     }
@@ -70,7 +70,7 @@ final class LeaderRoute {
     }
 
     /**
-     * Executes a request that has the same effect however often it is sent.
+     * Executes an idempotent request with retries.
      *
      * @param here proposes it on this node
      * @param there sends it to the leader
@@ -80,26 +80,29 @@ final class LeaderRoute {
         return here.get().exceptionallyCompose(failure -> new Request<>(caller, here, there).after(failure));
     }
 
-    /** Completes when something that failed may be tried again; fails with the failure when it is final, or the time is over. */
+    /**
+     * Completes after the backoff. Fails with the given failure if the call was canceled or is out of time, or if this
+     * node is not a member or is stopping.
+     */
     CompletableFuture<Void> pause(CallContext caller, int round, Throwable failure) {
         Duration wait = deadlines.delay(round);
         boolean isOver = caller.hasHungUp() || caller.timeLeft().compareTo(wait.plus(RESPONSE_TIME)) < 0;
         return isOver || !log.isMember() ? CompletableFuture.failedFuture(failure) : deadlines.pause(wait, failure);
     }
 
-    /** Whether a refusal says that a leader is missing, and nothing against the request. */
+    /** Returns whether an error means that no leader is available, rather than that the request is at fault. */
     static boolean isLeaderless(ErrorKind refusal) {
         return refusal == ErrorKind.NOT_LEADER || refusal == ErrorKind.NOT_READY;
     }
 
-    /** A request on its way through its tries. */
+    /** The retry state of one request. */
     private final class Request<T> {
         private final CallContext caller;
         private final Supplier<CompletableFuture<T>> here;
         private final Function<Member, CompletableFuture<T>> there;
         private final CompletableFuture<T> response = new CompletableFuture<>();
 
-        // Written by one try after the other; the end of a try happens before the start of the next one.
+        // No lock is needed: the end of one attempt happens-before the start of the next.
         private int hops;
         private int rounds;
         private @Nullable Throwable unknownOutcome;
@@ -132,7 +135,7 @@ final class LeaderRoute {
             }
         }
 
-        /** Whether an earlier try may have been applied, and another one may find out. */
+        /** Returns whether the error leaves an earlier attempt's outcome open, so that a retry may resolve it. */
         private static boolean isOfThisAttempt(ErrorKind kind) {
             return kind == ErrorKind.OUTCOME_UNKNOWN || kind == ErrorKind.OVERLOADED;
         }
@@ -177,7 +180,10 @@ final class LeaderRoute {
             await(leader, there.apply(leader));
         }
 
-        /** A leader that lost its power or its network is silent for longer than the others need to elect another one. */
+        /**
+         * Waits for the response while watching for a new leader, because a crashed or partitioned leader stays silent
+         * for longer than an election takes.
+         */
         private void await(Member leader, CompletableFuture<T> reply) {
             var unused = deadlines
                     .within(
@@ -211,7 +217,7 @@ final class LeaderRoute {
             }
         }
 
-        /** A refusal that is no decision speaks of the last try alone. */
+        /** Fails the request. An error that is not a recorded outcome cannot override an earlier unknown outcome. */
         private void end(Throwable failure) {
             boolean isDecided = DECIDED.contains(Refusals.of(failure).kind());
             response.completeExceptionally(unknownOutcome == null || isDecided ? failure : unknownOutcome);

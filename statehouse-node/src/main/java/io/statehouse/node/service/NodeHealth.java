@@ -11,11 +11,11 @@ import io.statehouse.raft.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node can serve at the moment, in one place for every probe: a leader when it would take a write, any other
- * member when it knows a leader.
+ * Determines readiness for all probes: a leader is ready if it would accept a write, and any other member if it knows a
+ * leader.
  */
 public final class NodeHealth {
-    /** Why a node that waits to be let in, or was removed, has nothing to say. */
+    /** The message of a node that is waiting to join or was removed. */
     static final String NO_MEMBER = "this node is not a member of the cluster, or has not learned yet that it is";
 
     private final ReplicatedLog log;
@@ -23,7 +23,11 @@ public final class NodeHealth {
     private final FairShareLimiter calls;
     private volatile Phase phase = Phase.STARTING;
 
-    /** @param calls what the calls that write need a place of */
+    /**
+     * Creates the health check.
+     *
+     * @param calls the limiter that write calls must pass
+     */
     public NodeHealth(ReplicatedLog log, DiskGauge disk, FairShareLimiter calls) {
         this.log = log;
         this.disk = disk;
@@ -36,17 +40,17 @@ public final class NodeHealth {
         STOPPING
     }
 
-    /** From now on the cluster says whether the node is ready. */
+    /** Ends the startup phase; readiness now depends on the cluster. */
     public void started() {
         phase = Phase.RUNNING;
     }
 
-    /** From now on the node is not ready, whatever the cluster says. */
+    /** Marks the node as not ready, regardless of the cluster's state. */
     public void stopping() {
         phase = Phase.STOPPING;
     }
 
-    /** What keeps the node from serving; null when nothing does. */
+    /** Returns why the node is not ready, or null if it is ready. */
     public @Nullable NotReady notReady() {
         return switch (phase) {
             case STARTING -> new NotReady(Reason.STARTING, "this node is starting");
@@ -55,7 +59,7 @@ public final class NodeHealth {
         };
     }
 
-    /** The same as text with the name of the reason. */
+    /** Returns the reason as text that includes its name, or null if the node is ready. */
     public @Nullable String whyNotReady() {
         NotReady obstacle = notReady();
         return obstacle == null ? null : obstacle.toString();
@@ -73,7 +77,7 @@ public final class NodeHealth {
             if (calls.isFull()) {
                 return new NotReady(Reason.CALLS_FULL, "this node is refusing calls: " + calls + " are in flight");
             }
-            // A follower's disk keeps no write from the cluster.
+            // A follower's full disk does not block writes to the cluster.
             return disk.isFull() && log.leadership().role() == ClusterView.Role.LEADER ? diskFull() : null;
         } catch (LogException e) {
             return new NotReady(Reason.STARTING, String.valueOf(e.getMessage()));

@@ -7,17 +7,17 @@ import io.statehouse.statemachine.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists the agents of callers, without those that the agent layer keeps. */
+/** Lists user agents, excluding those of the agent layer. */
 public final class OwnAgents {
-    /** Begins the ids of agents that the agent layer keeps. */
+    /** The id prefix of the agent layer's agents. */
     private static final String KEPT = "@";
 
-    /** No such id comes later. */
+    /** An upper bound on the ids with that prefix. */
     private static final String LAST_KEPT = KEPT + Character.toString(Character.MAX_CODE_POINT);
 
     private OwnAgents() {}
 
-    /** What the agent layer keeps lies together, and there may be much of it: one page of it is read and the rest is passed over. */
+    /** Lists a page. The excluded ids are contiguous and may be many, so at most one page of them is read. */
     public static ListPage<String> list(StateView view, TimelineId timeline, String namespace, PageRequest request) {
         ListPage<String> page = view.agents(timeline, namespace, request);
         List<String> own = new ArrayList<>(

@@ -30,7 +30,7 @@ public final class PastViews {
         return present;
     }
 
-    /** The state at a moment; a {@link ServiceException} says so when there is none. */
+    /** Returns the state at a moment, or throws a {@link ServiceException} if it is unavailable. */
     public StateView at(ReadPoint.Moment moment) {
         return switch (moment) {
             case ReadPoint.Moment.Present now -> present;
@@ -39,7 +39,7 @@ public final class PastViews {
         };
     }
 
-    /** The state as of a commit; a {@link ServiceException} says so when there is none. */
+    /** Returns the state as of a commit, or throws a {@link ServiceException} if it is unavailable. */
     public StateView at(CommitTs commitTs) {
         if (commitTs.isAfter(present.at())) {
             throw Refusals.future(commitTs, present.at());
@@ -47,7 +47,7 @@ public final class PastViews {
         return machine.viewAt(commitTs);
     }
 
-    /** The oldest commit as of which what is in scope can be read. */
+    /** Returns the oldest commit at which the scope can be read. */
     public CommitTs floor(JournalQuery.Scope scope) {
         return switch (scope) {
             case JournalQuery.Scope.Whole whole -> CommitTs.ZERO;
@@ -58,7 +58,7 @@ public final class PastViews {
         };
     }
 
-    /** The timeline of a name; refused where there is none. */
+    /** Returns the named timeline, or throws NOT_FOUND. */
     public LivingTimeline requireTimeline(String namespace, String name) {
         LivingTimeline found = machine.timeline(namespace, name);
         if (found == null) {
@@ -71,12 +71,12 @@ public final class PastViews {
         CommitTs unusedFloor = floor(scope);
     }
 
-    /** Whether nothing was written to an agent's keys after a commit. */
+    /** Returns whether none of the agent's keys was written after the commit. */
     public boolean isUnchanged(Agent agent, CommitTs since) {
         if (since.equals(present.at())) {
             return true;
         }
-        // An erasure of names leaves no commits of the agent that would tell.
+        // An erasure of names leaves no commits under the agent, so assume a change.
         if (present.lastErasure().isAfter(since)) {
             return false;
         }
@@ -85,7 +85,7 @@ public final class PastViews {
             JournalPage page = read(later, 1, 1);
             return page.events().isEmpty() && page.next() == null;
         } catch (CompactedException e) {
-            // The history that would tell was compacted.
+            // The history was compacted, so assume a change.
             return false;
         }
     }
@@ -94,7 +94,7 @@ public final class PastViews {
         return machine.journal().read(query, rowsMax, bytesMax);
     }
 
-    /** What the id stands for as of the latest moment; null = nothing yet. What is committed meanwhile is not seen here either. */
+    /** Returns the id's outcome as of the present view, or null if it has none. Later commits are ignored. */
     public @Nullable Reply fate(TxnId id) {
         Reply reply = machine.fate(id);
         boolean isLater = reply instanceof Reply.Committed committed

@@ -10,11 +10,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The port to the APIs of the other nodes, for transactions, which only the leader commits.
+ * Forwards transactions to the leader's API.
  *
- * <p>Futures fail with a {@link ServiceException}: what the leader answered, NOT_READY when it was not reached, or
- * OUTCOME_UNKNOWN when the connection was lost after sending. The caller's token goes along, and the leader checks its
- * roles itself.
+ * <p>Futures fail with a {@link ServiceException}: the leader's own error, NOT_READY if it was unreachable, or
+ * OUTCOME_UNKNOWN if the connection was lost after sending. The caller's token is forwarded, and the leader checks its
+ * roles again.
  */
 public interface PeerCalls {
     /**

@@ -2,34 +2,34 @@ package io.statehouse.node.service;
 
 import io.statehouse.statemachine.CommitTs;
 
-/** Which state a read wants: how fresh the node must be, and which moment it looks at. */
+/** The consistency of a read and the point in time that it reads. */
 public record ReadPoint(Freshness freshness, Moment moment) {
-    /** The present, with every commit that was acknowledged before the call. */
+    /** A linearizable read, which sees every commit acknowledged before the call. */
     public static final ReadPoint NOW = present(new Freshness.Linearizable());
 
-    /** Whatever this node knows; it asks the leader only for a timeline that it does not know. */
+    /** Reads this node's state, and contacts the leader only if the timeline is unknown here. */
     public static final ReadPoint ANY = present(new Freshness.AtLeast(CommitTs.ZERO));
 
-    /** The present as this node knows it, without asking the leader. */
+    /** Reads this node's state without contacting the leader. */
     public static final ReadPoint HERE = present(new Freshness.Local());
 
-    /** The present of a node that is so fresh. */
+    /** Returns a read of the current state with the given freshness. */
     public static ReadPoint present(Freshness freshness) {
         return new ReadPoint(freshness, new Moment.Present());
     }
 
-    /** How much a node must have applied before it may answer. */
+    /** The commits that a node must have applied before it serves the read. */
     public sealed interface Freshness {
         /** Every commit that was acknowledged anywhere before the call. */
         record Linearizable() implements Freshness {}
 
         record AtLeast(CommitTs commitTs) implements Freshness {}
 
-        /** Whatever is there. */
+        /** No requirement; the read may be stale. */
         record Local() implements Freshness {}
     }
 
-    /** The moment a read looks at. */
+    /** The point in time that a read observes. */
     public sealed interface Moment {
         record Present() implements Moment {}
 

@@ -41,10 +41,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The route of every write and every read through a node: authorize, limit, then propose or read.
+ * Handles every read and write on a node: authorizes it, checks limits, then proposes or reads.
  *
- * <p>Nothing here blocks: waiting is done by futures, and what follows a wait runs on the caller's threads. Futures fail with what
- * {@link Refusals} can translate.
+ * <p>No method blocks. Waits are futures whose continuations run on the caller's executor, and they fail with
+ * exceptions that {@link Refusals} can translate.
  */
 public final class StateService {
     private final ReplicatedLog log;
@@ -82,26 +82,26 @@ public final class StateService {
         this.deadlines = deadlines;
     }
 
-    /** What every service of a node stands on. */
+    /** The dependencies that all services of a node share. */
     public record Node(
             ReplicatedLog log, AccessPolicy policy, LimitGuard guard, DiskGauge disk, AdvertisedAddresses advertised) {
-        /** One whose clients reach the members by the addresses that these have for each other. */
+        /** Creates dependencies without advertised addresses, so that clients use the members' own. */
         public Node(ReplicatedLog log, AccessPolicy policy, LimitGuard guard, DiskGauge disk) {
             this(log, policy, guard, disk, new AdvertisedAddresses(Map.of()));
         }
     }
 
-    /** The feature level in force, as far as this node has applied the log. */
+    /** Returns the cluster's feature level, as applied on this node. */
     public int featureLevel() {
         return log.query(StateMachine::featureLevel);
     }
 
-    /** Commits all operations at once. A refusal fails the future. */
+    /** Commits all operations atomically. A rejection fails the future. */
     public CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
         return commit(caller, transaction, access.sourceOf(caller), log::propose);
     }
 
-    /** The same for a caller who does nothing with the commit but tell of it; see {@link ReplicatedLog#proposeInline}. */
+    /** Commits for a caller whose continuation only sends the response; see {@link ReplicatedLog#proposeInline}. */
     public CompletableFuture<Reply.Committed> commitInline(CallContext caller, CommitTransaction transaction) {
         return commit(caller, transaction, access.sourceOf(caller), log::proposeInline);
     }
@@ -119,7 +119,7 @@ public final class StateService {
                         () -> propose(caller, transaction, proposal),
                         peer -> forward(peer, caller, transaction, source))
                 .whenComplete((committed, failure) -> {
-                    // It is counted on the node that its caller spoke to.
+                    // Only the node that the client called counts the commit.
                     if (!caller.isAtLeader()) {
                         count(transaction, committed);
                     }
@@ -135,7 +135,7 @@ public final class StateService {
                 : peers.commit(peer, transaction, caller, OptionalLong.empty());
     }
 
-    /** The same for a request that reaches the leader as a whole: from here the transaction is not sent on. */
+    /** Commits without forwarding, for requests that are routed to the leader as a whole. */
     public CompletableFuture<Reply.Committed> commitHere(
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         return commitHere(caller, transaction, source, log::propose);
@@ -157,7 +157,7 @@ public final class StateService {
         }
     }
 
-    /** Fails with the one that leads when this node does not. */
+    /** Fails with a not-leader error that names the leader, unless this node is the leader. */
     public CompletableFuture<Void> leading() {
         Leadership known = log.leadership();
         return known.role() == ClusterView.Role.LEADER
@@ -190,7 +190,7 @@ public final class StateService {
                 });
     }
 
-    /** Says of an approval that could not be used what has become of it. */
+    /** Translates a rejection. A conflict on an approval or a lease gets its specific error. */
     private ServiceException refusal(CommitTransaction transaction, Reply reply) {
         if (reply instanceof Reply.Conflict conflict) {
             if (StoredApproval.idOfGrant(conflict.key()) != null) {
@@ -203,7 +203,10 @@ public final class StateService {
         return Refusals.of(transaction.txnId(), reply);
     }
 
-    /** The same of what this node has decided, for a caller who hears of the outcome by this future alone, within his time. */
+    /**
+     * Commits a transaction built on this node. The future completes by the caller's deadline, because it is the
+     * caller's only source of the outcome.
+     */
     public CompletableFuture<Reply.Committed> commitInTime(
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         guard.checkSendable(transaction);
@@ -216,7 +219,7 @@ public final class StateService {
         }
     }
 
-    /** Only the leader's disk decides here: a follower's is no reason to keep a write from the others. */
+    /** Rejects a write if this node leads and its disk is full. A follower's full disk does not block writes. */
     void requireRoom() {
         if (disk.isFull() && log.leadership().role() == ClusterView.Role.LEADER) {
             DiskGauge.Space space = disk.space();
@@ -259,7 +262,7 @@ public final class StateService {
         return repeatedOnLeader(caller, () -> fates.end(caller, id), peer -> peers.resolve(peer, id, caller));
     }
 
-    /** The outcome of an id as of now; unlike other reads it is also answered when the caller's time is over. */
+    /** Returns the current outcome of an id. Unlike other reads, it runs even after the caller's deadline. */
     public CompletableFuture<TransactionOutcome> fate(CallContext caller, TxnId id) {
         policy.require(caller, Role.READER, null);
         guard.check(id);
@@ -272,18 +275,18 @@ public final class StateService {
                         caller.threads());
     }
 
-    /** What a caller may know of a refusal. */
+    /** Returns the error without the details that the caller may not read. */
     public ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
         return fates.forCaller(caller, id, refusal);
     }
 
-    /** Has the leader do what this node could not, because it does not lead. What was sent is not sent again. */
+    /** Forwards the request to the leader if this node is not the leader. A sent request is never retried. */
     public <T> CompletableFuture<T> onLeader(
             CallContext caller, CompletableFuture<T> here, Function<Member, CompletableFuture<T>> there) {
         return caller.mayForward() ? leader.once(here, there) : advertised.withAdvertisedAddress(here);
     }
 
-    /** The same for what has a transaction id: it is repeated under it until there is an answer, or the caller's time is over. */
+    /** Runs a request with a transaction id on the leader, retrying until it has a result or the deadline passes. */
     public <T> CompletableFuture<T> repeatedOnLeader(
             CallContext caller, Supplier<CompletableFuture<T>> here, Function<Member, CompletableFuture<T>> there) {
         return caller.mayForward()
@@ -291,27 +294,30 @@ public final class StateService {
                 : advertised.withAdvertisedAddress(here.get());
     }
 
-    /** Answers a question about one namespace's state at a point; {@code *} = about all, null = the question looks by itself what the caller may see. */
+    /**
+     * Runs a query on a namespace's state at a read point. The namespace is {@code *} for all, or null if the query
+     * checks access itself.
+     */
     public <T> CompletableFuture<T> read(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<StateView, T> question) {
         return look(caller, namespace, point, past -> question.apply(past.at(point.moment())));
     }
 
-    /** The same for one short question, answered in the thread that asks where nothing is to be waited for. */
+    /** Runs one short query on a namespace's state, inline if no wait is needed. */
     public <T> CompletableFuture<T> readAtOnce(
             CallContext caller, String namespace, ReadPoint point, Function<StateView, T> question) {
         return queryNow(caller, namespace, point, past -> question.apply(past.at(point.moment())));
     }
 
-    /** Answers a question about several moments of one namespace, none later than the point asks this node to have. */
+    /** Runs a query that may read a namespace at several points in time, once the read point's freshness is met. */
     public <T> CompletableFuture<T> look(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
         return look(caller, namespace, point, question, false);
     }
 
     /**
-     * The same for one short question, after which nothing follows here: who does not have to wait answers it in his own thread.
-     * But a virtual thread would keep others waiting while the disk is read.
+     * Runs one short, final query, inline if no wait is needed. It never runs inline on a virtual thread, where a disk
+     * read would block other virtual threads.
      */
     public <T> CompletableFuture<T> queryNow(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
@@ -337,14 +343,14 @@ public final class StateService {
         if (!mayBeBehind(point)) {
             return responded;
         }
-        // The timeline that is asked about may be younger, too.
+        // The timeline may be newer than this node's state, so retry after a read barrier.
         return responded.exceptionallyCompose(
                 failure -> failure instanceof NoTimelineException || failure.getCause() instanceof NoTimelineException
                         ? readable(caller, 0).thenApplyAsync(response, caller.threads())
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Asks one short question after another until one finds the answer; each goes on where the last one ended. */
+    /** Repeats a short, incremental query until it returns a result. */
     public <T> CompletableFuture<T> pollUntilFound(
             CallContext caller, String namespace, ReadPoint point, Function<PastViews, Optional<T>> question) {
         if (caller.isLate()) {
@@ -356,7 +362,7 @@ public final class StateService {
                         : pollUntilFound(caller, namespace, point, question));
     }
 
-    /** Whether a commit that is younger than what is asked for may be missing here. */
+    /** Returns whether this node may lack commits that are newer than the requested one. */
     private static boolean mayBeBehind(ReadPoint point) {
         return point.moment() instanceof ReadPoint.Moment.AtCommit
                 || point.freshness() instanceof ReadPoint.Freshness.AtLeast;
@@ -364,7 +370,7 @@ public final class StateService {
 
     /** Completes when this node may answer a read at the point. */
     public CompletableFuture<Void> fresh(CallContext caller, ReadPoint point) {
-        // The past does not change: a commit that is here needs no confirmation from the leader.
+        // History is immutable, so an applied commit needs no confirmation from the leader.
         if (point.moment() instanceof ReadPoint.Moment.AtCommit at && isApplied(at.commitTs())) {
             return CompletableFuture.completedFuture(null);
         }
@@ -378,7 +384,7 @@ public final class StateService {
         };
     }
 
-    /** A read changes nothing, so it waits for the next leader as long as its caller does. */
+    /** Waits for a read barrier. Reads are safe to retry, so it retries across leader changes until the deadline. */
     private CompletableFuture<Void> readable(CallContext caller, int round) {
         CompletableFuture<Void> wait = bounded(log.awaitReadable(), caller.timeLeft());
         return !caller.mayForward() || (wait.isDone() && !wait.isCompletedExceptionally())
@@ -390,7 +396,7 @@ public final class StateService {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** The state of a node that is cut off gets stale without a sign. */
+    /** Rejects local reads on a non-member, whose state would silently go stale. */
     private void requireMember() {
         if (!log.isMember()) {
             throw Refusals.notReady(NodeHealth.NO_MEMBER);

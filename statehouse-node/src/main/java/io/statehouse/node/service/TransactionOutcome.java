@@ -7,29 +7,29 @@ import io.statehouse.statemachine.command.Reply;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What became of a transaction id. */
+/** The outcome of a transaction id. */
 public sealed interface TransactionOutcome {
-    /** It is committed; this is the answer it got or would have got. */
+    /** The transaction committed, with the reply that was or would have been sent. */
     record Committed(Reply.Committed reply) implements TransactionOutcome {}
 
     /**
-     * It is done, and was no commit.
+     * The id was used for an administrative change.
      *
-     * @param changed what was administered
+     * @param changed a description of what was changed
      */
     record Administered(String changed) implements TransactionOutcome {}
 
     record Aborted() implements TransactionOutcome {}
 
-    /** It was decided and not applied. */
+    /** The transaction was rejected and not applied. */
     record Refused(ServiceException why) implements TransactionOutcome {}
 
     record Staged() implements TransactionOutcome {}
 
-    /** Nothing is known: never seen, still on its way, or forgotten. */
+    /** The id was never seen, is still in flight, or is no longer remembered. */
     record Unknown() implements TransactionOutcome {}
 
-    /** What to tell of an id that stands for something in several namespaces: what was done rather than what was not. */
+    /** Selects the outcome to report for an id used in several namespaces, preferring one that was applied. */
     static TransactionOutcome strongest(Stream<TransactionOutcome> fates) {
         return fates.min(Comparator.comparingInt(TransactionOutcome::rank)).orElseGet(Unknown::new);
     }
@@ -51,7 +51,7 @@ public sealed interface TransactionOutcome {
             case Reply.Aborted aborted -> new Aborted();
             case Reply.RetentionSet set -> new Administered("retention or quota");
             case Reply.TokensChanged changed -> new Administered("tokens");
-            // Which the others are is listed there.
+            // Refusals.of handles the remaining replies exhaustively.
             case Reply refusal -> new Refused(Refusals.of(id, refusal));
         };
     }

@@ -52,7 +52,7 @@ final class TxnOutcomes {
                         all -> {
                             TransactionOutcome decided = TransactionOutcome.strongest(
                                     replies.stream().map(reply -> TransactionOutcome.of(id, reply.join())));
-                            // This node may have been catching up at the first look.
+                            // This node may still have been catching up during the first lookup.
                             return shown(caller, id, orIndexed(ids, decided));
                         },
                         caller.threads());
@@ -92,7 +92,7 @@ final class TxnOutcomes {
                         && refused.why().kind() == ErrorKind.TXN_ID_EXPIRED);
     }
 
-    /** A refusal and a delete by prefix name keys, which only readers of their namespaces may know. */
+    /** Redacts the keys in errors and in deletes by prefix that the caller may not read. */
     private TransactionOutcome shown(CallContext caller, TxnId id, TransactionOutcome fate) {
         return switch (fate) {
             case TransactionOutcome.Refused refused ->
@@ -112,12 +112,12 @@ final class TxnOutcomes {
         };
     }
 
-    /** An earlier release kept the figures of a namespace and not its name. */
+    /** Earlier releases recorded a quota error's figures without the name of the namespace. */
     private static boolean isOfUnnamedQuota(ServiceException refusal) {
         return refusal.kind() == ErrorKind.QUOTA_EXCEEDED && !refusal.details().containsKey(Refusals.NAMESPACE);
     }
 
-    /** The refusal, without its contents if they are about a namespace that the caller may not read. */
+    /** Returns the error, without its details if they concern a namespace that the caller may not read. */
     ServiceException forCaller(CallContext caller, TxnId id, ServiceException refusal) {
         String namespace = refusal.details().get(Refusals.NAMESPACE);
         boolean isAllowed =

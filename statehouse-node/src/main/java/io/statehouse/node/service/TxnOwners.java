@@ -28,30 +28,32 @@ public final class TxnOwners {
         this.policy = policy;
     }
 
-    /** A transaction as it is logged. */
+    /** Returns the transaction with its id scoped as it is in the log. */
     CommitTransaction owned(CommitTransaction transaction) {
         return transaction.under(owned(transaction.txnId(), transaction.defaultOwner()));
     }
 
-    /** An id that is used for something in a namespace. */
+    /** Scopes an id to the namespace in which it is used. */
     public TxnId owned(TxnId id, String namespace) {
         return hasOwners() ? id.ownedBy(namespace) : id.common();
     }
 
-    /** The same for what may turn out to change nothing there: it then belongs to those who look at the namespace. */
+    /**
+     * Returns both scopes for a request that may change nothing: the namespace, and its scope for read-only commits.
+     */
     public List<TxnId> changingOrNot(TxnId id, String namespace) {
         return List.of(owned(id, namespace), owned(id, CommitTransaction.lookingAt(namespace)));
     }
 
-    /** An id that is used for something that is in no namespace: it belongs to the first one that the caller is admin of. */
+    /** Scopes the id of a request without a namespace to the first namespace in which the caller is admin. */
     public TxnId administered(CallContext caller, TxnId id) {
         SortedSet<String> namespaces = granted(caller, Role.ADMIN);
         return owned(id, namespaces.contains(Grant.EVERYWHERE) ? Grant.EVERYWHERE : namespaces.getFirst());
     }
 
     /**
-     * All that an id may stand for to a caller: what was done in the namespaces where it has a role, or in none, and what has changed nothing
-     * and looked at those that it may read.
+     * Returns every scoped id that the id may refer to for a caller: in the namespaces where it has the role, in the
+     * read-only scopes of the namespaces that it may read, and without a namespace.
      */
     List<TxnId> all(CallContext caller, Role role, TxnId id) {
         SortedSet<String> namespaces = granted(caller, role);
@@ -66,7 +68,7 @@ public final class TxnOwners {
                         .toList();
     }
 
-    /** Never none: a token may have been revoked since the call was let in. */
+    /** Throws instead of returning an empty set, since the token may have been revoked after admission. */
     private SortedSet<String> granted(CallContext caller, Role role) {
         SortedSet<String> namespaces = policy.namespaces(caller, role);
         if (namespaces.isEmpty()) {

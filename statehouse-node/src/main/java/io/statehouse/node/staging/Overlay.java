@@ -33,7 +33,7 @@ public final class Overlay {
         this.operations = List.copyOf(operations);
     }
 
-    /** What the key holds under the staged operations. */
+    /** Returns the key's entry with the staged operations applied. */
     public @Nullable StoredEntry find(StateView view, Key key) {
         StoredEntry entry = view.find(key);
         for (KeyOperation operation : operations) {
@@ -54,7 +54,7 @@ public final class Overlay {
         };
     }
 
-    /** A page of entries; it may be longer than asked by the keys that are staged. */
+    /** Returns a page of entries. Staged keys can make it longer than requested. */
     public ListPage<NamedEntry> scan(StateView view, Agent agent, PageRequest request) {
         if (!operations.isEmpty() && request.order() != PageRequest.Order.FIRST_NAME) {
             throw Refusals.invalid("list.order", "a listing in a staged transaction supports only ascending key order");
@@ -77,7 +77,7 @@ public final class Overlay {
         return new ListPage<>(new ArrayList<>(merged.values()), page.next());
     }
 
-    /** The names of keys that hold a value under the staged operations. */
+    /** Returns the names of the keys that have a value with the staged operations applied. */
     public ListPage<String> keys(StateView view, Agent agent, PageRequest request) {
         if (operations.isEmpty()) {
             return view.keys(agent, request);

@@ -24,16 +24,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The transactions that are being staged on this node, in memory, each with an end that comes without its client's help.
+ * Holds this node's staged transactions in memory and expires them without help from their clients.
  *
- * <p>Bounded in number and bytes. What ended is remembered for a while, so that a late verb hears what became of its
- * transaction instead of that there never was one.
+ * <p>Their number and size are bounded. Ended transactions are remembered for a while, so that a late request gets the
+ * outcome instead of a not-found error.
  */
 final class StagedTransactions {
     /** Ended transactions remembered; older ones are answered from the ledger. */
     static final int ENDED_MAX = 100_000;
 
-    /** No less than the memory that a transaction takes without its texts, and each of its operations. */
+    /** Upper bounds on the memory overhead of a transaction and of each operation, excluding their strings. */
     static final int TRANSACTION_BYTES = 512;
 
     static final int OPERATION_BYTES = 320;
@@ -43,8 +43,9 @@ final class StagedTransactions {
     private final Supplier<TxnId> newId;
 
     /**
-     * Guards everything below. Invariant: {@code due} holds what {@code open} holds but for transactions that commit past
-     * their time, the shares hold the number and the memory of the open, and no id is both open and ended.
+     * Guards all fields below. Invariants: {@code due} has the same transactions as {@code open}, except those that are
+     * committing past their deadline; the limiters hold the count and memory of the open transactions; and no id is
+     * both open and ended.
      */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -70,11 +71,11 @@ final class StagedTransactions {
 
         record Expired() implements Ended {}
 
-        /** Its commit was sent, and no answer came before its time was over. */
+        /** The commit was sent, but no response arrived before the transaction expired. */
         record InDoubt() implements Ended {}
     }
 
-    /** What a commit finds under its id. */
+    /** The result of looking up an id for commit. */
     public sealed interface Found {
         record Ready(CommitTransaction transaction) implements Found {}
 
@@ -87,14 +88,14 @@ final class StagedTransactions {
     private enum Phase {
         OPEN,
         COMMITTING,
-        /** A commit was sent without an answer: no more changes, but the same commit may be sent again. */
+        /** A commit got no response. No more changes are allowed, but the same commit may be retried. */
         IN_DOUBT
     }
 
     private record Due(long nanos, long order) implements Comparable<Due> {
         @Override
         public int compareTo(Due other) {
-            // By difference, as System.nanoTime asks.
+            // Compare by subtraction, as System.nanoTime requires.
             int byTime = Long.signum(nanos - other.nanos);
             return byTime != 0 ? byTime : Long.compare(order, other.order);
         }
@@ -107,14 +108,14 @@ final class StagedTransactions {
         private final Due due;
         private final List<KeyOperation> operations = new ArrayList<>();
 
-        /** Of what is to be committed. */
+        /** The size of the operations to commit. */
         private long bytes;
 
-        /** What it takes here. */
+        /** The estimated memory that the transaction occupies on this node. */
         private long memory;
 
         private Phase phase = Phase.OPEN;
-        /** Once a commit was sent without an answer, no refusal of a later one takes the doubt away. */
+        /** Set once a commit got no response; the rejection of a later attempt does not resolve that doubt. */
         private boolean wasInDoubt;
 
         private Staged(TxnId id, String account, CommitOrigin origin, Due due, long memory) {
@@ -126,7 +127,11 @@ final class StagedTransactions {
         }
     }
 
-    /** @param by whose it is: others find nothing under the same characters, and it is charged to the account */
+    /**
+     * Begins a transaction.
+     *
+     * @param by the owner, whose account is charged; other tokens cannot see the transaction under the same id
+     */
     TxnId begin(Authority by, Duration timeout, CommitOrigin origin) {
         return locked(() -> {
             expire();
@@ -172,7 +177,7 @@ final class StagedTransactions {
         });
     }
 
-    /** Closes the transaction to further changes and hands out what is to be committed. */
+    /** Freezes the transaction and returns the operations to commit. */
     Found startCommit(TxnId id) {
         return locked(() -> {
             expire();
@@ -196,7 +201,7 @@ final class StagedTransactions {
         };
     }
 
-    /** The commit was answered: the transaction is over. */
+    /** Ends a transaction whose commit got a definite response. */
     void end(TxnId id, Ended how) {
         locked(() -> {
             Staged staged = open.get(id);
@@ -207,12 +212,12 @@ final class StagedTransactions {
         });
     }
 
-    /** This commit was definitely not applied, and may be tried again. */
+    /** Records that this commit attempt was definitely not applied and may be retried. */
     void reopen(TxnId id) {
         endCommit(id, false);
     }
 
-    /** It is unknown whether the commit was applied. */
+    /** Records that the outcome of the commit is unknown. */
     void markInDoubt(TxnId id) {
         endCommit(id, true);
     }
@@ -223,14 +228,14 @@ final class StagedTransactions {
             if (staged != null) {
                 staged.wasInDoubt |= isInDoubt;
                 staged.phase = staged.wasInDoubt ? Phase.IN_DOUBT : Phase.OPEN;
-                // While it was committing its time may have passed.
+                // Its deadline may have passed during the commit, which removes it from the index.
                 due.put(staged.due, staged);
             }
             return id;
         });
     }
 
-    /** Drops the transaction if it is open; anything else stays what it is. Tells whether it was. */
+    /** Aborts the transaction if it is open, and returns whether it was. */
     boolean abort(TxnId id) {
         return locked(() -> {
             expire();
@@ -243,7 +248,7 @@ final class StagedTransactions {
         });
     }
 
-    /** Frees what is over its time; called by a timer, so that nothing waits for a client. Returns how many ended. */
+    /** Ends the expired transactions and returns their number. Called by a timer, so cleanup needs no client. */
     int expireDue() {
         return locked(this::expire);
     }
@@ -256,7 +261,7 @@ final class StagedTransactions {
         return bytes.taken();
     }
 
-    /** Whether any caller stages a transaction under these characters. */
+    /** Returns whether any caller has a staged transaction with this id. */
     boolean isStagedByAnyone(TxnId id) {
         return locked(
                 () -> open.keySet().stream().anyMatch(staged -> staged.value().equals(id.value())));
@@ -280,7 +285,7 @@ final class StagedTransactions {
         while (!due.isEmpty() && due.firstKey().nanos() - nanoTime.getAsLong() <= 0) {
             Staged staged = due.firstEntry().getValue();
             if (staged.phase == Phase.COMMITTING) {
-                // Its answer ends it; until then it only stops being due.
+                // The commit's response will end it; until then only remove it from the deadline index.
                 due.remove(staged.due);
                 continue;
             }

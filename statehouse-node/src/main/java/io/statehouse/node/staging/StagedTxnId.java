@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The name of a staged transaction: a time-ordered UUID, {@code @}, and the node it lives on. */
+/** The id of a staged transaction: a time-ordered UUID, {@code @}, and the id of its home node. */
 public final class StagedTxnId {
     private static final Pattern SHAPE =
             Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}@(?<home>.+)");
@@ -25,7 +25,7 @@ public final class StagedTxnId {
         return new TxnId(new UUID(high, low) + "@" + home);
     }
 
-    /** The node a staged transaction lives on; null when the id is not that of a staged transaction. */
+    /** Returns the home node, or null if the id does not belong to a staged transaction. */
     public static @Nullable String homeOf(String id) {
         Matcher matcher = SHAPE.matcher(id);
         return matcher.matches() ? matcher.group("home") : null;

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs of staged transactions on their home node: begin, write, delete, commit, abort. */
+/** Serves staged transactions on their home node: begin, write, delete, commit and abort. */
 public final class TransactionService {
     private final StateService state;
     private final AccessPolicy policy;
@@ -51,10 +51,10 @@ public final class TransactionService {
         metrics.watchStaged(staged::count, staged::bytes);
     }
 
-    /** Where the transactions live, and the time and chance they live by. */
+    /** The id, clocks and randomness of the node that holds the transactions. */
     public record Home(String nodeId, Clock clock, LongSupplier nanoTime, RandomGenerator random) {}
 
-    /** Begins a transaction; without a timeout it lives for the configured time. */
+    /** Begins a transaction. A null timeout selects the configured default. */
     public TxnId begin(CallContext caller, @Nullable Duration timeout, CommitOrigin origin) {
         policy.require(caller, Role.WRITER, null);
         guard.check(origin);
@@ -80,7 +80,7 @@ public final class TransactionService {
         staged.add(own(caller, id), operation);
     }
 
-    /** Under the name that it has here: a transaction is staged by one token, and another may have the same name later. */
+    /** Scopes the id to the caller's token by its secret's hash, since another token may later reuse the name. */
     private static TxnId own(CallContext caller, TxnId id) {
         return id.ownedBy(caller.authority().secretSha256());
     }
@@ -120,7 +120,7 @@ public final class TransactionService {
             // Definitely not proposed: the client may commit again before the timeout.
             case NOT_LEADER, NOT_READY, OVERLOADED, STORAGE_FULL, PARTS_MISSING, UNAUTHENTICATED, PERMISSION_DENIED ->
                 staged.reopen(id);
-            // Decided and kept under the id: nothing else can become of it.
+            // Final: the outcome is recorded under the id and cannot change.
             case INVALID_REQUEST,
                     LIMIT_EXCEEDED,
                     QUOTA_EXCEEDED,
@@ -150,30 +150,30 @@ public final class TransactionService {
     /** Neither staged nor recently ended here: only the ledger may know the outcome. */
     private CompletableFuture<Reply.Committed> commitUnknown(CallContext caller, TxnId id) {
         if (staged.isStagedByAnyone(id)) {
-            // To resolve it would abort what another token is about to commit.
+            // Resolving the id would abort a transaction that another token is about to commit.
             return fail(TransactionRefusals.notFound(id));
         }
         if (StagedTxnId.homeOf(id.value()) != null) {
-            // Lost by a restart, or its commit is still on its way: only the log can say so for good.
+            // It was lost in a restart or its commit is still in flight; only the log can settle the outcome.
             return state.resolve(caller, id)
                     .thenCompose(fate -> fail(unless(fate, id, TransactionRefusals.notFound(id))));
         }
         return state.fate(caller, id).thenCompose(fate -> fail(forCaller(fate, id)));
     }
 
-    /** The home node cannot be reached: makes sure that nothing more will be applied. */
+    /** Resolves a transaction whose home node is unreachable, so that nothing more can be applied under its id. */
     public CompletableFuture<TransactionOutcome> end(CallContext caller, TxnId id) {
         return state.resolve(caller, id);
     }
 
-    /** What to say of a transaction that was ended so. */
+    /** Returns the error for a transaction that was resolved because its home node is unreachable. */
     public static ServiceException lost(TxnId id, String home, TransactionOutcome fate) {
         return unless(fate, id, TransactionRefusals.lost(id, home));
     }
 
     /**
-     * The refusal for an id that was just resolved. A transaction without another outcome is aborted; an id older than
-     * ids are remembered cannot commit any more either.
+     * Returns the error for an id that was just resolved. An id without another outcome counts as aborted, and so does
+     * one that is too old to commit.
      */
     private static ServiceException unless(TransactionOutcome fate, TxnId id, ServiceException ifAborted) {
         boolean isTooOld = fate instanceof TransactionOutcome.Refused refused
@@ -197,7 +197,7 @@ public final class TransactionService {
         return CompletableFuture.failedFuture(refusal);
     }
 
-    /** Ends the transaction if it can still end without effect; anything else stays what it is. */
+    /** Aborts the transaction if it is still open; otherwise does nothing. */
     public void abort(CallContext caller, TxnId id) {
         policy.require(caller, Role.WRITER, null);
         if (staged.abort(own(caller, id))) {
@@ -205,13 +205,13 @@ public final class TransactionService {
         }
     }
 
-    /** What the transaction has staged so far, for reading its own writes. */
+    /** Returns the operations staged so far, so that the transaction can read its own writes. */
     public List<KeyOperation> operations(CallContext caller, TxnId id) {
         guard.check(id);
         return staged.operations(own(caller, id));
     }
 
-    /** What became of an id, staged here or anywhere in the ledger. */
+    /** Returns the outcome of an id that is staged on this node or recorded in the ledger. */
     public CompletableFuture<TransactionOutcome> fate(CallContext caller, TxnId id) {
         guard.check(id);
         return staged.isStaged(own(caller, id))
@@ -219,7 +219,7 @@ public final class TransactionService {
                 : state.fate(caller, id);
     }
 
-    /** Frees what is over its time; a timer calls it. */
+    /** Ends the expired transactions. Called periodically. */
     public void expireDue() {
         metrics.expired(staged.expireDue());
     }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a merge gives the parent for values of the agent layer that would not mean the same there. */
+/** Adapts agent-layer values whose meaning would change if a merge copied them to the parent unmodified. */
 final class LayerValues {
     private static final String TIMESTAMP = "timestamp";
     private static final String VERSION = "version";
@@ -25,7 +25,7 @@ final class LayerValues {
 
     private LayerValues() {}
 
-    /** An event that keeps the time at which it was appended. */
+    /** Returns the event with its original append time as its timestamp, unless it already has one. */
     static JsonBytes timed(StoredEntry event, JsonBytes value) {
         JsonNode time = new JsonString(Instant.ofEpochMilli(event.wallMillis()).toString());
         return JsonGuard.stored(value) instanceof JsonObject object
@@ -34,7 +34,7 @@ final class LayerValues {
                 : value;
     }
 
-    /** What was added to a sum on the timeline; null when the values are no sums. */
+    /** Returns the amount added to a total on the timeline, or null if the values cannot be subtracted. */
     static @Nullable JsonBytes added(@Nullable JsonBytes before, JsonBytes now) {
         try {
             JsonNode amounts = before == null
@@ -46,7 +46,7 @@ final class LayerValues {
         }
     }
 
-    /** A document whose version is above that of the parent's, because versions only grow. */
+    /** Returns the document with a version above the parent's, because versions must only increase. */
     static JsonBytes counted(JsonBytes value, @Nullable JsonBytes parents) {
         long least = parents == null ? 0 : version(parents) + 1;
         return version(value) < least && JsonGuard.stored(value) instanceof JsonObject object
@@ -54,7 +54,7 @@ final class LayerValues {
                 : value;
     }
 
-    /** Whether two documents say the same, whatever their versions are. */
+    /** Returns whether two documents are equal except for their versions. */
     static boolean isSameDocument(JsonBytes one, JsonBytes other) {
         return !one.isInParts()
                 && !other.isInParts()
@@ -63,7 +63,7 @@ final class LayerValues {
                         .equals(other);
     }
 
-    /** Who holds a lease; empty when it does not say so. */
+    /** Returns the holder of a lease, or an empty string if it names none. */
     static String holder(JsonBytes lease) {
         return JsonGuard.stored(lease) instanceof JsonObject object
                         && object.members().get("holder") instanceof JsonString name

@@ -15,23 +15,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a merge does with keys that both have changed, and with others that its caller names.
+ * The caller's resolutions for a merge, for conflicting keys and for any other keys that it names.
  *
- * @param agent only what this one has changed is merged, and the rest stays for later merges; null = all
- * @param conflicts for keys without a decision of their own
- * @param decisions by the keys of the timeline
+ * @param agent the only agent to merge, leaving the rest for later merges; null for all
+ * @param conflicts the default for conflicts without their own decision
+ * @param decisions the decisions, by key on the timeline
  */
 public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, Decision> decisions) {
-    /** What to do with all of them. As in git, ours is what is merged into. */
+    /** The default resolution of conflicts. As in git, ours is the target of the merge. */
     public enum Choice {
         REFUSE,
-        /** Leave what the parent holds. */
+        /** Keeps the parent's value. */
         OURS,
-        /** Take what the timeline holds. Of a list: its items come behind those of the parent. */
+        /** Takes the timeline's value. A list's items are appended after the parent's. */
         THEIRS
     }
 
-    /** What to do with one key. */
+    /** The resolution for one key. */
     public sealed interface Decision {
         record Ours() implements Decision {}
 
@@ -44,7 +44,7 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         decisions = Map.copyOf(decisions);
     }
 
-    /** Refuses a decision about a key that does not differ: it may be misspelled. */
+    /** Rejects a decision for a key that does not differ, since it may be misspelled. */
     void requireKnown(List<MergeService.Difference> changes) {
         Set<Key> differing = changes.stream()
                 .map(MergeService.Difference::key)
@@ -63,7 +63,7 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         }
     }
 
-    /** What to do with a key that differs; an unresolved conflict is refused. */
+    /** Returns the resolution for a differing key, or throws for an unresolved conflict. */
     Decision of(MergeService.Difference change) {
         Key key = change.key();
         Decision own = decisions.get(LayerKeys.followsEvents(key) ? key.agent().key(LayerKeys.EVENTS) : key);
@@ -82,7 +82,7 @@ public record MergeChoices(@Nullable String agent, Choice conflicts, Map<Key, De
         };
     }
 
-    /** The same for the same choices, and for no others. */
+    /** Returns a hash that identifies these choices. */
     String digest() {
         StringBuilder text = new StringBuilder(agent == null ? "" : agent + '\0').append(conflicts.name());
         new TreeMap<>(decisions)

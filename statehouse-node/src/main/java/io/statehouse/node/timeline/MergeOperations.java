@@ -36,14 +36,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What it takes to give the parent of a timeline what that has changed, and what must still hold then. */
+/** Builds the operations and conditions that apply a timeline's changes to its parent. */
 final class MergeOperations {
     private static final JsonBytes NOTHING = JsonBytes.ofTrusted("null".getBytes(StandardCharsets.US_ASCII));
 
-    /** So many bytes a merge says of the transactions that it takes from, the newest first. */
+    /** Size limit of the label that lists a merge's source transactions, newest first. */
     private static final int SOURCES_BYTES_MAX = 1 << 10;
 
-    /** Before every moment: the item is none any more. */
+    /** A lifetime in the past, for an item that is already expired when it is appended. */
     private static final Lifetime OVER = new Lifetime.Until(1);
 
     private final TimelineComparison.Sides sides;
@@ -64,7 +64,7 @@ final class MergeOperations {
         this.bytesMax = limits.transactionBytesMax();
     }
 
-    /** The merge that a caller asks for; a conflict that it has not decided is refused. */
+    /** Builds the merge transaction, or throws if a conflict is unresolved. */
     static CommitTransaction transaction(
             PastViews past, MergeService.Request request, MergeService.Compared found, Limits limits) {
         request.choices().requireKnown(found.changes());
@@ -84,7 +84,7 @@ final class MergeOperations {
                         + change.target().staleItems().size();
             }
         }
-        // There are as many conditions: one for each key, and one for each session.
+        // The limit also applies to conditions: one per key and one per session.
         count += sessions.size();
         if (count > limits.mergeOperationsMax()) {
             throw Refusals.mergeTooLarge("mergeOperationsMax", limits.mergeOperationsMax(), count);
@@ -109,7 +109,7 @@ final class MergeOperations {
                 true);
     }
 
-    /** The transactions that made what is taken: they tell why, also when the timeline is gone. */
+    /** Returns the ids of the transactions that wrote the merged values, as provenance that outlives the timeline. */
     private String sources() {
         StringBuilder ids = new StringBuilder();
         for (TxnId id : sources.values()) {
@@ -121,7 +121,7 @@ final class MergeOperations {
         return ids.toString();
     }
 
-    /** While an event session has a writer, nothing else comes between its events. */
+    /** Requires that the parent's session has no writer, since other events must not interleave with a writer's. */
     private void requireNoWriter(Agent session) {
         Key held = LeaseKeys.heldByWriterOf(session);
         JsonBytes lease = valueOf(then.find(held));
@@ -156,7 +156,7 @@ final class MergeOperations {
         change.target().staleItems().forEach(item -> add(new KeyOperation.Delete(item)));
     }
 
-    /** The parent's key, which must still be as it was compared. */
+    /** Adds the condition that the parent's key is unchanged since the comparison, and returns that key. */
     private Key require(MergeService.Difference change) {
         Key parents = change.target().key();
         conditions.add(new CommitCondition.VersionEquals(parents, change.parentVersion()));
@@ -173,7 +173,7 @@ final class MergeOperations {
         return new KeyOperation.Put(parents, put, PastViews.lifetime(own));
     }
 
-    /** The number of a list's item is a version of the list, so an item is appended again and not put. */
+    /** Appends an item again instead of putting it, because an item's number is a version of its list. */
     private void append(Key parents, @Nullable StoredEntry item) {
         JsonBytes value = valueOf(item);
         String session = value == null ? null : listedSession(parents, value);
@@ -224,14 +224,14 @@ final class MergeOperations {
         return entry == null ? null : entry.value();
     }
 
-    /** Notes on the timeline up to where it is merged, unless another merge has done so since. */
+    /** Records on the timeline the commit up to which it is merged, on the condition that no other merge intervened. */
     private void mark(Key mark, @Nullable StoredEntry before) {
         conditions.add(new CommitCondition.VersionEquals(mark, before == null ? 0 : before.version()));
         byte[] at = sides.at().toString().getBytes(StandardCharsets.US_ASCII);
         add(new KeyOperation.Put(mark, JsonBytes.ofTrusted(at)));
     }
 
-    /** No more is held than can be committed. */
+    /** Adds an operation, and fails as soon as the total exceeds what can be committed, which bounds memory. */
     private void add(KeyOperation operation) {
         operations.add(operation);
         bytes += LimitGuard.sizeOf(operation);

@@ -33,10 +33,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a timeline with its parent, and takes over into the parent what only the timeline has changed.
+ * Compares a timeline with its parent and merges the timeline's changes into the parent.
  *
- * <p>A merge is one transaction on the condition that the parent still holds what was compared. It leaves on the timeline up to which commit
- * that was merged, or one agent of it, from where the next one goes on.
+ * <p>A merge is one transaction, conditional on the parent being unchanged since the comparison. It leaves a mark with
+ * the commit up to which the timeline, or one of its agents, was merged; the next merge starts there.
  */
 public final class MergeService {
     public static final String LABEL = "statehouse.merge";
@@ -57,7 +57,7 @@ public final class MergeService {
     /** A timeline to be merged into its parent. */
     public record Request(
             String namespace, TimelineId timeline, MergeChoices choices, TxnId txnId, CommitOrigin origin) {
-        /** What the log says of the merge. */
+        /** Returns the labels that identify the merge in the log. */
         List<CommitOrigin.Label> labels() {
             return List.of(
                     new CommitOrigin.Label(LABEL, "timeline " + timeline.id()),
@@ -68,15 +68,16 @@ public final class MergeService {
     /**
      * A key that differs.
      *
-     * @param version on the timeline
-     * @param parentVersion on its parent; 0 = it was never written
-     * @param baseVersion on the timeline when it was made, or last merged; 0 = there was none
-     * @param isDeleted it holds nothing on the timeline
-     * @param appended the numbers of the items that its list got on the timeline; none = it is no list, or was written by other
-     *     means
-     * @param isConflict the parent has changed it, too, or it cannot be put there
-     * @param isTakeable whether the parent may get it although it is a conflict
-     * @param group the key whose decision applies unless this one has its own: the list, for an item of an overwritten list
+     * @param version the version on the timeline
+     * @param parentVersion the version on the parent; 0 if never written
+     * @param baseVersion the version on the timeline at its creation or last merge; 0 if there was none
+     * @param isDeleted whether the key has no value on the timeline
+     * @param appended the numbers of the items appended on the timeline; empty if the key is not a list or was
+     *     overwritten
+     * @param isConflict whether the parent also changed the key, or the change cannot be applied there
+     * @param isTakeable whether the change can be applied to the parent despite a conflict
+     * @param group the key whose decision applies unless this one has its own: the list, for an item of an overwritten
+     *     list
      */
     public record Difference(
             Key key,
@@ -107,7 +108,7 @@ public final class MergeService {
                     group);
         }
 
-        /** Refuses what cannot be done to a list. */
+        /** Rejects a decision that cannot be applied to a list or an agent-layer key. */
         void requireFit(MergeChoices.Decision decision) {
             if (isConflict && !isTakeable) {
                 throw Refusals.changedOnBoth(
@@ -136,10 +137,10 @@ public final class MergeService {
     }
 
     /**
-     * What differs.
+     * The result of a comparison.
      *
-     * @param base since which commit the timeline was looked at
-     * @param at as of which commit
+     * @param base the commit after which the timeline's changes were considered
+     * @param at the commit at which both sides were read
      */
     public record Differences(List<Difference> keys, CommitTs base, CommitTs at) {
         public Differences {
@@ -147,7 +148,7 @@ public final class MergeService {
         }
     }
 
-    /** What a timeline has changed, and its parent has not changed to the same. */
+    /** Returns the timeline's changes, except those that the parent has made identically. */
     public CompletableFuture<Differences> compare(CallContext caller, String namespace, TimelineId timeline) {
         guard.checkNamespace(namespace);
         return compared(caller, namespace, timeline, null)
@@ -160,9 +161,9 @@ public final class MergeService {
     }
 
     /**
-     * A timeline and its parent, looked at to the end.
+     * A completed comparison of a timeline with its parent.
      *
-     * @param mark what the last merge has left on the timeline; null = there was none
+     * @param mark the mark of the last merge, or null if there was none
      */
     record Compared(
             TimelineComparison.Sides sides, @Nullable StoredEntry mark, List<Difference> changes) {}
@@ -183,7 +184,11 @@ public final class MergeService {
         return ReadPoint.present(new ReadPoint.Freshness.AtLeast(sides.at()));
     }
 
-    /** @param agent whose keys are compared; null = those of all */
+    /**
+     * Starts a comparison.
+     *
+     * @param agent the only agent to compare, or null for all
+     */
     static TimelineComparison begin(PastViews past, String namespace, TimelineId timeline, @Nullable String agent) {
         LivingTimeline found = past.machine().timeline(timeline, namespace);
         StoredEntry mark = past.present().find(markOf(found, null));
@@ -193,7 +198,7 @@ public final class MergeService {
                 found, agent, base, merged, past.present().at()));
     }
 
-    /** Up to which commit a timeline is merged; what its parent was merged to says nothing of it. */
+    /** Returns the commit up to which a timeline is merged. A mark inherited from its parent is ignored. */
     static CommitTs mergedTo(@Nullable StoredEntry mark, LivingTimeline timeline) {
         CommitTs fork = timeline.parent().upTo();
         if (mark == null
@@ -203,17 +208,21 @@ public final class MergeService {
         }
         Matcher number = NUMBER.matcher(String.valueOf(mark.value()));
         CommitTs to = number.matches() ? new CommitTs(Long.parseLong(number.group())) : fork;
-        // A caller that may write there may write anything.
+        // Validate the mark, since a caller with write access to it can store anything.
         return to.isAfter(fork) && mark.commitTs().isAfter(to) ? to : fork;
     }
 
-    /** @param agent the one that was merged by itself; null = all were */
+    /**
+     * Returns the key of a merge mark.
+     *
+     * @param agent the agent that was merged separately, or null for the whole timeline
+     */
     static Key markOf(LivingTimeline timeline, @Nullable String agent) {
         Agent marks = new Agent(timeline.timeline(), timeline.namespace(), LayerKeys.MERGE_MARKS);
         if (agent == null) {
             return marks.key(MARK);
         }
-        // An id may be as long as a key, and has no room in one.
+        // Hash the id, which may be too long to fit in a key.
         return marks.key(MARK + "/" + HexFormat.of().formatHex(Sha256.of(agent.getBytes(StandardCharsets.UTF_8))));
     }
 
@@ -223,10 +232,10 @@ public final class MergeService {
         return new Compared(sides, mark, comparison.changes());
     }
 
-    /** A committed merge, and how many keys it has taken over. */
+    /** A committed merge and the number of keys that it merged. */
     public record Merged(Reply.Committed reply, int keys) {}
 
-    /** Merges, or answers what an earlier call under the same id did. Every outcome but a commit fails the future. */
+    /** Merges, or returns the result of an earlier call with the same id. Any other outcome fails the future. */
     public CompletableFuture<Merged> merge(CallContext caller, Request request) {
         guard.checkNamespace(request.namespace());
         guard.check(request.txnId());
@@ -234,7 +243,7 @@ public final class MergeService {
         if (agent != null) {
             requireOwnKeys(new Agent(request.timeline(), request.namespace(), agent));
         }
-        // It may be larger than what one node sends to another.
+        // Run on the leader: the transaction may be too large to forward.
         return state.leading()
                 .thenCompose(leading -> state.look(
                         caller, request.namespace(), ReadPoint.NOW, past -> Optional.ofNullable(known(past, request))))
@@ -245,7 +254,7 @@ public final class MergeService {
                                 .exceptionallyCompose(failure -> settle(caller, request, failure)));
     }
 
-    /** What the agent layer keeps of one thing belongs to several of its agents, and only together makes sense. */
+    /** Rejects merging one agent of the agent layer, whose records span several agents that must stay consistent. */
     private void requireOwnKeys(Agent agent) {
         guard.check(agent);
         if (LayerKeys.isOfLayer(agent)) {
@@ -255,7 +264,7 @@ public final class MergeService {
         }
     }
 
-    /** An earlier try under this id may have been committed while this one compared. */
+    /** Recovers the result if an earlier attempt with this id committed during the comparison. */
     private CompletableFuture<Merged> settle(CallContext caller, Request request, Throwable failure) {
         if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);
@@ -265,7 +274,7 @@ public final class MergeService {
                         .orElseGet(() -> CompletableFuture.failedFuture(failure)));
     }
 
-    /** What the id stands for already; null = nothing yet. */
+    /** Returns the result of an earlier merge with this id, or null if the id is unused. */
     private @Nullable Merged known(PastViews past, Request request) {
         Reply fate = past.fate(state.owners().owned(request.txnId(), request.namespace()));
         if (fate == null) {
@@ -281,7 +290,7 @@ public final class MergeService {
         return new Merged(committed.again(), keys(commit.readSet()));
     }
 
-    /** Those that were decided by themselves. */
+    /** Counts the merged keys, excluding those derived from a session's events. */
     private static int keys(List<RecordedRead> taken) {
         return (int) taken.stream()
                 .filter(read -> !LayerKeys.followsEvents(read.key()))

@@ -298,8 +298,8 @@ final class TimelineComparison {
     }
 
     /**
-     * Whether the parent has changed a key. It has not where the value has reached its deadline since, nor where an earlier merge
-     * gave it the same document with a higher version.
+     * Returns whether the parent has changed a key. Expiry is not a change, and neither is the same document with a
+     * higher version from an earlier merge.
      */
     private static boolean isChanged(
             Key key, @Nullable StoredEntry then, @Nullable StoredEntry parents, long nowMillis) {
@@ -314,7 +314,7 @@ final class TimelineComparison {
         return value != null && others != null && LayerValues.isSameDocument(value, others);
     }
 
-    /** Whether the parent's event session is not what the timeline had at the base: what both tell is no longer one story. */
+    /** Returns whether the parent's event session has diverged from the timeline's session at the merge base. */
     private boolean isContinued(Agent session, PastViews past) {
         Key document = session.key(LayerKeys.SESSION_DOCUMENT);
         StoredEntry parents = past.at(sides.at()).find(sides.parentOf(document));
@@ -328,8 +328,8 @@ final class TimelineComparison {
     }
 
     /**
-     * Whether the parent has the events that the timeline had at the base. It has if none was appended since the fork, or
-     * if the last ones came by a merge that took them; an earlier merge may have left the parent its own.
+     * Returns whether the parent has the events that the timeline had at the base: either none was appended since the
+     * fork, or the last ones came from a merge. An earlier merge may instead have kept the parent's own events.
      */
     private boolean hasSameEvents(Key events, PastViews past) {
         StoredEntry then = past.at(sides.base()).find(events);

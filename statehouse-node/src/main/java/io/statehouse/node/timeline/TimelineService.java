@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, lists and deletes the timelines of a namespace. */
+/** Creates, lists and deletes the timelines of a namespace. */
 public final class TimelineService {
     private final StateService state;
     private final ReplicatedLog log;
@@ -41,16 +41,16 @@ public final class TimelineService {
     }
 
     /**
-     * A timeline and the name of the one that it was made from.
+     * A timeline and the name of its parent.
      *
-     * @param parentName null = main
+     * @param parentName null for main
      */
     public record Named(LivingTimeline timeline, @Nullable String parentName) {}
 
     /**
-     * Makes a timeline, once however often it is asked for under its id. Its number is the version in the answer.
+     * Creates a timeline, idempotently per transaction id. The version in the reply is the timeline's number.
      *
-     * @param at the moment of its parent with which it begins
+     * @param at the point in the parent's history at which to fork
      */
     public CompletableFuture<Reply.Committed> create(CallContext caller, CreateTimeline create, ReadPoint.Moment at) {
         check(caller, create.namespace(), create.txnId(), create.origin());
@@ -75,9 +75,9 @@ public final class TimelineService {
     }
 
     /**
-     * What a moment in the past comes to.
+     * The resolved fork point, or the result of an earlier attempt.
      *
-     * @param done an earlier try made the timeline; a time may stand for another commit by now
+     * @param done set if an earlier attempt created the timeline, since a time may now resolve to another commit
      */
     private record Begun(@Nullable CommitTs at, Reply.@Nullable Committed done) {}
 
@@ -122,7 +122,7 @@ public final class TimelineService {
         return created.isAfter(at) ? created : at;
     }
 
-    /** Deletes a timeline; what was written on it is gone. */
+    /** Deletes a timeline and everything written on it. */
     public CompletableFuture<Reply.Committed> delete(CallContext caller, DeleteTimeline delete) {
         check(caller, delete.namespace(), delete.txnId(), delete.origin());
         TxnId id = state.owners().owned(delete.txnId(), delete.namespace());
@@ -156,7 +156,7 @@ public final class TimelineService {
                         names(past.machine().timelines(namespace))));
     }
 
-    /** The timelines of a namespace beside main, by name; {@code *} = of all namespaces. */
+    /** Lists a namespace's timelines other than main, by name; {@code *} lists those of all namespaces. */
     public CompletableFuture<List<Named>> list(CallContext caller, String namespace) {
         guard.checkNamespace(namespace);
         return state.look(caller, namespace, ReadPoint.NOW, past -> {

@@ -145,7 +145,11 @@ public final class ApprovalMethods {
         return approval;
     }
 
-    /** @param after returns the approval as the commit leaves it */
+    /**
+     * Commits a change to an approval.
+     *
+     * @param after returns the approval as the commit leaves it
+     */
     private static ApprovalInfo change(
             MethodCall call,
             String id,
