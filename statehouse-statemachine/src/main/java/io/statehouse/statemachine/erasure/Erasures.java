@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the receipts of erasures . Thread-safe if the rows are. */
+/** Reads the receipts of erasures. Thread-safe if the rows are. */
 public final class Erasures {
     private final Rows rows;
 
