@@ -348,7 +348,7 @@ class FormingTest {
         NodeIdentity other = NodeIdentity.fresh("other", UUID.randomUUID());
         serve(members.get(1), other);
 
-        requireRefused(members.get(0), members, ExitCode.BAD_CONFIGURATION, "answered by other");
+        requireRefused(members.get(0), members, ExitCode.BAD_CONFIGURATION, "member n2 is other");
     }
 
     @Test
