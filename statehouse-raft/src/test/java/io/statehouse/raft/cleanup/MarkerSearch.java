@@ -30,6 +30,7 @@ public final class MarkerSearch {
     /** Reported for an SST file with overwritten rows, which RocksDB's reader skips and which could hold any marker. */
     public static final String HIDDEN_ROWS = "rows that cannot be searched";
 
+    private static final int LENGTH = 24;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -41,7 +42,7 @@ public final class MarkerSearch {
 
     public static String newMarker() {
         var marker = new StringBuilder();
-        RANDOM.ints(24, 0, LETTERS.length()).forEach(i -> marker.append(LETTERS.charAt(i)));
+        RANDOM.ints(LENGTH, 0, LETTERS.length()).forEach(i -> marker.append(LETTERS.charAt(i)));
         return marker.toString();
     }
 
@@ -103,7 +104,7 @@ public final class MarkerSearch {
 
     private static String content(Path file) {
         try {
-            String raw = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String raw = words(Files.readAllBytes(file));
             return file.toString().endsWith(".sst") ? raw + rows(file) : raw;
         } catch (NoSuchFileException e) {
             // The node is running and has deleted it.
@@ -111,6 +112,22 @@ public final class MarkerSearch {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Keeps only the runs of visible ASCII that could hold a marker. Most bytes on disk are preallocated space. */
+    private static String words(byte[] bytes) {
+        var words = new StringBuilder();
+        int start = 0;
+        for (int end = 0; end <= bytes.length; end++) {
+            if (end == bytes.length || bytes[end] <= ' ') {
+                if (end - start >= LENGTH) {
+                    words.append(new String(bytes, start, end - start, StandardCharsets.ISO_8859_1))
+                            .append(' ');
+                }
+                start = end + 1;
+            }
+        }
+        return words.toString();
     }
 
     /** Retries, because a flush or compaction may be writing the file. */
