@@ -23,7 +23,13 @@ const ERROR_PREFIX = "statehoused: ";
 const RETRIED_EXIT_CODES: readonly (number | null)[] = [0, 1];
 const FAILED_STARTS_MAX = 3;
 
-/** The fields that a running node publishes in its directory. */
+/**
+ * The fields that a running node publishes in its directory.
+ *
+ * To register as a user of the node, a process connects to the loopback TCP port `user_port`, sends `user_request` and
+ * expects `user_response`. Both are secrets of that node process, so neither side accepts another user of the machine
+ * as its peer. The open connection keeps the node running.
+ */
 export type Announcement = Readonly<
   Record<"pid" | "http_url" | "dashboard_url" | "token" | "user_port" | "user_request" | "user_response", string>
 >;
