@@ -250,7 +250,7 @@ public final class Decisions {
         ServiceException last = null;
         int conflicts = 0;
         for (int tries = 0; tries < TRIES_MAX; tries++) {
-            // Clients rely on this sequence of ids: they terminate it when the outcome of a call is unknown.
+            // Clients rely on this sequence of ids: they resolve each one when the outcome of a call is unknown.
             TxnId id = conflicts == 0 ? asked.txnId() : new TxnId(asked.txnId().value() + "#" + conflicts);
             Found<T> found = await(
                     asked.caller(),

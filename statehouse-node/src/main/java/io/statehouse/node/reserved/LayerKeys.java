@@ -10,7 +10,7 @@ public final class LayerKeys {
     /** The agent id prefix of event sessions. */
     public static final String SESSION = ReservedKeys.SESSION;
 
-    /** The key of a session's document, which holds its name and its permitted writer. */
+    /** The key of a session's document, which holds its name and its writer policy. */
     public static final String SESSION_DOCUMENT = "session";
 
     public static final String EVENTS = ReservedKeys.SESSION_EVENTS;

@@ -43,7 +43,7 @@ record Account(
         int freePlace,
         int lastPlace,
         List<CommitCondition> unchanged) {
-    /** The limit on open reservations per budget. */
+    /** Maximum open reservations per budget. */
     private static final int PLACES_MAX = 10_000;
 
     /** The member of the gate that holds the highest place in use. */

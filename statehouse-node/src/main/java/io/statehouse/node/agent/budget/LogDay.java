@@ -91,7 +91,7 @@ record LogDay(String name, List<CommitCondition> conditions) {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;
             }
-            // Another call did it at the same time.
+            // A concurrent call has already started the day.
         }
     }
 }

@@ -30,9 +30,9 @@ record Reservation(String id, DocumentBuilder document, long version, List<HeldP
     private static final Duration KEPT = Duration.ofDays(30);
 
     /**
-     * A place of a budget.
+     * A reservation's place in a budget.
      *
-     * @param version of its key; 0 = the key is free or belongs to another reservation
+     * @param version the version of its key; 0 if the key is free or belongs to another reservation
      */
     record HeldPlace(Account.Place at, int number, long version) {}
 

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReservationMethods {
     private static final Duration TTL_DEFAULT = Duration.ofMinutes(10);
 
-    /** How often a new day may begin while one reservation is made. */
+    /** Maximum day rollovers during one reservation. */
     private static final int DAYS_MAX = 8;
 
     private final Turns turns = new Turns();
@@ -53,7 +53,11 @@ public final class ReservationMethods {
                 Method.of(BudgetContract.RELEASE, ReservationMethods::release));
     }
 
-    /** @param budgets those that would apply, whether or not they are set */
+    /**
+     * A validated reservation request.
+     *
+     * @param budgets the budgets that would apply, whether or not they are set
+     */
     private record Wanted(
             String id, List<Budget> budgets, UnitAmounts spend, long ttlMillis, DocumentBuilder document) {
         static Wanted of(MethodCall call, Reserve request) {
@@ -100,7 +104,7 @@ public final class ReservationMethods {
         throw Refusals.notReady("the current day could not be started in log time; retry");
     }
 
-    /** Answers with no reservation if the current day must be started first. */
+    /** Decides on a reservation; the result is empty if the current day must be started first. */
     private static Decisions.Step<Optional<ChangedReservation>> decide(
             MethodCall call, Wanted wanted, Recording recording, StateView view) {
         LogDay day = LogDay.find(call, view);

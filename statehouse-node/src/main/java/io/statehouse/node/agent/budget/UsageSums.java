@@ -40,7 +40,7 @@ final class UsageSums {
     /** The limit on the names of agent, model and tool together, as JSON. */
     private static final int NAMES_BYTES_MAX = 768;
 
-    /** The most sums that one read adds up. */
+    /** Maximum number of sums that one read adds up. */
     private static final int SUMS_MAX = 100_000;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;

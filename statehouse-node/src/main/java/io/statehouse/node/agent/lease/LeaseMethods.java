@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * when it is first in each. A place in a queue expires unless it is renewed, so a dead waiter cannot block the others.
  */
 public final class LeaseMethods {
-    /** The most resources of one lease. */
+    /** Maximum resources per lease. */
     static final int RESOURCES_MAX = 64;
 
     /** How long a place in a queue lasts without a heartbeat. */
@@ -56,7 +56,7 @@ public final class LeaseMethods {
     /** Short enough that a few late or lost heartbeats do not cost a waiter its place. */
     private static final Duration HEARTBEAT_INTERVAL = PLACE_TTL.dividedBy(5);
 
-    /** Errors that promise that nothing was applied. */
+    /** Errors that guarantee that nothing was applied. */
     private static final Set<ErrorKind> NOT_APPLIED =
             EnumSet.of(ErrorKind.NOT_LEADER, ErrorKind.NOT_READY, ErrorKind.OVERLOADED);
 
@@ -72,7 +72,11 @@ public final class LeaseMethods {
                         Method.of(LeaseContract.GET, LeaseMethods::get));
     }
 
-    /** @param isTakeOver whether to fence the current holders instead of waiting for them */
+    /**
+     * A validated lease request.
+     *
+     * @param isTakeOver whether to fence the current holders instead of waiting for them
+     */
     private record Wanted(List<String> resources, String holder, long ttlMillis, boolean isTakeOver) {
         DocumentBuilder holding() {
             return DocumentBuilder.empty().with("holder", holder);
@@ -132,7 +136,8 @@ public final class LeaseMethods {
             Key held = LeaseConditions.held(call, resource);
             Key token = LeaseConditions.token(call, resource);
             Key queue = LeaseConditions.queue(call, resource);
-            // No caller is ahead of a place that is served, nor in a queue that was found empty.
+            // No waiter precedes a place that is being served, and an empty queue has none, so readers can skip up to
+            // this number.
             long served = wanted.isTakeOver
                     ? served(view, token)
                     : place == null ? Keys.version(view, queue) : numberOf(place);
@@ -147,7 +152,7 @@ public final class LeaseMethods {
                 others.add(new KeyOperation.Delete(place));
                 conditions.add(new CommitCondition.Exists(place));
             } else if (!wanted.isTakeOver) {
-                // The queue must not have changed meanwhile; its version is what was served.
+                // Require an unchanged queue; its version is the number that was recorded as served.
                 conditions.add(new CommitCondition.VersionEquals(queue, served));
             }
         }
@@ -235,7 +240,7 @@ public final class LeaseMethods {
         return places;
     }
 
-    /** Leaves the queues; false when a place there is gone. */
+    /** Leaves the queues; returns false if one of the caller's places no longer exists. */
     private static boolean hasLeft(MethodCall call, List<Key> places) {
         return isCommitted(
                 call,

@@ -2,7 +2,7 @@ package io.statehouse.node.agent.method;
 
 import java.util.Locale;
 
-/** The agents that hold the documents of the agent layer; their ids begin with {@code @}, which is reserved. */
+/** The agents that hold the documents of the agent layer; their ids begin with the reserved {@code @}. */
 public enum DocumentAgent {
     USERS("User"),
     /** username → user id. */
@@ -29,7 +29,7 @@ public enum DocumentAgent {
         this.thing = thing;
     }
 
-    /** What a caller calls a document of it. */
+    /** Returns the name of this agent's document type, for messages to callers. */
     String thing() {
         return thing;
     }

@@ -11,10 +11,10 @@ import java.util.List;
 /**
  * A field that an update may change.
  *
- * @param words what a word may be; empty for other kinds
+ * @param words the allowed values of a WORD field; empty for other kinds
  */
 public record Field(String name, Kind kind, List<String> words) {
-    /** What a field holds. */
+    /** The type of a field's value. */
     public enum Kind {
         TEXT,
         TEXT_OR_NULL,
@@ -35,7 +35,7 @@ public record Field(String name, Kind kind, List<String> words) {
         return new Field(name, Kind.WORD, words);
     }
 
-    /** Puts the fields that an object gives into a document; those that it does not give stay. */
+    /** Copies the fields that are present in the parameters into a document and leaves the others unchanged. */
     static void copy(List<Field> fields, Params given, DocumentBuilder into) {
         for (Field field : fields) {
             if (given.has(field.name)) {
@@ -74,7 +74,7 @@ public record Field(String name, Kind kind, List<String> words) {
         return array;
     }
 
-    /** Milliseconds since 1970 of an RFC 3339 time. */
+    /** Parses an RFC 3339 time into epoch milliseconds. */
     public static long millis(String name, String time) {
         try {
             return Instant.parse(time).toEpochMilli();

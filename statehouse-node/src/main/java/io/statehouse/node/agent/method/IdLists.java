@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists of ids in commit order. Each id is a separate item, which is read lazily. */
 public final class IdLists {
-    /** The most items that one call reads. */
+    /** Maximum items that one call reads. */
     public static final int ITEMS_READ_MAX = 10_000;
 
     private IdLists() {}

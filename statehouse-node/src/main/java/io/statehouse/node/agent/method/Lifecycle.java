@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The states of an object and the transitions between them.
+ * The statuses of an object and the transitions between them.
  *
- * <p>The server says when work began and when it ended. In strict mode a status never goes back.
+ * <p>The server sets the start and completion times. In strict mode a status never moves backward.
  */
 public record Lifecycle(List<String> beginnings, List<String> middles, List<String> ends) {
     public static final Lifecycle SESSION =
@@ -30,7 +30,7 @@ public record Lifecycle(List<String> beginnings, List<String> middles, List<Stri
         return beginnings.contains(status) ? 0 : middles.contains(status) ? 1 : 2;
     }
 
-    /** Refuses a step back in strict mode, and stamps the document. */
+    /** Rejects a backward transition in strict mode, and sets the document's timestamps. */
     public Records.Settle settle(boolean isStrict) {
         return (before, after, now) -> {
             check(before, after, isStrict);
@@ -38,7 +38,7 @@ public record Lifecycle(List<String> beginnings, List<String> middles, List<Stri
         };
     }
 
-    /** Refuses a step back in strict mode. */
+    /** Rejects a backward transition in strict mode. */
     public void check(DocumentBuilder before, DocumentBuilder after, boolean isStrict) {
         String from = before.text("status");
         String to = after.text("status");
@@ -48,7 +48,7 @@ public record Lifecycle(List<String> beginnings, List<String> middles, List<Stri
         }
     }
 
-    /** Sets started_at and completed_at by what the status has become. */
+    /** Sets started_at and completed_at according to the new status. */
     private void stamp(DocumentBuilder doc, String now) {
         int rank = rank(doc.text("status"));
         if (rank == 1 && !doc.has("started_at")) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The context of one method call: its reads, its commits and its deadline. */
 public final class MethodCall {
-    /** A wait leaves one part in this many of the caller's remaining time for the response. */
+    /** A wait reserves the caller's remaining time divided by this number for the response. */
     private static final int WAIT_MARGIN = 10;
 
     /** The limit on the bytes of documents in one read. */

@@ -10,7 +10,7 @@ import java.util.List;
 public final class Records {
     private Records() {}
 
-    /** A new document of an id: flat, and every field always there. */
+    /** Starts a new document with its id and timestamps. Documents are flat and always have every field. */
     public static DocumentBuilder begin(String id, long nowMillis) {
         String now = DocumentBuilder.time(nowMillis);
         return DocumentBuilder.empty().with("id", id).with("created_at", now).with("updated_at", now);
@@ -24,19 +24,19 @@ public final class Records {
                         view -> call.require(view, shelf, params.uuid("id")).toNode()));
     }
 
-    /** What the server sets by the old and the new document, and the time. */
+    /** Sets the server-controlled fields from the old document, the new document and the current time. */
     public interface Settle {
         void settle(DocumentBuilder before, DocumentBuilder after, String now);
     }
 
-    /** Nothing but the time of the update. */
+    /** Sets nothing beyond the update time. */
     public static final Settle ONLY_TIME = (before, after, now) -> {};
 
     /**
-     * A method that updates a document.
+     * Returns a method that updates a document.
      *
      * @param param the parameter that holds the whole document
-     * @param fields those that may change; all others stay what they are
+     * @param fields the fields that may change; all others keep their values
      */
     public static Method update(DocumentAgent shelf, String param, List<Field> fields, Settle settle) {
         return new Method(true, List.of(param), (call, params) -> {
@@ -58,21 +58,21 @@ public final class Records {
         });
     }
 
-    /** The core takes an expired one away by itself. */
+    /** Maps expires_at to a lifetime, so that the core removes the document when it expires. */
     private static Lifetime lifetime(DocumentBuilder document) {
         return document.has("expires_at")
                 ? new Lifetime.Until(Math.max(0, Field.millis("expires_at", document.text("expires_at"))))
                 : new Lifetime.Unbounded();
     }
 
-    /** Says that something was done in a session. */
+    /** Returns the write that updates a session's last_activity_at. */
     public static KeyOperation touch(MethodCall call, String sessionId, long nowMillis) {
         DocumentBuilder patch = DocumentBuilder.empty().with("last_activity_at", DocumentBuilder.time(nowMillis));
         return new KeyOperation.Edit(
                 call.key(DocumentAgent.SESSIONS, sessionId), KeyOperation.Change.MERGE_PATCH, patch.toJson());
     }
 
-    /** Refuses a document that is another owner's. */
+    /** Throws unless the document belongs to the given owner. */
     public static void requireOwner(DocumentBuilder doc, String field, String owner, String thing) {
         if (!doc.text(field).equals(owner)) {
             throw MethodCall.broken(

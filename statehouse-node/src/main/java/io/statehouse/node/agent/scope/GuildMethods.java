@@ -29,7 +29,7 @@ import java.util.Set;
 
 /** The methods for a guild as a whole: pause it, name a checkpoint, restore one. */
 public final class GuildMethods {
-    /** The most documents in a guild, so that a restore fits one transaction. */
+    /** Maximum documents per guild, so that a restore fits in one transaction. */
     private static final int DOCUMENTS_MAX = 900;
 
     private static final long DOCUMENTS_BYTES_MAX = 4L << 20;

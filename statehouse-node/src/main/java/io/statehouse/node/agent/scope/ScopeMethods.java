@@ -46,7 +46,7 @@ public final class ScopeMethods {
     /** Limits the nesting of a document, and the bytes that the copy operations of one patch add. */
     private static final JsonPatch.Bounds BOUNDS = new JsonPatch.Bounds(200, 1 << 20);
 
-    /** The most versions that a search for an earlier one reads. */
+    /** Maximum versions that a search for an earlier one reads. */
     private static final int VERSIONS_READ_MAX = 10_000;
 
     private static final long VERSIONS_BYTES_MAX = 32L << 20;

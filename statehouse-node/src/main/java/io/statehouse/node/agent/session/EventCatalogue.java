@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Lists event sessions: searches for people, and all ids for exports. */
+/** Lists event sessions: filtered searches for users, and all ids for exports. */
 public final class EventCatalogue {
     private static final int SESSIONS_DEFAULT = 100;
     private static final int IDS_DEFAULT = 1_000;

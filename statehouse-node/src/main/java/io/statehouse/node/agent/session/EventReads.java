@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the events and the totals of a session. */
 final class EventReads {
-    /** The most types in one filter. */
+    /** Maximum types per filter. */
     private static final int TYPES_MAX = 1_000;
 
     /** A page ends with the event that exceeds this size. */
     private static final long PAGE_BYTES_MAX = 2L << 20;
 
-    /** The most types, models, tools or workers in one result. */
+    /** Maximum types, models, tools or workers per result. */
     private static final int NAMES_MAX = 10_000;
 
     /** The approximate limit on the names and values in one result. */

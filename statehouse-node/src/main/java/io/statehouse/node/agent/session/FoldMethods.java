@@ -50,8 +50,10 @@ public final class FoldMethods {
     }
 
     /**
-     * @param last the number of the event to fold to
-     * @param end in terms of {@link System#nanoTime}
+     * The parameters of one fold.
+     *
+     * @param last the number of the last event to fold
+     * @param end the deadline, in terms of {@link System#nanoTime}
      */
     private record Fold(MethodCall call, String id, LoadedReducer reducer, long last, long end, CommitTs lastErasure) {
         StateCache.Key key() {

@@ -9,15 +9,16 @@ import io.statehouse.statemachine.json.JsonSyntaxException;
 import io.statehouse.statemachine.json.JsonWriter;
 
 /**
- * The state of a session, as text, which takes much less memory than a tree.
+ * The folded state of a session, kept as text because that takes much less memory than a tree.
  *
- * @param sequence the number of the last event that is in it, 0 = none; by the built-in reducer, the commit up to which it is true
+ * @param sequence the number of the last folded event, or 0 if none; for the built-in reducer, the commit at which the
+ *     state is valid
  */
 record FoldedState(JsonBytes text, long sequence) implements MethodResult {
     private static final int STATE_BYTES_MAX = 1 << 20;
     private static final int DEPTH_MAX = 200;
 
-    /** A reducer's own tree, which is JSON only when it is read back. */
+    /** Serializes a reducer's state and parses it back, since a plugin's tree may not be valid JSON. */
     static FoldedState of(JsonNode state, long sequence) {
         JsonBytes text = JsonWriter.write(state);
         if (text.length() > STATE_BYTES_MAX) {

@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** An operator's reducer, and the limit of threads that run it at once, those that never end included. */
+/** An operator's reducer with a limit on its concurrent runs, including runs that never terminate. */
 final class LoadedReducer {
     private static final int RUNS_MAX = 2;
 
@@ -23,10 +23,10 @@ final class LoadedReducer {
     private final ClassLoader classes;
     private final Semaphore runs = new Semaphore(RUNS_MAX, true);
 
-    /** One run each, so that who brings many waits for itself. */
+    /** One run per caller, so that a caller with many requests delays only itself. */
     private final CallerPermits callers = new CallerPermits(1);
 
-    /** When the time of each caller's run is over, in terms of {@link System#nanoTime}. */
+    /** The deadline of each caller's current run, in terms of {@link System#nanoTime}. */
     private final ConcurrentHashMap<String, Long> ends = new ConcurrentHashMap<>();
 
     LoadedReducer(String name, String version, SessionReducer code, ClassLoader classes) {
@@ -49,11 +49,12 @@ final class LoadedReducer {
     }
 
     /**
-     * Runs its code when there is room for one more, and none of the caller's is in it. Meanwhile the caller's other calls go on.
+     * Runs reducer code once a slot is free and the caller has no other run. The wait does not block the caller's other
+     * calls.
      *
-     * @param end in terms of {@link System#nanoTime}
+     * @param end the deadline, in terms of {@link System#nanoTime}
      */
-    @SuppressWarnings("try") // only its end matters
+    @SuppressWarnings("try") // the resource is only closed
     <T> T call(String caller, Callable<T> work, long end)
             throws ExecutionException, TimeoutException, InterruptedException {
         try (var idle = WaiterThreads.idle()) {

@@ -7,19 +7,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs plugins on a thread of its own, so that their exceptions are caught and no caller waits longer than a call may
- * last. Java cannot end a thread: one that ignores its interrupt goes on, and its result is dropped.
+ * Runs each plugin call on its own thread, to isolate its exceptions and enforce a timeout. Java cannot kill a thread,
+ * so one that ignores its interrupt keeps running and its result is discarded.
  */
 final class PluginExecutor {
     private PluginExecutor() {}
 
     /**
-     * What the work comes to.
+     * Runs the work and returns its result.
      *
-     * @param classes where it looks for its own
-     * @param atEnd done when the thread ends, however long after the wait for it
-     * @throws ExecutionException with what it threw, errors too
-     * @throws TimeoutException when it lasts longer than so many nanoseconds
+     * @param classes the context class loader of the thread
+     * @param atEnd runs when the thread ends, even long after a timeout
+     * @throws ExecutionException with the exception or error that the work threw
+     * @throws TimeoutException if the work takes longer than {@code nanos}
      */
     static <T> T call(String name, ClassLoader classes, Callable<T> work, long nanos, Runnable atEnd)
             throws ExecutionException, TimeoutException, InterruptedException {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A reducer over a page of events. Where it is can be seen while it runs, and also when it never ends. */
+/** Runs a reducer over a page of events. Other threads can read its progress, even if it never terminates. */
 final class ReducerRun {
     private final SessionReducer code;
     private final int snapshotEvents;
@@ -15,7 +15,9 @@ final class ReducerRun {
     private volatile @Nullable FoldedState mark;
 
     /**
-     * @param snapshotEvents a state is held on to after each so many events; 0 = none is
+     * Creates a run.
+     *
+     * @param snapshotEvents the number of events between state snapshots; 0 disables them
      * @param sequence the number of the last event before the page
      */
     ReducerRun(SessionReducer code, int snapshotEvents, long sequence) {
@@ -24,7 +26,11 @@ final class ReducerRun {
         this.sequence = new AtomicLong(sequence);
     }
 
-    /** @param before null = there was none */
+    /**
+     * Folds the events into a state.
+     *
+     * @param before the previous state, or null to start from the reducer's initial state
+     */
     FoldedState fold(@Nullable FoldedState before, List<JsonNode> events) throws InterruptedException {
         JsonNode state = before == null ? given(code.initial()) : before.tree();
         for (JsonNode event : events) {
@@ -35,7 +41,7 @@ final class ReducerRun {
             long number = sequence.incrementAndGet();
             if (snapshotEvents != 0 && number % snapshotEvents == 0) {
                 FoldedState marked = FoldedState.of(state, number);
-                // As it will be read back, so that a fold which goes on from here comes to the same.
+                // Continue from the serialized form, so that a fold resumed from this snapshot gives the same result.
                 state = marked.tree();
                 mark = marked;
             }
@@ -47,12 +53,12 @@ final class ReducerRun {
         return Objects.requireNonNull(state, "it gave null");
     }
 
-    /** The number of the last event that is in. */
+    /** Returns the number of the last folded event. */
     long sequence() {
         return sequence.get();
     }
 
-    /** The last state that is to be kept; null = there was none. */
+    /** Returns the latest state snapshot, or null if none was taken. */
     @Nullable
     FoldedState mark() {
         return mark;

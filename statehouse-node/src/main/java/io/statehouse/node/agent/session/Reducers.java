@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reducers that an operator has installed, by name. A jar that cannot be loaded is skipped and logged;
- * the node starts all the same.
+ * The reducers that an operator has installed, by name. A jar that cannot be loaded is logged and skipped, and the node
+ * still starts.
  */
 public final class Reducers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reducers.class);
@@ -35,7 +35,7 @@ public final class Reducers implements AutoCloseable {
         this.config = config;
     }
 
-    /** Loads what the jars hold. */
+    /** Loads the reducers from the configured jars. */
     public static Reducers load(NodeReducers config) {
         Reducers all = new Reducers(config);
         config.jars().forEach(all::add);
@@ -81,7 +81,7 @@ public final class Reducers implements AutoCloseable {
         return text;
     }
 
-    /** All, in the order of their names. */
+    /** Returns all reducers, sorted by name. */
     Collection<LoadedReducer> all() {
         return reducers.values();
     }

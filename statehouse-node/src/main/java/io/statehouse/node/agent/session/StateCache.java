@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A bounded LRU cache of the states that reducers have computed, so that the next read continues from there. */
 final class StateCache {
-    /** About what an entry takes beside its text. */
+    /** Approximate memory overhead of an entry, excluding its text. */
     private static final int ENTRY_BYTES = 512;
 
     private final long bytesMax;
@@ -19,9 +19,9 @@ final class StateCache {
         this.bytesMax = bytesMax;
     }
 
-    /** Of which session and by which reducer; another version is another reducer. */
+    /** Identifies a state by session and reducer; each reducer version is cached separately. */
     record Key(Agent session, String reducer, String version, CommitTs lastErasure) {
-        /** By the usual reducer. No other is without a name. */
+        /** Returns the key for the built-in reducer, which is the only one with an empty name. */
         static Key ofDefault(Agent session) {
             return new Key(session, "", "", CommitTs.ZERO);
         }
@@ -35,7 +35,7 @@ final class StateCache {
         return states.get(key);
     }
 
-    /** Keeps a state unless a later one of the session is there already. */
+    /** Caches a state unless a later one of the session is already cached. */
     synchronized void keep(Key key, FoldedState state) {
         FoldedState before = states.get(key);
         if (before != null && before.sequence() >= state.sequence()) {

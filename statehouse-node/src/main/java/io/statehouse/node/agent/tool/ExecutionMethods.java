@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of tools that goals made, each recorded at most once under an idempotency key. */
+/** Records the tool executions of goals, each at most once per idempotency key. */
 public final class ExecutionMethods {
     private static final int DATE_CHARS = "YYYY-MM-DD".length();
 
@@ -35,7 +35,7 @@ public final class ExecutionMethods {
 
     private ExecutionMethods() {}
 
-    /** In strict mode a status never goes back. */
+    /** Returns the methods. In strict mode a status cannot move backward. */
     public static Map<String, Method> all(boolean isStrict) {
         return Map.of(
                 "create_tool_execution", new Method(true, CREATE, (call, params) -> create(call, params, false)),
@@ -80,11 +80,15 @@ public final class ExecutionMethods {
         });
     }
 
-    /** @param isGrantable whether the timeline of the call may have effects */
+    /**
+     * A requested execution.
+     *
+     * @param isGrantable whether the call's timeline allows side effects
+     */
     private record Wanted(
             String userId, String sessionId, String goalId, String toolName, JsonNode toolInput, boolean isGrantable) {}
 
-    /** The key of an execution that was asked for without one. */
+    /** Derives the idempotency key for a request that has none. */
     private static String keyOf(Wanted wanted, DocumentBuilder goal) {
         String day = goal.text("created_at").substring(0, DATE_CHARS).replace("-", "");
         JsonNode requested = DocumentBuilder.list(List.of(
@@ -137,7 +141,7 @@ public final class ExecutionMethods {
                 Records.touch(call, wanted.sessionId, now));
     }
 
-    /** The newest execution under a key, of any caller. */
+    /** Returns the newest execution with an idempotency key, from any user. */
     private static JsonNode findByKey(MethodCall call, Params params) {
         String key = params.text("key");
         return call.read(view -> {
@@ -149,7 +153,7 @@ public final class ExecutionMethods {
         });
     }
 
-    /** All executions of a goal, the oldest first. */
+    /** Returns all executions of a goal, oldest first. */
     public static JsonNode executions(MethodCall call, StateView view, String goalId) {
         var ids = IdLists.oldestFirst(view, call.key(DocumentAgent.EXECUTIONS_OF_GOAL, goalId));
         return DocumentBuilder.list(call.documents(view, DocumentAgent.EXECUTIONS, ids));

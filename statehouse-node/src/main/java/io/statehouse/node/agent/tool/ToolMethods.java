@@ -120,7 +120,11 @@ public final class ToolMethods {
         });
     }
 
-    /** @param change sets the outcome in the record, or throws if the caller may not */
+    /**
+     * Commits the outcome of a tool call.
+     *
+     * @param change sets the outcome in the record, or throws if the caller may not
+     */
     private static SettledTool settle(
             MethodCall call, String key, @Nullable RecordEvents events, BiConsumer<ToolRecord, StateView> change) {
         Recording recording = Recording.of(call, events);

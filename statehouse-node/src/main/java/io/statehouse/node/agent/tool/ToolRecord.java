@@ -172,7 +172,11 @@ final class ToolRecord {
         document.with(REPORTED_UNKNOWN, true);
     }
 
-    /** @param by who reconciled the call; empty if unknown */
+    /**
+     * Marks the call as reconciled.
+     *
+     * @param by who reconciled the call; empty if unknown
+     */
     void markReconciled(String by) {
         document.with("reconciled", true);
         if (!by.isEmpty()) {

@@ -1,4 +1,4 @@
-/** Tool calls, each with at most one effect. */
+/** Tool calls whose side effects run at most once. */
 @NullMarked
 package io.statehouse.node.agent.tool;
 

@@ -31,7 +31,7 @@ public final class UserMethods {
 
     private UserMethods() {}
 
-    /** In strict mode a username that is taken is an error. */
+    /** Returns the methods. In strict mode a duplicate username is an error. */
     public static Map<String, Method> all(boolean isStrict) {
         return Map.of(
                 "create_user",

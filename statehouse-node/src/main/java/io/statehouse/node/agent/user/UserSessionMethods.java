@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of users and the goals that are pursued in them. */
+/** Implements the methods for user sessions and their goals. */
 public final class UserSessionMethods {
-    /** The most sessions that a list without a user shows. */
+    /** Maximum sessions in one listing. */
     static final int SESSIONS_LISTED_MAX = 1_000;
 
     static final String EVERY = "all";
@@ -46,7 +46,7 @@ public final class UserSessionMethods {
 
     private UserSessionMethods() {}
 
-    /** In strict mode a status never goes back. */
+    /** Returns the methods. In strict mode a status cannot move backward. */
     public static Map<String, Method> all(boolean isStrict) {
         return Map.of(
                 "create_session", new Method(true, List.of("user_id", "channel_id"), UserSessionMethods::createSession),
@@ -101,7 +101,7 @@ public final class UserSessionMethods {
         });
     }
 
-    /** The active session in which something was done last. */
+    /** Returns the user's active session with the most recent activity. */
     private static JsonNode activeSession(MethodCall call, Params params) {
         String userId = params.uuid("user_id");
         return call.read(view -> {
@@ -115,7 +115,7 @@ public final class UserSessionMethods {
         });
     }
 
-    /** The newest first; the status is looked at before pages are cut. */
+    /** Lists sessions, newest first. The status filter is applied before paging. */
     private static JsonNode listSessions(MethodCall call, Params params) {
         String userId = params.optionalUuid("user_id");
         String status = params.has("status") ? params.word("status", Lifecycle.SESSION.words(), null) : null;
@@ -133,7 +133,11 @@ public final class UserSessionMethods {
         });
     }
 
-    /** @param status null = any */
+    /**
+     * Streams the sessions of a list, newest first.
+     *
+     * @param status the status to match, or null for any
+     */
     private static Stream<DocumentBuilder> sessions(
             MethodCall call, StateView view, Key list, @Nullable String status) {
         return call.documents(view, DocumentAgent.SESSIONS, IdLists.newestFirst(view, list))
@@ -172,13 +176,13 @@ public final class UserSessionMethods {
         });
     }
 
-    /** All goals of a session, the oldest first. */
+    /** Returns all goals of a session, oldest first. */
     private static Stream<DocumentBuilder> goals(MethodCall call, StateView view, String sessionId) {
         var ids = IdLists.oldestFirst(view, call.key(DocumentAgent.GOALS_OF_SESSION, sessionId));
         return call.documents(view, DocumentAgent.GOALS, ids);
     }
 
-    /** A session with its user, its goals and what was executed for each, all as of one moment. */
+    /** Returns a consistent snapshot of a session with its user, its goals and their executions. */
     private static JsonNode audit(MethodCall call, Params params) {
         String id = params.uuid("id");
         return call.read(view -> {
