@@ -8,6 +8,7 @@ import { type CallOptions, Calls, type RepeatableOptions } from "./calls.js";
 import { type Condition, type Keeping, type Operation, type Place, put, remove, versionIs } from "./changes.js";
 import { commit } from "./commit.js";
 import { Documents } from "./documents.js";
+import { Erasures } from "./erasures.js";
 import * as history from "./history.js";
 import { newId } from "./ids.js";
 import type { Json } from "./json.js";
@@ -274,6 +275,11 @@ export class Statehouse {
   /** The API for agent, guild and global state documents. */
   get documents(): Documents {
     return new Documents(this.calls);
+  }
+
+  /** The API for erasing data from all history. */
+  get erasures(): Erasures {
+    return new Erasures(this.calls);
   }
 
   /** Calls a read-only method of the agent layer by name, such as `get_user`. */

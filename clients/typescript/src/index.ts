@@ -31,6 +31,16 @@ export { type CommitOptions, Statehouse, type WriteOptions } from "./client.js";
 export { dataBytes, dataUrl } from "./data.js";
 export type { DocumentAccess, DocumentChange, DocumentMoment, Documents, StateDocument } from "./documents.js";
 export * from "./engine.js";
+export type {
+  EraseOptions,
+  Erasure,
+  ErasureDisk,
+  ErasurePreview,
+  Erasures,
+  ErasureTarget,
+  ForgetOptions,
+  TextMatch,
+} from "./erasures.js";
 export * from "./errors.js";
 export type { ActivityOptions, EventOptions, ReplayOptions, RevertOptions, Subject, Watch, WatchOptions } from "./history.js";
 export { newId } from "./ids.js";

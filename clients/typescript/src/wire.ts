@@ -48,6 +48,11 @@ export interface Calls {
   "CallerService/GetCaller": [Ask<GetCallerRequest>, GetCallerResponse];
   "QuotaService/GetQuota": [Ask<GetQuotaRequest>, GetQuotaResponse];
   "QuotaService/SetQuota": [Ask<SetQuotaRequest>, SetQuotaResponse];
+  "ErasureService/Erase": [Ask<EraseRequest>, EraseResponse];
+  "ErasureService/PreviewErasure": [Ask<PreviewErasureRequest>, PreviewErasureResponse];
+  "ErasureService/ListErasures": [Ask<ListErasuresRequest>, ListErasuresResponse];
+  "ErasureService/CleanDisks": [Ask<CleanDisksRequest>, CleanDisksResponse];
+  "ErasureService/FindText": [Ask<FindTextRequest>, FindTextResponse];
   "TimelineService/CreateTimeline": [Ask<CreateTimelineRequest>, CreateTimelineResponse];
   "TimelineService/GetTimeline": [Ask<GetTimelineRequest>, TimelineInfo];
   "TimelineService/ListTimelines": [Ask<ListTimelinesRequest>, ListTimelinesResponse];
@@ -97,6 +102,12 @@ export interface ChangeMembersRequest {
 }
 
 export type ChangeMembersResponse = Record<string, never>;
+
+export interface CleanDisksRequest {
+  namespace: string;
+}
+
+export type CleanDisksResponse = Record<string, never>;
 
 export interface ClusterMember {
   nodeId: string;
@@ -249,6 +260,45 @@ export interface DownstreamRead {
   labels: Label[];
 }
 
+export interface EraseRequest {
+  namespace: string;
+  targets: ErasureTarget[];
+  names: boolean;
+  reason: string;
+  txnId: string;
+}
+
+export interface EraseResponse {
+  receipt?: ErasureReceipt;
+  more: boolean;
+}
+
+export interface ErasureReceipt {
+  number: Long;
+  namespace: string;
+  reason: string;
+  actor: string;
+  names: boolean;
+  requestedMs: Long;
+  finishedTs: Long;
+  finishedMs: Long;
+  versions: Long;
+  commits: Long;
+  legacyCommits: Long;
+  sharedParts: Long;
+  members: MemberCleanup[];
+  clean: boolean;
+}
+
+export interface ErasureTarget {
+  kind: Kind;
+  agentId: string;
+  name: string;
+  version: Long;
+  timelineId: number;
+  commitTs: Long;
+}
+
 export type ErrorCode =
   | "UNKNOWN"
   | "INVALID_REQUEST"
@@ -322,6 +372,21 @@ export interface FieldCondition {
   field: string;
   comparison: Comparison;
   json: unknown;
+}
+
+export interface FindTextRequest {
+  namespace: string;
+  text: string;
+  timelineId: number;
+  afterTs: Long;
+}
+
+export interface FindTextResponse {
+  matches: TextMatch[];
+  done: boolean;
+  timelineId: number;
+  afterTs: Long;
+  lastTs: Long;
 }
 
 export interface GetActivityRequest {
@@ -499,6 +564,19 @@ export interface KeyVersion {
   parts?: ValueParts;
 }
 
+export type Kind =
+  | "KIND_UNSPECIFIED"
+  | "NAMESPACE"
+  | "AGENT"
+  | "PREFIX"
+  | "KEY"
+  | "PAST"
+  | "VERSION"
+  | "SESSION"
+  | "TOOL_CALL"
+  | "APPROVAL"
+  | "INDEX";
+
 export interface Label {
   name: string;
   value: string;
@@ -517,6 +595,17 @@ export interface ListAgentsResponse {
   agentIds: string[];
   nextPageToken: string;
   readTs: Long;
+}
+
+export interface ListErasuresRequest {
+  namespace: string;
+  after: Long;
+  number: Long;
+}
+
+export interface ListErasuresResponse {
+  receipts: ErasureReceipt[];
+  next: Long;
 }
 
 export interface ListKeysRequest {
@@ -587,6 +676,13 @@ export interface ListVersionsResponse {
   versions: KeyVersion[];
   nextPageToken: string;
   readTs: Long;
+}
+
+export interface MemberCleanup {
+  nodeId: string;
+  cleanMs: Long;
+  removed: boolean;
+  waitingFor: string;
 }
 
 export type MemberRole =
@@ -667,6 +763,20 @@ export interface Origin {
 export interface Point {
   commitTs?: Long;
   wallTimeMs?: Long;
+}
+
+export interface PreviewErasureRequest {
+  namespace: string;
+  targets: ErasureTarget[];
+}
+
+export interface PreviewErasureResponse {
+  versions: Long;
+  commits: Long;
+  legacyCommits: Long;
+  timelines: number;
+  readerTs: Long[];
+  complete: boolean;
 }
 
 export interface PutIfAbsent {
@@ -840,6 +950,15 @@ export interface StatehouseError {
   code: ErrorCode;
   message: string;
   details: Record<string, string>;
+}
+
+export interface TextMatch {
+  timelineId: number;
+  agentId: string;
+  key: string;
+  version: Long;
+  commitTs: Long;
+  place: string;
 }
 
 export interface TimelineDifference {

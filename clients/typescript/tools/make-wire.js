@@ -18,6 +18,7 @@ const CALLS = {
   AccessService: "CreateToken RevokeToken ListTokens",
   CallerService: "GetCaller",
   QuotaService: "GetQuota SetQuota",
+  ErasureService: "Erase PreviewErasure ListErasures CleanDisks FindText",
   TimelineService: "CreateTimeline GetTimeline ListTimelines DeleteTimeline CompareTimeline MergeTimeline",
 };
 

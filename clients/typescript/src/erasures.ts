@@ -1,0 +1,272 @@
+/** Erasure: removing data from all history, on all timelines, and from the members' disks. */
+
+import { type CallOptions, type Calls, pause } from "./calls.js";
+import { newId } from "./ids.js";
+import type { Ask, ErasureReceipt, ErasureTarget as WireTarget } from "./wire.js";
+
+/**
+ * Data to erase, within one namespace.
+ *
+ * - `session` includes the session's tool results, approvals and pauses.
+ * - `toolCall` is the result only. The call stays recorded, so the tool does not run again.
+ * - `pastOf` is all versions of a key except its current one on main.
+ * - `index` is the entries that the other targets' commits wrote to an index whose keys each belong to one conversation.
+ * - A `TextMatch` is that version and its commit's labels, or the whole key if the text is in its name.
+ */
+export type ErasureTarget =
+  | TextMatch
+  | { readonly agent: string; readonly key: string }
+  | { readonly agent: string; readonly prefix: string }
+  | { readonly agent: string; readonly pastOf: string }
+  | { readonly agent: string; readonly all: true }
+  | { readonly session: string }
+  | { readonly toolCall: string }
+  | { readonly approval: string }
+  | { readonly index: string }
+  | { readonly wholeNamespace: true };
+
+/** A version in which `find` found a text. */
+export interface TextMatch {
+  readonly agent: string;
+  readonly key: string;
+  readonly version: number;
+  readonly commitTs: number;
+  /** The number of the timeline on which it was written; 0 is main. */
+  readonly timelineId: number;
+  /** "value"; "name" for the key or agent; or "label" for the commit's labels, actor or trace id. */
+  readonly place: string;
+}
+
+/** An estimate of what an erasure would remove. */
+export interface ErasurePreview {
+  readonly versions: number;
+  readonly commits: number;
+  /** Commits from before feature level 11, whose hashes on disk can still confirm a guess. */
+  readonly legacyCommits: number;
+  readonly timelines: number;
+  /** Up to 100 other commits that recorded a read of the data, and so may hold copies. */
+  readonly readers: number[];
+  /** False if counting stopped at its limit, so that the numbers are lower bounds. */
+  readonly isComplete: boolean;
+}
+
+/** The state of one member's disk after an erasure. */
+export interface ErasureDisk {
+  readonly nodeId: string;
+  readonly cleanAt: Date | undefined;
+  /** Whether the member has left the cluster. */
+  readonly isRemoved: boolean;
+  readonly waitingFor: string;
+}
+
+/** The receipt of an erasure. It holds no agent or key names. */
+export interface Erasure {
+  readonly number: number;
+  readonly namespace: string;
+  readonly reason: string;
+  readonly actor: string;
+  readonly names: boolean;
+  readonly requested: Date;
+  /** The commit since which no API returns the data; 0 while the erasure is running. */
+  readonly finishedTs: number;
+  readonly versions: number;
+  readonly commits: number;
+  /** Commits from before feature level 11, whose hashes on disk can still confirm a guess. */
+  readonly legacyCommits: number;
+  /** How often a part of a large value stayed because a value outside the erasure has the same content. */
+  readonly sharedParts: number;
+  readonly members: ErasureDisk[];
+  /** Whether the erasure has finished and all members have removed the bytes from their disks. */
+  readonly isClean: boolean;
+}
+
+/** Options for erasing. */
+export interface EraseOptions extends CallOptions {
+  /** Stays in the receipt and the audit log, so it must not name the person. */
+  reason: string;
+  /** Also erases the names of the keys and agents. A name that is used again starts at version 1. */
+  names?: boolean | undefined;
+}
+
+/** Options for forgetting a conversation. */
+export interface ForgetOptions extends Omit<EraseOptions, "names"> {
+  /** Where the conversation's runs are recorded. Adapters default it to the namespace of the given client, or of a new one. */
+  runsNamespace?: string | undefined;
+}
+
+const POLL_MS = 250;
+const CLEAN_TIMEOUT_MS = 600_000;
+/** An agent id has at most 1,024 bytes, and that of a session has a prefix of 8. A longer id has no session. */
+const SESSION_ID_BYTES_MAX = 1016;
+
+/** Erases data and reads receipts. All calls need the operator role. */
+export class Erasures {
+  constructor(
+    private readonly calls: Calls,
+    /** The namespace in which data is erased. */
+    readonly namespace = calls.options.namespace,
+  ) {}
+
+  /** Counts what an erasure would remove. */
+  async preview(targets: readonly ErasureTarget[], o: CallOptions = {}): Promise<ErasurePreview> {
+    const found = await this.calls.send(
+      "ErasureService/PreviewErasure",
+      { namespace: this.namespace, targets: targets.map(wire) },
+      o,
+    );
+    return {
+      versions: Number(found.versions),
+      commits: Number(found.commits),
+      legacyCommits: Number(found.legacyCommits),
+      timelines: found.timelines,
+      readers: found.readerTs.map(Number),
+      isComplete: found.complete,
+    };
+  }
+
+  /**
+   * Erases values and labels, and resolves once no API returns them. This cannot be undone.
+   *
+   * The members clean their disks later; see `waitClean`. After `OutcomeUnknown`, calling again is safe.
+   */
+  async erase(targets: readonly ErasureTarget[], o: EraseOptions): Promise<Erasure> {
+    const request = { namespace: this.namespace, targets: targets.map(wire), reason: o.reason, names: o.names };
+    for (;;) {
+      const id = newId();
+      const started = await this.calls.send("ErasureService/Erase", { ...request, txnId: id }, o, { id });
+      let erasure = receipt(started.receipt as ErasureReceipt);
+      while (erasure.finishedTs === 0) {
+        await pause(POLL_MS, o.signal);
+        erasure = await this.get(erasure.number, o);
+      }
+      if (!started.more) {
+        return erasure;
+      }
+    }
+  }
+
+  /**
+   * Forgets a conversation, and returns one receipt per namespace. Adapters call this with the keys that they use.
+   *
+   * Erases the targets with their names, and the event session of the same id with its tool results and approvals.
+   */
+  async forget(conversationId: string, targets: readonly ErasureTarget[], o: ForgetOptions): Promise<Erasure[]> {
+    const hasSession = conversationId !== "" && new TextEncoder().encode(conversationId).length <= SESSION_ID_BYTES_MAX;
+    const session = hasSession ? [{ session: conversationId }] : [];
+    const withNames = { ...o, names: true };
+    const receipts = [await this.erase([...targets, ...session], withNames)];
+    const runs = new Erasures(this.calls, o.runsNamespace ?? this.namespace);
+    if (hasSession && runs.namespace !== this.namespace && (await runs.preview(session, o)).commits > 0) {
+      receipts.push(await runs.erase(session, withNames));
+    }
+    return receipts;
+  }
+
+  /** Returns the receipt of an erasure. Throws `NotFound` if the namespace has no such erasure. */
+  async get(number: number, o: CallOptions = {}): Promise<Erasure> {
+    if (!(number >= 1)) {
+      throw new RangeError(`number is ${number}; erasures are numbered from 1`);
+    }
+    const page = await this.calls.send("ErasureService/ListErasures", { namespace: this.namespace, number }, o);
+    return receipt(page.receipts[0] as ErasureReceipt);
+  }
+
+  /** Returns the receipts of the namespace, oldest first. */
+  async list(o: CallOptions = {}): Promise<Erasure[]> {
+    const all: Erasure[] = [];
+    let after = 0;
+    do {
+      const page = await this.calls.send("ErasureService/ListErasures", { namespace: this.namespace, after }, o);
+      all.push(...page.receipts.map(receipt));
+      after = Number(page.next);
+    } while (after !== 0);
+    return all;
+  }
+
+  /** Asks all members to clean their disks now, and returns the receipt once they have or after `waitMs` (10 minutes). */
+  async waitClean(number: number, o: CallOptions & { waitMs?: number | undefined } = {}): Promise<Erasure> {
+    const end = performance.now() + (o.waitMs ?? CLEAN_TIMEOUT_MS);
+    let erasure = await this.get(number, o);
+    while (!erasure.isClean && performance.now() < end) {
+      await this.calls.send("ErasureService/CleanDisks", { namespace: this.namespace }, o);
+      await pause(POLL_MS, o.signal);
+      erasure = await this.get(number, o);
+    }
+    return erasure;
+  }
+
+  /** Yields the versions that contain a text: as is, JSON-escaped, or within Base64. The text is never logged. */
+  async *find(text: string, o: CallOptions = {}): AsyncGenerator<TextMatch> {
+    let position = { timelineId: 0, afterTs: 0 };
+    for (;;) {
+      const page = await this.calls.send("ErasureService/FindText", { namespace: this.namespace, text, ...position }, o);
+      for (const { agentId, key, version, commitTs, timelineId, place } of page.matches) {
+        yield { agent: agentId, key, version: Number(version), commitTs: Number(commitTs), timelineId, place };
+      }
+      if (page.done) {
+        return;
+      }
+      position = { timelineId: page.timelineId, afterTs: Number(page.afterTs) };
+    }
+  }
+}
+
+/** A target of no known shape gets no kind, which the server refuses. */
+function wire(target: ErasureTarget): Ask<WireTarget> {
+  if ("agent" in target) {
+    return { agentId: target.agent, ...withinAgent(target) };
+  }
+  if ("session" in target) {
+    return { kind: "SESSION", name: target.session };
+  }
+  if ("toolCall" in target) {
+    return { kind: "TOOL_CALL", name: target.toolCall };
+  }
+  if ("approval" in target) {
+    return { kind: "APPROVAL", name: target.approval };
+  }
+  if ("index" in target) {
+    return { kind: "INDEX", agentId: target.index };
+  }
+  return target.wholeNamespace === true ? { kind: "NAMESPACE" } : {};
+}
+
+function withinAgent(target: Extract<ErasureTarget, { agent: string }>): Ask<WireTarget> {
+  if ("place" in target && target.place !== "name") {
+    const { key, version, commitTs, timelineId } = target;
+    return { kind: "VERSION", name: key, version, commitTs, timelineId };
+  }
+  if ("key" in target) {
+    return { kind: "KEY", name: target.key };
+  }
+  if ("prefix" in target) {
+    return { kind: "PREFIX", name: target.prefix };
+  }
+  if ("pastOf" in target) {
+    return { kind: "PAST", name: target.pastOf };
+  }
+  return target.all === true ? { kind: "AGENT" } : {};
+}
+
+function receipt(found: ErasureReceipt): Erasure {
+  return {
+    number: Number(found.number),
+    namespace: found.namespace,
+    reason: found.reason,
+    actor: found.actor,
+    names: found.names,
+    requested: new Date(Number(found.requestedMs)),
+    finishedTs: Number(found.finishedTs),
+    versions: Number(found.versions),
+    commits: Number(found.commits),
+    legacyCommits: Number(found.legacyCommits),
+    sharedParts: Number(found.sharedParts),
+    members: found.members.map(({ nodeId, cleanMs, removed, waitingFor }) => ({
+      nodeId,
+      cleanAt: Number(cleanMs) === 0 ? undefined : new Date(Number(cleanMs)),
+      isRemoved: removed,
+      waitingFor,
+    })),
+    isClean: found.clean,
+  };
+}
