@@ -13,3 +13,8 @@ export function connect({ client, ...given }: ConnectionOptions, defaultNamespac
   const options = { ...given, namespace: given.namespace ?? defaultNamespace };
   return client?.with(options) ?? new Statehouse(options);
 }
+
+/** Returns the namespace in which a middleware records runs: that of the existing client, or the default of a new one. */
+export function runsNamespace({ client, ...given }: ConnectionOptions): string {
+  return (client ?? new Statehouse({ ...given, namespace: undefined })).erasures.namespace;
+}

@@ -19,6 +19,8 @@ import {
   type Condition,
   Conflict,
   type Entry,
+  type Erasure,
+  type ForgetOptions,
   LimitExceeded,
   type Operation,
   put,
@@ -31,7 +33,7 @@ import {
   versionIs,
 } from "statehouse-client";
 import { Codec } from "./codec.js";
-import { type ConnectionOptions, connect } from "./connect.js";
+import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
 import { deltaHistory } from "./deltas.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
 import { settled, track } from "./in-flight.js";
@@ -41,7 +43,7 @@ import { asOf, chunks, collect } from "./paging.js";
 import { agentOf, DELETED, HEADS, Place, segmentKey, threadOf } from "./places.js";
 import { type CheckpointRecord, type Head, Reader, type Write, type Written } from "./reader.js";
 import { Runs, type Seen } from "./runs.js";
-import { indexing, ThreadIndex, termsOf } from "./thread-index.js";
+import { INDEX_ENTRIES, indexing, ThreadIndex, termsOf } from "./thread-index.js";
 
 /** The options of a saver. `namespace` defaults to `langgraph-js`, also with an existing client. */
 export interface StatehouseSaverOptions extends ConnectionOptions {
@@ -77,6 +79,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   private readonly singleWriter: boolean;
   private readonly metadataFields: readonly string[];
   private readonly index: ThreadIndex;
+  private readonly runsNamespace: string;
   private readonly runs = new Runs();
   /** The last queued checkpoint of each namespace. Parallel calls of a subgraph take turns instead of retrying. */
   private readonly queues = new Map<string, Promise<unknown>>();
@@ -86,6 +89,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     this.singleWriter = singleWriter;
     this.metadataFields = metadataFields;
     this.db = connect(options, "langgraph-js").with({ role: "history" });
+    this.runsNamespace = runsNamespace(options);
     this.index = new ThreadIndex(this.db, () => this.codec);
   }
 
@@ -203,6 +207,13 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
       await this.deleteInBatches(agent, deletion.commitTs);
     }
     await this.index.remove(agent, deletion.commitTs);
+  }
+
+  /** Erases a thread and its recorded runs from all history. Needs the operator role, and cannot be undone. */
+  forgetThread(threadId: string, options: ForgetOptions): Promise<Erasure[]> {
+    const targets = [{ agent: agentOf(threadId), all: true } as const, INDEX_ENTRIES];
+    const runsNamespace = options.runsNamespace ?? this.runsNamespace;
+    return this.db.erasures.forget(String(threadId), targets, { ...options, runsNamespace });
   }
 
   /** Indexes all stored threads for listings across threads. Needed only if version 0.1 wrote after the first such listing. */

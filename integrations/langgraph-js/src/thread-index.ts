@@ -13,6 +13,8 @@ import type { CheckpointRecord } from "./reader.js";
 import { digest, encodePart } from "./text.js";
 
 const AGENT = "%index";
+/** The erasure target for the entries that a thread's commits wrote. */
+export const INDEX_ENTRIES = { index: AGENT };
 /** Exists once all threads are indexed, including those stored by version 0.1. */
 const READY = "ready";
 /** Fields that every thread has, so they select nothing. */

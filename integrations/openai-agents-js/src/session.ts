@@ -20,6 +20,8 @@ import {
 import {
   type Commit,
   type Entry,
+  type Erasure,
+  type ForgetOptions,
   itemKey,
   type Moment,
   newId,
@@ -69,6 +71,7 @@ export class StatehouseSession
   private readonly singleWriter: boolean;
   private readonly db: Statehouse;
   private readonly runs: Runs;
+  private readonly runsNamespace: string;
 
   constructor({ sessionId = newId(), singleWriter = true, client, ...given }: StatehouseSessionOptions = {}) {
     const options = { ...given, namespace: given.namespace ?? "openai-agents-js" };
@@ -77,6 +80,7 @@ export class StatehouseSession
     this.agent = String(sessionId).replace(/^[@%]/, encodeURIComponent) || "%";
     this.singleWriter = singleWriter;
     this.db = client?.with(options) ?? new Statehouse(options);
+    this.runsNamespace = (client ?? new Statehouse({ ...given, namespace: undefined })).erasures.namespace;
     this.runs = new Runs(JSON.stringify([options.addresses, options.namespace, options.timeline, this.agent]));
   }
 
@@ -129,6 +133,12 @@ export class StatehouseSession
   /** Removes all items. They stay readable through `itemsAt` until retention removes them. */
   async clearSession(run?: RunContext): Promise<void> {
     await this.deleteBelow(await this.replaceAll([], run));
+  }
+
+  /** Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone. */
+  forget(options: ForgetOptions): Promise<Erasure[]> {
+    const runsNamespace = options.runsNamespace ?? this.runsNamespace;
+    return this.db.erasures.forget(String(this.id), [{ agent: this.agent, all: true }], { ...options, runsNamespace });
   }
 
   /** Replaces all items with a compacted history. */

@@ -5,9 +5,12 @@ import { ToolCalls } from "./calls.js";
 import { contextEngine, ENGINE } from "./engine.js";
 import type { Api, Host } from "./host.js";
 
+/** The default namespace. */
+export const NAMESPACE = "openclaw";
+
 /** Registers the context engine and the hooks that record each tool call, on an existing client or a new one. */
 export function register(api: Api, host: Host, client?: Statehouse): void {
-  const options = { namespace: "openclaw", ...api.pluginConfig };
+  const options = { namespace: NAMESPACE, ...api.pluginConfig };
   const db = client?.with(options) ?? new Statehouse(options);
   const calls = new ToolCalls(db);
   api.registerContextEngine(ENGINE, () => contextEngine(db, calls, host));

@@ -55,6 +55,7 @@ export function build({ db, options, instructions, plan, tools: given, isRerun, 
   const invoke = (input, thread_id) => agent.invoke(input, { configurable: { thread_id }, durability: "sync" }).then(outcome);
   return {
     house,
+    checkpointer,
     ask: (session, text) => invoke({ messages: [["user", text]] }, session),
     forge: (session) => invoke(new Command({ resume: "approve" }), session),
     resume: (session) => resume(agent, session).then(outcome),
@@ -62,4 +63,4 @@ export function build({ db, options, instructions, plan, tools: given, isRerun, 
 }
 
 /** Tests share a node and their session ids, so each needs its own namespace for threads. */
-const threadsOf = (db) => `threads-${db.calls.options.namespace}`;
+export const threadsOf = (db) => `threads-${db.calls.options.namespace}`;

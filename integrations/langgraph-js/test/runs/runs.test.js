@@ -12,7 +12,7 @@ import { z } from "zod";
 import { eventsOf, setUp, testBehavior, testCrashes, testProviders } from "../../../testing/runs/contract.js";
 import { GPT, PNG } from "../../../testing/runs/provider.js";
 import { payments, shop } from "../../../testing/runs/shop.js";
-import { build } from "./binding.js";
+import { build, threadsOf } from "./binding.js";
 
 testBehavior("createAgent", build);
 testBehavior("plain graph", (given) => build({ ...given, isPlain: true }));
@@ -84,4 +84,26 @@ test("a rerun restores a tool's Command, and refuses the stored checkpointer", a
     /in-memory checkpointer/,
   );
   assert.deepEqual(payments(bank), ["A 7"]);
+});
+
+test("forgetThread erases the checkpoints, the recorded run, the approval and the tool result", async () => {
+  const { db, bank, agent } = await setUp(build);
+  const { ask, resume, checkpointer } = agent({ guard: { approval: true } });
+  for (const name of ["erased", "kept"]) {
+    const { id } = await ask(`${name}-id`, `${name}-order`);
+    await db.approvals("ada").approve(await db.approvals("ada").get(id), "ada");
+    assert.equal(await resume(`${name}-id`), "paid");
+  }
+
+  await checkpointer.forgetThread("erased-id", { reason: "test" });
+
+  for (const { erasures } of [db, db.with({ namespace: threadsOf(db) })]) {
+    for (const part of ["id", "order"]) {
+      assert.equal((await erasures.find(`erased-${part}`).next()).value, undefined);
+      assert.notEqual((await erasures.find(`kept-${part}`).next()).value, undefined);
+    }
+  }
+  assert.equal((await ask("erased-id", "new-order")).kind, "approval");
+  assert.equal((await eventsOf(db, "erased-id"))[0].type, "user_message");
+  assert.equal(payments(bank).length, 2);
 });
