@@ -25,6 +25,9 @@ def test_found_versions_are_erased_on_all_timelines(db: Client) -> None:
     assert db.get("ada", "key").value == "rotated"
     assert [one.number for one in db.erasures.list()] == [erasure.number]
     assert db.erasures.wait_clean(erasure.number, 60).is_clean
+    verification = db.admin.verify(db.options.addresses[0])
+    assert verification.is_intact
+    assert verification.rewritten >= 2
 
 
 def test_forget_includes_the_session_in_the_namespace_of_runs(db: Client) -> None:

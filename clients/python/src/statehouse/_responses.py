@@ -226,4 +226,6 @@ def verification(message: Any) -> Verification:
     """Converts the result of verifying a store."""
     verdict = message.verdict
     hashes = (verdict.chain_hash.hex(), verdict.digest.hex())
-    return Verification(verdict.intact, message.verified_ts, verdict.first_bad_ts, verdict.reason, *hashes)
+    return Verification(
+        verdict.intact, message.verified_ts, verdict.first_bad_ts, verdict.reason, *hashes, verdict.rewritten
+    )

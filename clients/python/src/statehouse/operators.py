@@ -66,6 +66,8 @@ class Verification:
     """Hash of all events up to `verified`. Replicas at the same commit have the same hash."""
     digest: str
     """Hash of the state. Replicas at the same commit have the same digest."""
+    rewritten: int = 0
+    """How many of the verified commits an erasure has rewritten."""
 
 
 @dataclass(frozen=True)
