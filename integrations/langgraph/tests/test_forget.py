@@ -1,25 +1,39 @@
 """Erasing a thread."""
 
-from uuid import uuid4
+import asyncio
 
-from langgraph.graph import START, MessagesState, StateGraph
+import pytest
+from forgetting import assert_forgotten
+from refund_agent import Agent
+from refunds import PAUSED, Shop
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
-from statehouse import Client
+from statehouse.runs import Guard
 
 
-def test_forgotten_thread_leaves_no_message_and_no_name(address):
-    namespace = f"forget-{uuid4()}"
-    with StatehouseSaver(address, namespace=namespace) as saver, Client(address, namespace=namespace) as db:
-        graph = (
-            StateGraph(MessagesState).add_node("n", lambda state: {}).add_edge(START, "n").compile(checkpointer=saver)
-        )
-        for thread, text in (("thread-51c2", "secret message 7f3a"), ("other", "kept message")):
-            graph.invoke({"messages": [("user", text)]}, {"configurable": {"thread_id": thread}})
-        texts = ("secret message 7f3a", "thread-51c2")
-        assert all(list(db.erasures.find(text)) for text in texts)
+@pytest.mark.parametrize("given", ["client", "addresses"])
+def test_forgotten_thread_leaves_no_message_run_or_name(given, address, namespace, tmp_path, monkeypatch):
+    shop, threads = Shop(address, namespace, tmp_path), f"{namespace}-threads"
+    with shop.db:
+        agent = Agent(shop, guards={"refund": Guard(approval=True)})
+        for name in ("erased", "kept"):
+            assert agent.say(f"{name}-id", f"pay {name}-text 5") == PAUSED
+            shop.decide(f"{name}-text")
+            assert agent.resume(f"{name}-id") == "Done: sent 5"
+        saver = agent.graph.checkpointer
 
-        saver.forget_thread("thread-51c2", reason="test")
+        if given == "client":
+            saver.forget_thread("erased-id", reason="test")
+        else:
+            monkeypatch.setenv("STATEHOUSE_NAMESPACE", namespace)
+            asyncio.run(forget(address, threads))
 
-        assert not any(list(db.erasures.find(text)) for text in texts)
-        assert {one.config["configurable"]["thread_id"] for one in saver.list(None)} == {"other"}
+        assert_forgotten(address, namespace, threads)
+        assert {one.config["configurable"]["thread_id"] for one in saver.list(None)} == {"kept-id"}
+        assert agent.say("erased-id", "hello") == "Done: hello"
+        assert shop.types("erased-id") == ["user_message", "llm_request", "llm_response"]
+
+
+async def forget(address, namespace):
+    async with StatehouseSaver(address, namespace=namespace) as saver:
+        await saver.aforget_thread("erased-id", reason="test")

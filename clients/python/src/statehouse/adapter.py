@@ -3,6 +3,7 @@
 import asyncio
 import json
 import math
+import os
 from collections.abc import Awaitable, Callable, Hashable, Iterable, Sequence
 from typing import Any, TypeVar
 from weakref import WeakValueDictionary
@@ -14,6 +15,7 @@ from .aio.transactions import AsyncClientTransaction
 from .changes import Condition, Delete, Operation
 from .erasure import Erasure, Target
 from .exceptions import OutcomeUnknown
+from .options import _default_namespace
 from .sync._conflicts import until_no_conflict
 from .sync.client import Client
 from .values import Commit, Entry, Read
@@ -23,6 +25,7 @@ __all__ = [
     "KeyedLocks",
     "Role",
     "assign_role",
+    "namespace_of",
     "pack",
     "report_reads",
     "step_reads",
@@ -99,9 +102,11 @@ class AsyncAdapter:
             raise error
         return fate.commit
 
-    async def _forget(self, conversation_id: str, targets: Iterable[Target], reason: str) -> Sequence[Erasure]:
-        """Erases a conversation's keys, and its recorded runs in the namespace of the underlying client."""
-        runs = self._client.options.namespace
+    async def _forget(
+        self, conversation_id: str, targets: Iterable[Target], reason: str, runs_namespace: str | None
+    ) -> Sequence[Erasure]:
+        """Erases a conversation's keys, and its recorded runs, by default in the namespace of the underlying client."""
+        runs = runs_namespace or self._client.options.namespace
         return await self._db.erasures.forget(conversation_id, targets, reason=reason, runs_namespace=runs)
 
     async def _delete_keys(self, agent: str, keys: Sequence[str]) -> None:
@@ -123,6 +128,11 @@ class KeyedLocks:
 def assign_role(db: Client | AsyncClient, role: Role) -> None:
     """Sets how an adapter's own client or view takes part in recorded runs."""
     db._calls.role = role
+
+
+def namespace_of(client: AsyncClient | Client | str | None) -> str:
+    """Returns the namespace of a client, or the one that a new client would have. Runs are recorded there."""
+    return client.options.namespace if isinstance(client, AsyncClient | Client) else _default_namespace(os.environ)
 
 
 def report_reads(db: Client | AsyncClient, agent: str, entries: Iterable[Entry]) -> None:

@@ -109,7 +109,7 @@ def read(
         token_file = None if token else _text.variable(environment, "STATEHOUSE_TOKEN_FILE") or None
     return Options(
         _addresses.parse(addresses),
-        namespace if namespace is not None else _text.variable(environment, "STATEHOUSE_NAMESPACE") or "default",
+        namespace if namespace is not None else _default_namespace(environment),
         _tokens.bare(_text.read(token_file) if token_file else token or "") or None,
         _tls(tls, environment) or (Tls() if tls is not False and _addresses.requires_tls(addresses) else None),
         timeout
@@ -152,3 +152,7 @@ def _seconds(text: str, default: float) -> float:
     if not seconds > 0:
         raise ValueError(f"STATEHOUSE_TIMEOUT is '{text}'; it must be seconds such as 2.5, or a duration such as 500ms")
     return seconds
+
+
+def _default_namespace(environment: Mapping[str, str]) -> str:
+    return _text.variable(environment, "STATEHOUSE_NAMESPACE") or "default"

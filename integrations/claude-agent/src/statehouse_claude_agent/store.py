@@ -108,12 +108,17 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
             old = [item async for item in self._db.keys(agent) if int(item.partition("/")[0]) < live]
             await self._delete_keys(agent, old)
 
-    async def forget(self, key: SessionListSubkeysKey, *, reason: str) -> Sequence[Erasure]:
-        """Erases a session, its subagents and its runs from all history. Needs the operator role, and cannot be undone."""
+    async def forget(
+        self, key: SessionListSubkeysKey, *, reason: str, runs_namespace: str | None = None
+    ) -> Sequence[Erasure]:
+        """Erases a session, its subagents and its runs from all history. Needs the operator role, and cannot be undone.
+
+        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
+        """
         project, name = _project(key["project_key"]), _escaped(key["session_id"])
         logs = [f"{project}/{name}", *[agent async for agent in self._db.agents(f"{project}/{name}/")]]
         heads = [Target.key(project, log.removeprefix(f"{project}/")) for log in logs]
-        return await self._forget(key["session_id"], [*heads, *map(Target.agent, logs)], reason)
+        return await self._forget(key["session_id"], [*heads, *map(Target.agent, logs)], reason, runs_namespace)
 
     async def _append_prefix(self, key: SessionKey, entries: list[SessionStoreEntry]) -> int:
         """Appends as many entries as fit in one commit, and returns their number."""

@@ -146,14 +146,19 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         agent = _log_agent(app_name, user_id, session_id)
         await self._delete_keys(agent, [one async for one in self._db.keys(agent) if int(one.partition("/")[0]) < live])
 
-    async def forget_session(self, *, app_name: str, user_id: str, session_id: str, reason: str) -> Sequence[Erasure]:
+    async def forget_session(
+        self, *, app_name: str, user_id: str, session_id: str, reason: str, runs_namespace: str | None = None
+    ) -> Sequence[Erasure]:
         """Erases a session and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
+        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
         The state of the user and of the app stays.
         """
         session_id = session_id.strip()
         head = Target.key(_app(app_name), _head_key(user_id, session_id))
-        return await self._forget(session_id, [head, Target.agent(_log_agent(app_name, user_id, session_id))], reason)
+        return await self._forget(
+            session_id, [head, Target.agent(_log_agent(app_name, user_id, session_id))], reason, runs_namespace
+        )
 
     async def get_user_state(self, *, app_name: str, user_id: str) -> dict[str, Any]:
         """Returns the state that a user's sessions share, without the `user:` prefix."""

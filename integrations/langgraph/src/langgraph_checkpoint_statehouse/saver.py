@@ -16,7 +16,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
-from statehouse.adapter import Role
+from statehouse.adapter import Role, namespace_of
 from statehouse.erasure import Erasure, Target
 
 from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
@@ -74,6 +74,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
             actor=actor,
             role=Role.HISTORY,
         )
+        self._runs_namespace = namespace_of(client or addresses)
         self._memory = Memory()
 
     @classmethod
@@ -196,13 +197,15 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self._memory.deleted(str(thread_id))
 
     def forget_thread(self, thread_id: str, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
-        """Erases a thread from all history. Needs the operator role, and cannot be undone.
+        """Erases a thread and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
-        `runs_namespace` names the namespace in which its runs are recorded, so that they are erased too.
+        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
         """
         self.delete_thread(thread_id)
         targets = _erasure_targets(str(thread_id))
-        return self._db.erasures.forget(str(thread_id), targets, reason=reason, runs_namespace=runs_namespace)
+        return self._db.erasures.forget(
+            str(thread_id), targets, reason=reason, runs_namespace=runs_namespace or self._runs_namespace
+        )
 
     async def aforget_thread(
         self, thread_id: str, *, reason: str, runs_namespace: str | None = None
@@ -210,7 +213,9 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         """Async version of `forget_thread`."""
         await self.adelete_thread(thread_id)
         targets = _erasure_targets(str(thread_id))
-        return await self._adb.erasures.forget(str(thread_id), targets, reason=reason, runs_namespace=runs_namespace)
+        return await self._adb.erasures.forget(
+            str(thread_id), targets, reason=reason, runs_namespace=runs_namespace or self._runs_namespace
+        )
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
         """Deletes the checkpoints whose metadata has one of these run ids, in all threads."""

@@ -128,9 +128,12 @@ class StatehouseSession(AsyncAdapter, SessionABC):
         if wrapper is not None:
             self._runs.record_read(self, wrapper, (await self._head()).versions)
 
-    async def forget(self, *, reason: str) -> Sequence[Erasure]:
-        """Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone."""
-        return await self._forget(str(self.session_id), [Target.agent(self._agent)], reason)
+    async def forget(self, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
+        """Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone.
+
+        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
+        """
+        return await self._forget(str(self.session_id), [Target.agent(self._agent)], reason, runs_namespace)
 
     def at(self, moment: int | datetime) -> "PastSession":
         """Returns a read-only view of the session at a time or a `commit_ts`."""

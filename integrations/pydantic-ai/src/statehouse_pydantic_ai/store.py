@@ -159,16 +159,21 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
             await self._delete_keys(_PLACES, entries)
             await self._delete_keys(log, [*entries, _STATE])
 
-    async def forget(self, conversation_id: str, *, reason: str) -> Sequence[Erasure]:
+    async def forget(
+        self, conversation_id: str, *, reason: str, runs_namespace: str | None = None
+    ) -> Sequence[Erasure]:
         """Erases a conversation and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
+        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
         Its forks lose the messages that they share with it.
         """
         prefix = _agent(f"{conversation_id}/")
         logs = [agent async for agent in self._db.agents(prefix) if "/" not in agent.removeprefix(prefix)]
         records = [Target.key(agent, conversation_id) for agent in (_RECORDS, _LARGE_RECORDS)]
         indexes = [Target.index(_PLACES), Target.index("index")]
-        return await self._forget(conversation_id, [*records, *map(Target.agent, logs), *indexes], reason)
+        return await self._forget(
+            conversation_id, [*records, *map(Target.agent, logs), *indexes], reason, runs_namespace
+        )
 
     async def _ensure_index(self) -> bool:
         """Indexes the records that version 0.1 stored, once. Returns False if this client may not write the index."""
