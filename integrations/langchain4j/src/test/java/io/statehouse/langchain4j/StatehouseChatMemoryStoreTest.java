@@ -26,6 +26,7 @@ import io.statehouse.client.Event;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.TextMatch;
 import io.statehouse.junit.StatehouseExtension;
 import io.statehouse.junit.StatehouseTest;
 import io.statehouse.memory.ConversationTakenOverException;
@@ -80,6 +81,27 @@ class StatehouseChatMemoryStoreTest {
         store.updateMessages("trip", messages);
 
         assertThat(store.getMessages("trip")).isEqualTo(messages);
+    }
+
+    @Test
+    void forgottenMemoryLeavesNoMessageOrName(StatehouseClient client) {
+        var store = new StatehouseChatMemoryStore(client);
+        store.updateMessages("erased-id", texts("erased-text"));
+        store.updateMessages("kept-id", texts("kept-text"));
+        assertThat(find(client, "erased-")).isNotEmpty();
+
+        assertThat(store.forget("erased-id", "test").finished()).isTrue();
+
+        assertThat(find(client, "erased-")).isEmpty();
+        assertThat(store.getMessages("kept-id")).isEqualTo(texts("kept-text"));
+        store.updateMessages("erased-id", texts("again"));
+        assertThat(store.getMessages("erased-id")).isEqualTo(texts("again"));
+    }
+
+    private static List<TextMatch> find(StatehouseClient client, String text) {
+        List<TextMatch> found = new ArrayList<>();
+        client.erasures().find(text, found::add, (timeline, commit, last) -> {});
+        return found;
     }
 
     /** Many applications shorten what tools answer. */

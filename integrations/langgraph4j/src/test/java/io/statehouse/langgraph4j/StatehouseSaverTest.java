@@ -9,6 +9,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.Replay;
 import io.statehouse.client.ReplayQuery;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.TextMatch;
 import io.statehouse.junit.StatehouseTest;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -149,6 +150,29 @@ class StatehouseSaverTest {
         assertThat(saver.get(THREAD))
                 .map(newest -> newest.getState().get("messages"))
                 .contains(messages);
+    }
+
+    @Test
+    void forgottenThreadLeavesNoStateOrName(StatehouseClient client) throws Exception {
+        StatehouseSaver saver = statehouse(client);
+        RunnableConfig erased = RunnableConfig.builder().threadId("erased-id").build();
+        saver.put(erased, checkpoint("a", Map.of("messages", List.of("erased-text"))));
+        saver.put(THREAD, checkpoint("a", Map.of("text", "kept")));
+        assertThat(find(client, "erased-text")).isNotEmpty();
+
+        assertThat(saver.forget("erased-id", "test").finished()).isTrue();
+
+        assertThat(find(client, "erased-")).isEmpty();
+        assertThat(saver.get(erased)).isEmpty();
+        assertThat(saver.get(THREAD)).isPresent();
+        saver.put(erased, checkpoint("a", Map.of("text", "again")));
+        assertThat(saver.list(erased)).hasSize(1);
+    }
+
+    private static List<TextMatch> find(StatehouseClient client, String text) {
+        List<TextMatch> found = new ArrayList<>();
+        client.erasures().find(text, found::add, (timeline, commit, last) -> {});
+        return found;
     }
 
     private static Checkpoint checkpoint(String node, Map<String, Object> state) {

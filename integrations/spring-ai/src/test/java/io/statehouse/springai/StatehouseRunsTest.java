@@ -12,6 +12,7 @@ import io.statehouse.client.Spend;
 import io.statehouse.client.StateKey;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.client.TextMatch;
 import io.statehouse.client.runs.DivergedError;
 import io.statehouse.client.runs.Guard;
 import io.statehouse.client.runs.Recorder;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -163,6 +165,32 @@ class StatehouseRunsTest {
         assertThat(say(chat, "pay slow 5")).isEqualTo("result: found");
         assertThat(shop.payments).containsExactly("slow");
         assertThat(types(client, "s")).filteredOn("user_message"::equals).hasSize(3);
+    }
+
+    @Test
+    void forgottenConversationLeavesNoMessageOrRun(StatehouseClient client) {
+        var repository = new StatehouseChatMemoryRepository(client);
+        var memory = MessageWindowChatMemory.builder()
+                .chatMemoryRepository(repository)
+                .build();
+        ChatClient chat = chat(client, Guard.perCall(), new Shop(client))
+                .defaultAdvisors(MessageChatMemoryAdvisor.builder(memory).build())
+                .build();
+        say(chat, "pay erased-order 5");
+        assertThat(find(client, "erased-order")).extracting(TextMatch::agentId).contains("s", "@events:s");
+
+        assertThat(repository.forget("s", "test").finished()).isTrue();
+
+        assertThat(find(client, "erased-order")).isEmpty();
+        say(chat, "again");
+        assertThat(repository.findByConversationId("s")).hasSize(2);
+        assertThat(types(client, "s")).containsExactly("user_message", "llm_request", "llm_response");
+    }
+
+    private static List<TextMatch> find(StatehouseClient client, String text) {
+        List<TextMatch> found = new ArrayList<>();
+        client.erasures().find(text, found::add, (timeline, commit, last) -> {});
+        return found;
     }
 
     @Test
