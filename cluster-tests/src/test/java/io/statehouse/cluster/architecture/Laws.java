@@ -45,7 +45,17 @@ final class Laws {
 
     /** From top to bottom, as in statehouse-node/README.md. */
     private static final List<String> SERVICE_LAYERS = List.of(
-            "history", "timeline", "admin", "staging", "decision", "service", "reserved", "limit", "caller", "error");
+            "erasure",
+            "history",
+            "timeline",
+            "admin",
+            "staging",
+            "decision",
+            "service",
+            "reserved",
+            "limit",
+            "caller",
+            "error");
 
     private static final List<String> GRPC_LAYERS = List.of("endpoint", "stream", "forward", "mapping", "call");
 
@@ -54,6 +64,7 @@ final class Laws {
             "bench",
             "notify",
             "doctor",
+            "erasure",
             "cluster",
             "transfer",
             "agent",
