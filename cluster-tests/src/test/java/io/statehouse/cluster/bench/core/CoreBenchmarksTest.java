@@ -25,6 +25,21 @@ class CoreBenchmarksTest {
     }
 
     @Test
+    void erasureBenchmarkErasesOneWholeThreadPerInvocation() {
+        var benchmark = new ErasureBenchmark();
+        benchmark.events = 10;
+        benchmark.fill();
+        try {
+            for (int invocation = 0; invocation < 2; invocation++) {
+                benchmark.writeThread();
+                assertThat(benchmark.eraseThread().tally().versions()).isEqualTo(ErasureBenchmark.THREAD_COMMITS);
+            }
+        } finally {
+            benchmark.close();
+        }
+    }
+
+    @Test
     void anUnchangedKeyIsTheSameOnTheDeepestTimeline() {
         var benchmark = new TimelineBenchmark();
         benchmark.events = 1;
