@@ -113,8 +113,8 @@ class OverviewCommandsTest {
         boolean isHeld = request.getParams().toStringUtf8().contains("order/7");
         String text = isHeld
                 ? "{\"resource\":\"order/7\",\"held\":true,\"holder\":\"ada\",\"token\":3,"
-                        + "\"expires_at\":\"2026-11-21T10:15:30Z\",\"waiting\":1}"
-                : "{\"resource\":\"gone\",\"held\":false}";
+                        + "\"expires_at\":\"2026-11-21T10:15:30Z\",\"waiting\":1,\"queue\":[\"bob\"]}"
+                : "{\"resource\":\"gone\",\"held\":false,\"token\":0,\"waiting\":0,\"queue\":[]}";
         return AgentResponse.newBuilder()
                 .setResult(ByteString.copyFromUtf8(text))
                 .build();

@@ -188,7 +188,7 @@ class ImportTest {
             IntStream.rangeClosed(1, 1_200).forEach(number -> early.append(StateKey.of("ada", "log"), Json.of(number)));
             client.commit(early.build());
             client.history().setRetention("default", RetentionPolicy.NONE.keepVersions(1));
-            for (int number = 1_201; number <= 1_200 + PAGES; number++) {
+            for (int number = 1_201; number <= 1_200 + 5 * PAGES; number++) {
                 append(client, "ada");
             }
             String export = CommandShell.on(source.address()).run("export").out();
