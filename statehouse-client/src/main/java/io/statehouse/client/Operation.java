@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the key
  * @param value the value written, or null if the key was deleted or the operation has been erased
  * @param version the version that the operation created
- * @param erased whether the version was superseded and retention has removed its contents
+ * @param erased whether retention or an erasure has removed the value
  * @param expiresAt the time at which the value expires, or null if it does not
  * @param isExpiry whether this is a delete caused by the value's expiry
  */
