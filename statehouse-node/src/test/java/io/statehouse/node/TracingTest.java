@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request is known by one id from its caller to the lines of the log, and to a collector where there is one. */
+@Tag("cluster")
 class TracingTest {
     private static final String ID = "4bf92f3577b34da6a3ce929d0e0e4736";
     private static final String SPAN = "00f067aa0ba902b7";
@@ -170,7 +171,6 @@ class TracingTest {
         }
     }
 
-    @Tag("cluster")
     @Test
     void aCommitThroughAFollowerIsOneTraceOnBothNodes(@TempDir Path directory) throws Exception {
         var received = new ConcurrentLinkedQueue<byte[]>();

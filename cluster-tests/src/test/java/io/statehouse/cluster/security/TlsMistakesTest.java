@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every mistake with certificates ends in one line that names its cause and what to do. */
+@Tag("cluster")
 class TlsMistakesTest {
     private static final Duration CALL_MAX = Duration.ofSeconds(20);
 
@@ -158,7 +159,6 @@ class TlsMistakesTest {
                         assertThat(failure.getMessage()).contains(words).hasLineCount(1));
     }
 
-    @Tag("cluster")
     @Test
     void aFileThatMayNotBeRead() throws Exception {
         Path closed = Files.copy(ours.key("ada"), directory.resolve("closed.pem"));

@@ -20,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls that answer with a stream. */
 @Timeout(120)
+@Tag("cluster")
 class ConnectStreamTest {
     private static final String REPLAY = "StatehouseService/Replay";
     private static final String WATCH = "WatchService/Watch";

@@ -22,11 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every method of JSON-RPC × every role, granted in one namespace or in all × that namespace and another: each cell. */
+@Tag("cluster")
 class JsonRpcMatrixTest {
     private static final String OWN = "own";
     private static final String FOREIGN = "foreign";

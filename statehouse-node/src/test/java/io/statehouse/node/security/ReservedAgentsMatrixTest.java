@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Role × route × agent: only operators and admins change the state of the agent layer without its methods. */
+@Tag("cluster")
 class ReservedAgentsMatrixTest {
     private static final String NAMESPACE = "shop";
 
@@ -86,7 +87,6 @@ class ReservedAgentsMatrixTest {
         CALLERS.stream().filter(caller -> caller.name().equals("writer")).forEach(writer -> check(writer, route));
     }
 
-    @Tag("cluster")
     @ParameterizedTest
     @EnumSource(WriteRoute.class)
     void ofTheOtherRolesOnlyOperatorsAndAdminsChangeReservedAgents(WriteRoute route) {

@@ -33,9 +33,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cluster's tokens are bounded, and neither one team nor what has expired keeps others from making some. */
+@Tag("cluster")
 class TokenRoomTest {
     /** Places that others have left to them when one team has nearly all. */
     private static final int LEFT = 10;

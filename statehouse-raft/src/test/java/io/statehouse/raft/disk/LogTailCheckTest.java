@@ -15,10 +15,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log that a real Ratis wrote, broken in every way that a small log can be broken in. */
+@Tag("cluster")
 class LogTailCheckTest {
     /** Each bit, or, to check a change, one in each byte, and in the next byte another one. */
     private static final int BITS_APART = Integer.getInteger("statehouse.times", 1) > 1 ? 1 : Byte.SIZE - 1;

@@ -15,10 +15,12 @@ import java.util.List;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ratis's metadata files, broken, exchanged and caught between any two steps of their replacement. */
+@Tag("cluster")
 class MetadataWitnessTest {
     /** Each bit, or, to check a change, one in each byte, and in the next byte another one. */
     private static final int BITS_APART = Integer.getInteger("statehouse.times", 1) > 1 ? 1 : Byte.SIZE - 1;

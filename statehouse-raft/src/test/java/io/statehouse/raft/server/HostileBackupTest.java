@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that somebody has been at are refused, and nothing is written for them. */
+@Tag("cluster")
 class HostileBackupTest {
     private static final String ZEROS = "0".repeat(64);
     private static final long BOMB_BYTES = 1L << 43;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 class SnapshotInstallTest {
     /** Twice as many as bring on a purge. */
     private static final int PUT_COUNT = 100;
@@ -98,7 +99,6 @@ class SnapshotInstallTest {
 
     /** The leader has the entry that the follower needs next, but not the term of the one before it. */
     @Test
-    @Tag("cluster")
     void aFollowerWhoseLogEndsExactlyWhereTheLeadersBeginsCatchesUp() {
         try (var cluster = LocalCluster.start(directory, 3, LocalCluster::eager)) {
             String leader = cluster.awaitLeader();
