@@ -12,6 +12,11 @@
   <name>Statehouse cluster tests</name>
   <description>The harness, the checkers and the cases; sees all, seen by nobody.</description>
 
+  <properties>
+    <!-- The harness is test code too. -->
+    <errorprone.main>${errorprone.tests}</errorprone.main>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.statehouse</groupId>
