@@ -16,6 +16,7 @@ public final class ToolContract {
     /** The longest time for which a result is kept or a retry is delayed: ten years. */
     public static final long KEEP_MAX_MS = 3_650 * LeaseContract.DURATION_MAX_MS;
 
+    /** A larger {@code attempts_max} is treated as this value. */
     public static final long ATTEMPTS_MAX = 1_000;
 
     /** Clients store a larger result under {@link ReservedKeys#TOOL_RESULTS} and record a reference to it. */
@@ -80,7 +81,7 @@ public final class ToolContract {
             @Max(LeaseContract.DURATION_MAX_MS) @Nullable Long waitMs,
             @Max(KEEP_MAX_MS) @Nullable Long keepMs,
             @Nullable Boolean isRepeatable,
-            @Max(ATTEMPTS_MAX) @Nullable Long attemptsMax,
+            @Nullable Long attemptsMax,
             @Nullable String approval,
             @Nullable Boolean replaceFailed,
             @Nullable String session,

@@ -12,6 +12,7 @@ import io.statehouse.node.decision.Decisions;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.reserved.LayerKeys;
 import io.statehouse.proto.agent.RunContract.Recorded;
+import io.statehouse.proto.agent.ToolContract;
 import io.statehouse.proto.agent.ToolContract.ClaimTool;
 import io.statehouse.proto.agent.ToolContract.ToolClaim;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
@@ -135,7 +136,7 @@ final class ToolClaims {
     private boolean mayRetry(ToolRecord record, StateView view) {
         return record.status() == ToolStatus.FAILED
                 && isGrantable
-                && record.attempt() < Defaults.or(request.attemptsMax(), 1)
+                && record.attempt() < Math.min(Defaults.or(request.attemptsMax(), 1), ToolContract.ATTEMPTS_MAX)
                 && record.notBeforeMillis() <= call.nowMillis(view);
     }
 

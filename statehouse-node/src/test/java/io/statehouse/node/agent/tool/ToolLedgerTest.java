@@ -126,6 +126,14 @@ class ToolLedgerTest {
     }
 
     @Test
+    void attemptsMaxAboveTheLimitIsAccepted() {
+        assertThat(isClaimed(claim("a", ",\"attempts_max\":10000"))).isTrue();
+        finish("1", "\"outcome\":\"failed\"");
+
+        assertThat(isClaimed(claim("b", ",\"attempts_max\":10000"))).isTrue();
+    }
+
+    @Test
     void aClaimThatShowsSignsOfLifeIsKept() {
         claim("a", "");
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":3600000}");
