@@ -182,6 +182,19 @@ def test_port_that_is_taken_during_startup_is_replaced(tmp_path, offset):
 
 
 @pytest.mark.long
+def test_node_that_moves_to_other_ports_refuses_its_previous_token(tmp_path):
+    with statehouse.local(tmp_path, timeout=TIMEOUT) as db:
+        db.put("a", "k", 1)
+        before = announced(tmp_path)
+    port = int(before["address"].rpartition(":")[2])
+    with socket.create_server(("127.0.0.1", port)), statehouse.local(tmp_path, timeout=TIMEOUT) as db:
+        assert db.get("a", "k").value == 1
+        address = announced(tmp_path)["address"]
+        with Client(address, token=before["token"], timeout=TIMEOUT) as stale, pytest.raises(Unauthenticated):
+            stale.get("a", "k")
+
+
+@pytest.mark.long
 def test_node_of_a_deleted_directory_leaves_its_successor_alone(tmp_path):
     directory = tmp_path / "state"
     with python("import sys, statehouse; statehouse.local(sys.argv[1], timeout=120).put('a', 'k', 1)", directory):

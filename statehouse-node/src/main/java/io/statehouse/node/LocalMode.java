@@ -67,9 +67,8 @@ final class LocalMode {
                 return;
             }
             begin(directory);
-            String token = directory.token(this::newSecret);
-            LocalNode local = startOnFreePorts(directory, token);
-            publish(directory, local, token, true).awaitUnused(LINGER);
+            LocalNode local = startOnFreePorts(directory);
+            publish(directory, local, true).awaitUnused(LINGER);
         } catch (IOException e) {
             throw unusable(data, e);
         }
@@ -87,9 +86,9 @@ final class LocalMode {
             LocalDirectory directory = LocalDirectory.open(data);
             requireLock(directory);
             begin(directory);
-            LocalNode local = assemble(config);
+            LocalNode local = assemble(config, "");
             start(local);
-            Users users = publish(directory, local, "", false);
+            Users users = publish(directory, local, false);
             if (dev.loadsDemo()) {
                 loadDemo(local);
             }
@@ -104,7 +103,7 @@ final class LocalMode {
         }
     }
 
-    private record LocalNode(StatehouseNode node, NodeConfig config) {
+    private record LocalNode(StatehouseNode node, NodeConfig config, String token) {
         String address() {
             return new HostPort(config.apiAddress().host(), node.apiPort()).toString();
         }
@@ -159,15 +158,20 @@ final class LocalMode {
     }
 
     /** Prefers the previous ports, so that clients and browser tabs survive a restart. */
-    private LocalNode startOnFreePorts(LocalDirectory directory, String token) throws IOException {
+    private LocalNode startOnFreePorts(LocalDirectory directory) throws IOException {
         LocalPorts previous = directory.previousPorts();
         for (int attempt = 0; attempt < PORT_ATTEMPTS; attempt++) {
             LocalPorts ports = attempt == 0 && previous != null ? previous : LocalPorts.random(random);
             if (!ports.areFree()) {
                 continue;
             }
+            if (!ports.equals(previous)) {
+                // Existing clients keep sending the old token to whichever process has the previous ports.
+                directory.discardToken();
+            }
             directory.remember(ports);
-            LocalNode local = assemble(LocalSettings.of(directory.data(), ports.settings(), environment, token));
+            String token = directory.token(this::newSecret);
+            LocalNode local = assemble(LocalSettings.of(directory.data(), ports.settings(), environment, token), token);
             try {
                 start(local);
                 return local;
@@ -187,8 +191,8 @@ final class LocalMode {
                 ExitCode.ALREADY_RUNNING, "found no free ports on 127.0.0.1 in " + PORT_ATTEMPTS + " attempts");
     }
 
-    private LocalNode assemble(NodeConfig config) {
-        return new LocalNode(StatehouseNode.of(config, build), config);
+    private LocalNode assemble(NodeConfig config, String token) {
+        return new LocalNode(StatehouseNode.of(config, build), config, token);
     }
 
     private static void start(LocalNode local) {
@@ -226,15 +230,14 @@ final class LocalMode {
     }
 
     /** Announces the node and registers a hook that shuts it down cleanly when the JVM exits. */
-    private Users publish(LocalDirectory directory, LocalNode local, String token, boolean stopsWhenUnused)
-            throws IOException {
+    private Users publish(LocalDirectory directory, LocalNode local, boolean stopsWhenUnused) throws IOException {
         var users = new Users(newSecret(), newSecret(), stopsWhenUnused);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform()
                         .name("statehouse-shutdown")
                         .unstarted(() -> stop(directory, users, local.node())));
         directory.announce(new Announcement(
-                ProcessHandle.current().pid(), local.address(), local.httpUrl(), token, users.handshake()));
+                ProcessHandle.current().pid(), local.address(), local.httpUrl(), local.token(), users.handshake()));
         StartupCache.buildIfMissing(Instant.now());
         return users;
     }

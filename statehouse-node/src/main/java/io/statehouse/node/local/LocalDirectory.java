@@ -101,7 +101,7 @@ public final class LocalDirectory implements Closeable {
         }
     }
 
-    /** Returns the directory's token. It survives restarts, so connected clients and dashboard links keep working. */
+    /** Returns the directory's token. It survives restarts on the same ports, so clients and dashboard links keep working. */
     public String token(Supplier<String> newSecret) throws IOException {
         String token = read(TOKEN);
         if (!SECRET.matcher(token).matches()) {
@@ -109,6 +109,11 @@ public final class LocalDirectory implements Closeable {
             write(files.resolve(TOKEN), token + "\n");
         }
         return token;
+    }
+
+    /** Makes the next call of {@link #token} generate a new one. */
+    public void discardToken() throws IOException {
+        Files.deleteIfExists(files.resolve(TOKEN));
     }
 
     /** Returns the ports of the previous start, or null if they are unknown. */
