@@ -831,6 +831,7 @@ export type ToolClaim = {
   readonly ambiguous_ms?: number;
   readonly session?: string;
   readonly reconciled_by?: string;
+  readonly claim?: number;
   readonly token?: number;
   readonly recorded?: Recorded;
 };
@@ -862,6 +863,7 @@ export type SettledTool = {
   readonly ambiguous_ms?: number;
   readonly session?: string;
   readonly reconciled_by?: string;
+  readonly claim?: number;
   readonly recorded?: Recorded;
 };
 
@@ -870,7 +872,7 @@ export type GetTool = {
   readonly key: string;
 };
 
-/** A tool call. A failed one can be retried from `retry_at`; an ambiguous one has been so for `ambiguous_ms`. */
+/** A tool call. A failed one can be retried from `retry_at`. An ambiguous one has been so for `ambiguous_ms`, and has the number of its `claim`. */
 export type ToolInfo = {
   readonly key: string;
   readonly tool: string;
@@ -883,6 +885,7 @@ export type ToolInfo = {
   readonly ambiguous_ms?: number;
   readonly session?: string;
   readonly reconciled_by?: string;
+  readonly claim?: number;
 };
 
 /** The calls to list. `unknown` is the same as `ambiguous`. */
@@ -905,6 +908,7 @@ export type ToolSummary = {
   readonly claimed_at: string;
   readonly error: string | null;
   readonly session: string | null;
+  readonly claim?: number;
 };
 
 /** A page of tool calls. */
@@ -916,7 +920,7 @@ export type ToolPage = {
 /** The outcome that settles an ambiguous call. */
 export type KnownOutcome = "succeeded" | "failed";
 
-/** Records the outcome of an ambiguous call. With `attempt`, only if that is still its latest attempt. */
+/** Records the outcome of an ambiguous call. With `attempt` or `claim`, only if the call still has that value. Attempts restart at 1 when a key is reused; claim numbers do not. */
 export type ReconcileTool = {
   readonly key: string;
   readonly outcome: KnownOutcome;
@@ -925,6 +929,7 @@ export type ReconcileTool = {
   readonly attempt?: number | undefined;
   readonly by?: string | undefined;
   readonly record?: RecordEvents | undefined;
+  readonly claim?: number | undefined;
 };
 
 /** Sends a heartbeat for a claim. */

@@ -761,6 +761,7 @@ class ToolClaim(TypedDict):
     ambiguous_ms: NotRequired[int]
     session: NotRequired[str]
     reconciled_by: NotRequired[str]
+    claim: NotRequired[int]
     token: NotRequired[int]
     recorded: NotRequired[Recorded]
 
@@ -790,6 +791,7 @@ class SettledTool(TypedDict):
     ambiguous_ms: NotRequired[int]
     session: NotRequired[str]
     reconciled_by: NotRequired[str]
+    claim: NotRequired[int]
     recorded: NotRequired[Recorded]
 
 class GetTool(TypedDict):
@@ -797,7 +799,7 @@ class GetTool(TypedDict):
     key: str
 
 class ToolInfo(TypedDict):
-    """A tool call. A failed one can be retried from `retry_at`; an ambiguous one has been so for `ambiguous_ms`."""
+    """A tool call. A failed one can be retried from `retry_at`. An ambiguous one has been so for `ambiguous_ms`, and has the number of its `claim`."""
     key: str
     tool: str
     status: ToolStatus
@@ -809,6 +811,7 @@ class ToolInfo(TypedDict):
     ambiguous_ms: NotRequired[int]
     session: NotRequired[str]
     reconciled_by: NotRequired[str]
+    claim: NotRequired[int]
 
 ToolFilter = Literal["all", "running", "succeeded", "failed", "ambiguous", "unknown"]
 """The calls to list. `unknown` is the same as `ambiguous`."""
@@ -829,6 +832,7 @@ class ToolSummary(TypedDict):
     claimed_at: str
     error: str | None
     session: str | None
+    claim: NotRequired[int]
 
 class ToolPage(TypedDict):
     """A page of tool calls."""
@@ -839,7 +843,7 @@ KnownOutcome = Literal["succeeded", "failed"]
 """The outcome that settles an ambiguous call."""
 
 class ReconcileTool(TypedDict):
-    """Records the outcome of an ambiguous call. With `attempt`, only if that is still its latest attempt."""
+    """Records the outcome of an ambiguous call. With `attempt` or `claim`, only if the call still has that value. Attempts restart at 1 when a key is reused; claim numbers do not."""
     key: str
     outcome: KnownOutcome
     output: NotRequired[Any | None]
@@ -847,6 +851,7 @@ class ReconcileTool(TypedDict):
     attempt: NotRequired[int | None]
     by: NotRequired[str | None]
     record: NotRequired[RecordEvents | None]
+    claim: NotRequired[int | None]
 
 class RenewClaim(TypedDict):
     """Sends a heartbeat for a claim."""

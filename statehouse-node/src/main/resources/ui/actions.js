@@ -59,7 +59,7 @@ export const decide = (ns, { id, digest, status }, decision, reason) =>
  * @param {any} toolCall
  * @param {{ outcome: "succeeded", output: unknown } | { outcome: "failed", error: string }} outcome
  */
-export const settle = (ns, { key, attempt }, outcome) => execute(ns, "tools.reconcile", { key, attempt, by: by(), ...outcome });
+export const settle = (ns, { key, attempt, claim }, outcome) => execute(ns, "tools.reconcile", { key, attempt, claim, by: by(), ...outcome });
 
 /**
  * Forks a namespace at a commit, and returns the new timeline's number.

@@ -109,7 +109,10 @@ public final class ToolContract {
             @Max(KEEP_MAX_MS) @Nullable Long retryAfterMs,
             @Nullable RecordEvents record) {}
 
-    /** Records the outcome of an ambiguous call. With {@code attempt}, only if that is still its latest attempt. */
+    /**
+     * Records the outcome of an ambiguous call. With {@code attempt} or {@code claim}, only if the call still has that value.
+     * Attempts restart at 1 when a key is reused; claim numbers do not.
+     */
     public record ReconcileTool(
             @NotEmpty String key,
             KnownOutcome outcome,
@@ -117,10 +120,11 @@ public final class ToolContract {
             @Nullable String error,
             @Nullable Long attempt,
             @NotEmpty @Nullable String by,
-            @Nullable RecordEvents record) {
+            @Nullable RecordEvents record,
+            @Nullable Long claim) {
         /** Creates a request without conditions or events. */
         public ReconcileTool(String key, KnownOutcome outcome, @Nullable RawJson output, @Nullable String error) {
-            this(key, outcome, output, error, null, null, null);
+            this(key, outcome, output, error, null, null, null, null);
         }
     }
 
@@ -133,7 +137,10 @@ public final class ToolContract {
             @Max(1_000) @Nullable Long limit,
             @Nullable String after) {}
 
-    /** A tool call. A failed one can be retried from {@code retry_at}; an ambiguous one has been so for {@code ambiguous_ms}. */
+    /**
+     * A tool call. A failed one can be retried from {@code retry_at}. An ambiguous one has been so for {@code ambiguous_ms},
+     * and has the number of its {@code claim}.
+     */
     public record ToolInfo(
             String key,
             String tool,
@@ -145,10 +152,22 @@ public final class ToolContract {
             @Nullable String retryAt,
             @Omitted @Nullable Long ambiguousMs,
             @Omitted @Nullable String session,
-            @Omitted @Nullable String reconciledBy) {
+            @Omitted @Nullable String reconciledBy,
+            @Omitted @Nullable Long claim) {
         public ToolInfo withOutput(RawJson other) {
             return new ToolInfo(
-                    key, tool, status, attempt, holder, other, error, retryAt, ambiguousMs, session, reconciledBy);
+                    key,
+                    tool,
+                    status,
+                    attempt,
+                    holder,
+                    other,
+                    error,
+                    retryAt,
+                    ambiguousMs,
+                    session,
+                    reconciledBy,
+                    claim);
         }
     }
 
@@ -171,7 +190,8 @@ public final class ToolContract {
             String holder,
             String claimedAt,
             @Nullable String error,
-            @Nullable String session) {}
+            @Nullable String session,
+            @Omitted @Nullable Long claim) {}
 
     /** A page of tool calls. */
     public record ToolPage(

@@ -115,6 +115,10 @@ public final class ToolMethods {
                 throw MethodCall.broken(
                         "the latest attempt is " + record.attempt() + ", not " + request.attempt(), "other_attempt");
             }
+            if (request.claim() != null && request.claim() != record.token()) {
+                throw MethodCall.broken(
+                        "the latest claim is " + record.token() + ", not " + request.claim(), "other_attempt");
+            }
             record.markReconciled(Objects.requireNonNullElse(request.by(), call.callerName()));
             record.setOutcome(status, request.output(), request.error());
         });

@@ -208,7 +208,8 @@ final class ToolRecord {
                 notBeforeMillis() == 0 ? null : DocumentBuilder.time(notBeforeMillis()),
                 ambiguousMillis,
                 document.optionalText("session"),
-                document.optionalText(RECONCILED_BY));
+                document.optionalText(RECONCILED_BY),
+                ambiguousClaim());
     }
 
     /** Describes the call as of a view. It became ambiguous when its heartbeat key expired or was deleted. */
@@ -230,6 +231,12 @@ final class ToolRecord {
                 holder(),
                 document.text("claimed_at"),
                 document.optionalText("error"),
-                document.optionalText("session"));
+                document.optionalText("session"),
+                ambiguousClaim());
+    }
+
+    /** Identifies the claim to reconcile by its token, which only grows. The token of a running call is not disclosed. */
+    private @Nullable Long ambiguousClaim() {
+        return status() == ToolStatus.AMBIGUOUS ? token() : null;
     }
 }

@@ -134,6 +134,26 @@ class ToolLedgerTest {
     }
 
     @Test
+    void staleReconcileDoesNotSettleTheCallThatReplacedAFailedOne() {
+        String reconcile = "{\"key\":\"k\",\"outcome\":\"failed\",\"attempt\":1,\"claim\":%s}";
+        claim("a", "");
+        finish("1", "\"outcome\":\"unknown\"");
+        String stale = reconcile.formatted(Rpc.text(rpc.call("tools.get", "{\"key\":\"k\"}"), "claim"));
+        rpc.call("tools.reconcile", stale);
+        rpc.call(
+                "tools.claim",
+                "{\"key\":\"k\",\"tool\":\"mail\",\"input\":2,\"holder\":\"b\",\"replace_failed\":true}");
+        finish("2", "\"outcome\":\"unknown\"");
+
+        assertThat(rpc.error("tools.reconcile", stale)).contains("the latest claim is 2, not 1");
+
+        assertThat(JsonWriter.text(rpc.call("tools.list", "{\"status\":\"ambiguous\"}")))
+                .contains("\"attempt\":1", "\"claim\":2");
+        assertThat(Rpc.text(rpc.call("tools.reconcile", reconcile.formatted(2)), "status"))
+                .isEqualTo("failed");
+    }
+
+    @Test
     void aClaimThatShowsSignsOfLifeIsKept() {
         claim("a", "");
         rpc.call("tools.renew", "{\"key\":\"k\",\"token\":1,\"ttl_ms\":3600000}");
