@@ -63,7 +63,7 @@ record ApprovalRequests(StatehouseClient client) implements EventSource {
                 "approval.requested",
                 time,
                 (requester.isEmpty() ? "An agent" : requester) + " requests approval for " + data.get("action") + ".",
-                "approvals?ns=" + Notification.encode(namespace) + "&id=" + Notification.encode(id),
+                Notification.linkTo("approvals", namespace, "id", id),
                 data));
     }
 }

@@ -23,6 +23,9 @@ import java.util.Map;
 record Notification(String id, String type, Instant time, String summary, String link, Map<String, ?> data) {
     private static final int DIGEST_BYTES = 16;
 
+    /** Keeps requests small: a receiver that rejects one for its size would block all later ones. */
+    private static final int LINK_VALUE_CHARS_MAX = 1_000;
+
     /** Derives an id from the facts that identify an event. */
     static String idOf(String... facts) {
         return "evt_" + digest(Json.of(List.of(facts)).text());
@@ -35,6 +38,13 @@ record Notification(String id, String type, Instant time, String summary, String
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
+    }
+
+    /** Returns the link to the page of one item, or to the home page if the item's name is too long for a link. */
+    static String linkTo(String page, String namespace, String parameter, String value) {
+        String query = "?ns=" + encode(namespace);
+        String encoded = encode(value);
+        return encoded.length() > LINK_VALUE_CHARS_MAX ? query : page + query + "&" + parameter + "=" + encoded;
     }
 
     /** Encodes a value for the query string of a link. */

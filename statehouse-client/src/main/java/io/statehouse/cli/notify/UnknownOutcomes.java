@@ -76,7 +76,7 @@ record UnknownOutcomes(StatehouseClient client) implements EventSource {
                 "tool.outcome_unknown",
                 time,
                 "The outcome of " + data.get("tool") + " (" + data.get("key") + ") is unknown.",
-                "tool?ns=" + Notification.encode(namespace) + "&key=" + Notification.encode(key),
+                Notification.linkTo("tool", namespace, "key", key),
                 data);
     }
 }

@@ -127,6 +127,22 @@ class NotifyCommandTest {
     }
 
     @Test
+    void longKeyOrIdLinksToTheHomePage() {
+        AgentClient agents = client.inNamespace("long").agentLayer();
+        agents.approvals("support").request("é".repeat(200), "refund", Json.of(1), "", DAY);
+        finish(agents, "k".repeat(500_000), "unknown");
+        finish(agents, "k".repeat(1_000), "unknown");
+
+        notifyOnce("long");
+
+        String home = "http://127.0.0.1:3030/ui/?ns=long";
+        assertThat(received("url"))
+                .containsExactlyInAnyOrder(
+                        home, home, "http://127.0.0.1:3030/ui/tool?ns=long&key=" + "k".repeat(1_000));
+        assertThat(RECEIVED).allMatch(body -> body.length() < 5_000);
+    }
+
+    @Test
     void backlogGetsThroughARateLimit() throws Exception {
         StatehouseClient limited = client.inNamespace("limited");
         List.of("a", "b")
