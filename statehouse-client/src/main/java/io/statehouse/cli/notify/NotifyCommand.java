@@ -23,12 +23,13 @@ import picocli.CommandLine.Option;
         description = "Posts approval requests, unknown tool outcomes and budget alerts to a webhook, until Ctrl-C.",
         footer = {
             "",
-            "Each event is delivered at least once and retried until the webhook responds with",
-            "2xx. Progress is stored in the namespace; run several instances for failover.",
+            "Each event is delivered at least once and retried until the webhook responds",
+            "with 2xx. Progress is stored in the namespace; run several instances for",
+            "failover.",
             "",
             "Examples:",
             "  statehousectl notify --webhook https://ops.example/hook --secret-file secret",
-            "  statehousectl notify --webhook \"$SLACK_WEBHOOK_URL\" --format slack"
+            "  statehousectl notify --webhook-file slack-url --format slack"
         })
 public final class NotifyCommand extends CliCommand {
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -39,8 +40,13 @@ public final class NotifyCommand extends CliCommand {
     private static final Set<RefusalCode> FATAL =
             Set.of(RefusalCode.UNAUTHENTICATED, RefusalCode.PERMISSION_DENIED, RefusalCode.INVALID_REQUEST);
 
-    @Option(names = "--webhook", required = true, paramLabel = "URL", description = "The http or https URL to post to.")
-    String webhook = "";
+    @Option(names = "--webhook", paramLabel = "URL", description = "The http or https URL to post to.")
+    @Nullable
+    String webhook;
+
+    @Option(names = "--webhook-file", paramLabel = "FILE", description = "Read a secret URL from this file instead.")
+    @Nullable
+    Path webhookFile;
 
     @Option(names = "--format", paramLabel = "FORMAT", description = "json (default) or slack.")
     String format = "json";
@@ -73,7 +79,8 @@ public final class NotifyCommand extends CliCommand {
         session.willLast();
         PayloadFormat payload = payloadFormat();
         String links = dashboardUrl();
-        Webhook receiver = new Webhook(httpUrl("--webhook", webhook), signer(payload));
+        URI url = webhookUrl();
+        Webhook receiver = new Webhook(url, signer(payload));
         Notifier.Delivery delivery = notification -> {
             receiver.post(notification.id(), payload.render(notification, session.namespace(), links));
             session.output()
@@ -83,7 +90,7 @@ public final class NotifyCommand extends CliCommand {
                                     : notification.id() + "  " + Printable.of(notification.summary()));
             session.output().flush();
         };
-        String progress = name.isEmpty() ? Notification.digest(webhook) : name;
+        String progress = name.isEmpty() ? Notification.digest(url.toString()) : name;
         var notifier = new Notifier(session.client(), progress, delivery, session.output()::remark);
         if (isOnce) {
             notifier.drain();
@@ -109,6 +116,18 @@ public final class NotifyCommand extends CliCommand {
                 backoff = Duration.ofMillis(Math.min(BACKOFF_MAX.toMillis(), 2 * backoff.toMillis()));
             }
         }
+    }
+
+    private URI webhookUrl() throws IOException {
+        if (webhook != null && webhookFile == null) {
+            return httpUrl("--webhook", webhook);
+        }
+        if (webhook == null && webhookFile != null) {
+            return httpUrl(
+                    "the content of --webhook-file",
+                    Files.readString(webhookFile).strip());
+        }
+        throw new UsageError("pass either --webhook or --webhook-file");
     }
 
     private PayloadFormat payloadFormat() {

@@ -68,10 +68,13 @@ class NotifyCommandTest {
         node.close();
     }
 
+    private static String url() {
+        return "http://127.0.0.1:" + receiver.getAddress().getPort() + "/secret-path";
+    }
+
     private static CommandShell.Run notifyOnce(String namespace, String... options) {
         RECEIVED.clear();
-        String url = "http://127.0.0.1:" + receiver.getAddress().getPort() + "/secret-path";
-        Stream<String> command = Stream.of("notify", "--once", "--webhook", url, "--namespace", namespace);
+        Stream<String> command = Stream.of("notify", "--once", "--webhook", url(), "--namespace", namespace);
         return CommandShell.on(node.address())
                 .run(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
@@ -197,6 +200,25 @@ class NotifyCommandTest {
         assertThat(received("text"))
                 .containsExactly("&lt;!channel&gt; requests approval for &lt;a|b&gt;."
                         + " <http://127.0.0.1:3030/ui/approvals?ns=chat&amp;id=1|Open in Statehouse>");
+    }
+
+    @Test
+    void webhookFileReplacesTheArgument(@TempDir Path directory) throws IOException {
+        client.inNamespace("file").agentLayer().approvals("support").request("1", "refund", Json.of(1), "", DAY);
+        Path file = Files.writeString(directory.resolve("url"), url() + "\n");
+        CommandShell shell = CommandShell.on(node.address());
+        String[] command = {"notify", "--once", "--webhook-file", file.toString(), "--namespace", "file"};
+        RECEIVED.clear();
+
+        assertThat(shell.run(command).code()).isEqualTo(CommandExit.OK);
+        assertThat(received("type")).containsExactly("approval.requested");
+        notifyOnce("file");
+        assertThat(RECEIVED).as("the same URL shares its progress").isEmpty();
+
+        assertThat(notifyOnce("file", "--webhook-file", file.toString()).err()).contains("either --webhook or");
+        assertThat(shell.run("notify", "--once").err()).contains("either --webhook or");
+        Files.writeString(file, url() + " x");
+        assertThat(shell.run(command).err()).contains("is not a URL").doesNotContain("secret-path");
     }
 
     @Test
