@@ -30,6 +30,7 @@ enum PayloadFormat {
                 String summary = escapeForSlack(Printable.of(notification.summary()));
                 body.put("text", summary + " <" + escapeForSlack(url) + "|Open in Statehouse>");
                 body.put("unfurl_links", false);
+                body.put("unfurl_media", false);
             }
         }
         return Json.of(body).text();

@@ -200,6 +200,8 @@ class NotifyCommandTest {
         assertThat(received("text"))
                 .containsExactly("&lt;!channel&gt; requests approval for &lt;a|b&gt;."
                         + " <http://127.0.0.1:3030/ui/approvals?ns=chat&amp;id=1|Open in Statehouse>");
+        assertThat(received("unfurl_links")).containsExactly("false");
+        assertThat(received("unfurl_media")).containsExactly("false");
     }
 
     @Test
