@@ -8,6 +8,7 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.Erase;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
+import io.statehouse.statemachine.command.RevokeToken;
 import io.statehouse.statemachine.command.SettingCommand;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import java.util.HashMap;
@@ -133,6 +134,9 @@ final class NaiveReplies {
             return commit.operations().equals(before.operations())
                     && commit.conditions().equals(before.conditions())
                     && commit.readSet().equals(before.readSet());
+        }
+        if (one instanceof RevokeToken revoke && other instanceof RevokeToken before) {
+            return revoke.name().equals(before.name());
         }
         if (one instanceof Erase erase && other instanceof Erase before) {
             return erase.scope().namespace().equals(before.scope().namespace())
