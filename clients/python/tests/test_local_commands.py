@@ -82,7 +82,7 @@ def test_guide_grows_a_local_directory_into_a_cluster(tmp_path):
 
     page = (ROOT / "docs/operations.md").read_text().partition("### From local mode to a cluster")[2]
     ports = {}
-    guide = re.search(r"```sh\n(.*?)```", page, re.DOTALL)[1]
+    guide = re.search(r"```sh local-to-cluster\n(.*?)```", page, re.DOTALL)[1]
     guide = re.sub(r"(?<=:)\d{4,5}\b", lambda port: str(ports.setdefault(port[0], free_port())), guide)
     script = (
         f"trap 'kill -9 $(jobs -p) 2>/dev/null; wait' EXIT\n{guide}echo grown\nread\nkill -9 %1\necho killed\nread\n"
