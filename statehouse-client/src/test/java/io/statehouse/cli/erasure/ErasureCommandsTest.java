@@ -2,6 +2,7 @@ package io.statehouse.cli.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.statehouse.cli.CommandShell;
 import io.statehouse.cli.command.CommandExit;
@@ -18,6 +19,7 @@ import io.statehouse.client.StatehouseException;
 import io.statehouse.client.TextMatch;
 import io.statehouse.node.EmbeddedStatehouse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -77,6 +79,17 @@ class ErasureCommandsTest {
 
     private Map<?, ?> call(String method, Map<String, ?> params) {
         return (Map<?, ?>) Objects.requireNonNull(agents.execute(method, params).toJava());
+    }
+
+    private Map<?, ?> claimMail(int input, int attemptsMax) {
+        return call(
+                "tools.claim",
+                Map.of("key", "mail", "tool", "send", "input", input, "holder", "w", "attempts_max", attemptsMax));
+    }
+
+    private void finishMail(Map<?, ?> claim, String outcome, Object output) {
+        Object token = Objects.requireNonNull(claim.get("token"));
+        call("tools.finish", Map.of("key", "mail", "token", token, "outcome", outcome, "output", output));
     }
 
     private static Map<String, ?> record(String session, String key, Object payload) {
@@ -248,6 +261,25 @@ class ErasureCommandsTest {
         assertThatThrownBy(() -> agents.tools("w").once("mail", "send", Json.of("1"), effect))
                 .hasMessageContaining("erased");
         assertThat(runs).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"r/", "r/00000"})
+    void largeToolResultLosesItsLiveAndExpiredPieces(String prefix) {
+        db.commit(Commit.builder()
+                .put(StateKey.of("tool-results", prefix + 0), Json.of(SECRET), Duration.ofMillis(1))
+                .put(StateKey.of("tool-results", prefix + 1), Json.of(SECRET))
+                .put(StateKey.of("tool-results", "other/0"), Json.of("kept"))
+                .build());
+        finishMail(claimMail(1, 1), "succeeded", Map.of("@result", "r"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !db.get("tool-results", prefix + 0).exists());
+        assertThat(find(SECRET)).hasSize(2);
+
+        ok("erase", "--tool-call", "mail", "--reason", "r", "--yes");
+
+        assertThat(find(SECRET)).isEmpty();
+        assertThat(db.get("tool-results", "other/0").exists()).isTrue();
     }
 
     @Test

@@ -38,6 +38,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -52,7 +53,9 @@ final class ErasurePlan {
     /** Recorded runs keep a paused framework's state under this agent and the session id. */
     private static final String RUN_STATES = "run-states";
 
-    private static final String TOOL_RESULTS = "tool-results";
+    /** How clients name the pieces of a large result: Java and TypeScript, then Python. */
+    private static final List<String> PIECE_NAMES = List.of("%s/%d", "%s/%06d");
+
     private static final int PAGE_KEYS = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
 
@@ -264,8 +267,23 @@ final class ErasurePlan {
         if (record.get("output") instanceof JsonObject output
                 && output.members().size() == 1
                 && output.members().get("@result") instanceof JsonString name) {
-            for (int piece = 0; view.find(key(TOOL_RESULTS, name.value() + "/" + piece)) != null; piece++) {
-                addVersions(key(TOOL_RESULTS, name.value() + "/" + piece));
+            PIECE_NAMES.forEach(format -> addPieces(format, name.value()));
+        }
+    }
+
+    /** Probes by number, because a listing omits expired pieces, whose values are still in the history. */
+    private void addPieces(String format, String name) {
+        for (int number = 0; ; number++) {
+            Key piece = key(ReservedKeys.TOOL_RESULTS, String.format(Locale.ROOT, format, name, number));
+            List<StoredEntry> versions = versions(piece);
+            if (versions.isEmpty()) {
+                return;
+            }
+            if (versions.getLast().version() == 1) {
+                addVersions(piece);
+            } else {
+                // Retention has removed the value's row. Only a walk finds its commitment and released parts.
+                targets.add(ErasureTarget.key(ReservedKeys.TOOL_RESULTS, piece.name()));
             }
         }
     }
