@@ -9,7 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the tables in which finished erasures have left dead rows. */
+/** Finds the tables in which erasures have left dead rows. */
 final class CleanupScope {
     /** Tables affected besides the journal: values, parts, request fingerprints, and a running erasure's scope. */
     private static final List<Table> WITHOUT_NAMES = List.of(Table.VERSIONS, Table.READERS, Table.LEDGER, Table.META);
@@ -18,10 +18,21 @@ final class CleanupScope {
 
     private CleanupScope() {}
 
-    /** Returns the first key to compact in each affected table, for the erasures that finished after a commit. */
+    /**
+     * Returns the first key to compact in each affected table, for the erasures that finished after a commit.
+     *
+     * <p>Running erasures count too: a finished one does not tally the commits that a running one had already rewritten.
+     */
     static Map<Table, byte[]> after(CommitTs cleanThrough, Erasures erasures) {
         long first = Long.MAX_VALUE;
         boolean hasNames = false;
+        // Read first, so that an erasure that finishes meanwhile is in at least one of the two lists.
+        for (ErasureReceipt erasure : erasures.running()) {
+            if (erasure.tally().commits() > 0) {
+                first = Math.min(first, erasure.tally().firstCommit().value());
+            }
+            hasNames |= erasure.request().withNames();
+        }
         CommitTs after = cleanThrough;
         for (int size = PAGE; ; ) {
             List<ErasureReceipt> page = erasures.finishedAfter(after, size);

@@ -54,6 +54,13 @@ public final class Erasures {
         return number(ErasureCodec.countKey());
     }
 
+    /** Returns the receipts of the running erasures, oldest first. */
+    public List<ErasureReceipt> running() {
+        return rows.all(Table.META, ErasureCodec.running()).stream()
+                .map(row -> Objects.requireNonNull(find(ErasureCodec.numberOfRunning(row.key()))))
+                .toList();
+    }
+
     public boolean isAnyRunning() {
         return rows.first(Table.META, ErasureCodec.running()) != null;
     }
