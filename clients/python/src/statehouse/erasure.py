@@ -72,7 +72,10 @@ class Match:
     timeline_id: int
     """The number of the timeline on which it was written; 0 is main."""
     place: str
-    """One of `value`; `name` for the key or agent; or `label` for the commit's labels, actor or trace id."""
+    """One of `value`; `name` for the key or agent; `label` for the commit's labels or trace id; or `actor`.
+
+    With the last two, the version's value may be unrelated to the text. Only an erasure with names removes the actor.
+    """
 
     @property
     def target(self) -> Target:

@@ -10,7 +10,8 @@ import io.statehouse.proto.v1.ErasureTarget.Kind;
  * @param key the key
  * @param version the version
  * @param commitTs the commit that wrote it
- * @param place {@code value}; {@code name} for the key or the agent id; or {@code label} for the commit's labels, actor or trace id
+ * @param place {@code value}; {@code name} for the key or the agent id; {@code label} for the commit's labels or trace id; or
+ *     {@code actor}, which only an erasure with names removes. With the last two, the version's value may be unrelated to the text
  */
 public record TextMatch(int timelineId, String agentId, String key, long version, long commitTs, String place) {
     /** {@return the target that erases this version and its commit's labels, or the whole key if the text is in its name} */

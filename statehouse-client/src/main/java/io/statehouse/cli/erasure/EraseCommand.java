@@ -12,6 +12,7 @@ import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.TextMatch;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,12 @@ public final class EraseCommand extends CliCommand {
     @Nullable
     String from;
 
+    @Option(
+            names = "--accept-value-loss",
+            description =
+                    "With --from, also erase matches in a commit's labels or actor. The listed version loses its value, even an unrelated one.")
+    boolean acceptsValueLoss;
+
     @Option(names = "--past", description = "Keep the key's current version on main.")
     boolean isPast;
 
@@ -127,6 +134,9 @@ public final class EraseCommand extends CliCommand {
         if (isPast && (key == null || withNames)) {
             throw new UsageError("--past requires AGENT KEY, and cannot be combined with --names");
         }
+        if (acceptsValueLoss && from == null) {
+            throw new UsageError("--accept-value-loss requires --from");
+        }
         if (from != null) {
             return listed(from);
         }
@@ -156,9 +166,17 @@ public final class EraseCommand extends CliCommand {
                 .filter(line -> !line.isBlank())
                 .map(line -> MatchLines.parse(line, session.namespace()))
                 .toList();
-        if (!withNames && matches.stream().anyMatch(match -> match.place().equals("name"))) {
+        Set<String> places = matches.stream().map(TextMatch::place).collect(Collectors.toSet());
+        if (!withNames && places.contains("name")) {
             throw new UsageError(
                     "the text is in the name of a key or agent; add --names, and erase such an agent with --all");
+        }
+        if (!withNames && places.contains("actor")) {
+            throw new UsageError("the text is in the actor of a commit; add --names");
+        }
+        if (!acceptsValueLoss && (places.contains("label") || places.contains("actor"))) {
+            throw new UsageError(
+                    "the text is in the labels or actor of a commit, and erasing it also erases the listed version's value; copy that value if you need it, then add --accept-value-loss");
         }
         return matches.stream().map(TextMatch::target).toList();
     }

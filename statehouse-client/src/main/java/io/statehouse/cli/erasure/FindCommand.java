@@ -8,6 +8,7 @@ import io.statehouse.cli.output.ShellWord;
 import io.statehouse.client.TextMatch;
 import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +30,7 @@ public final class FindCommand extends CliCommand {
 
     private long remarkedNanos = System.nanoTime();
     private long found;
+    private List<Object> lastVersion = List.of();
 
     @Override
     public void run() throws IOException {
@@ -43,7 +45,10 @@ public final class FindCommand extends CliCommand {
     }
 
     private void show(TextMatch match, String text) {
-        found++;
+        // A match in the actor may repeat the version of the previous match.
+        List<Object> version = List.of(match.agentId(), match.key(), match.version(), match.commitTs());
+        found += version.equals(lastVersion) ? 0 : 1;
+        lastVersion = version;
         if (session.isJson()) {
             session.output().line(MatchLines.json(match, session.namespace()));
             return;

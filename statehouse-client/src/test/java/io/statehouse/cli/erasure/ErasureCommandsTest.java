@@ -77,6 +77,13 @@ class ErasureCommandsTest {
         return found;
     }
 
+    private CommandShell.Run eraseFound(String... flags) {
+        return shell(
+                shell(SECRET, "find", "--text", "-", "--json").out(),
+                Stream.concat(Stream.of("erase", "--from", "-", "--reason", "leak", "--yes"), Stream.of(flags))
+                        .toArray(String[]::new));
+    }
+
     private Map<?, ?> call(String method, Map<String, ?> params) {
         return (Map<?, ?>) Objects.requireNonNull(agents.execute(method, params).toJava());
     }
@@ -120,10 +127,10 @@ class ErasureCommandsTest {
         CommandShell.Run found = shell(SECRET + "\n", "find", "--text", "-", "--json");
         assertThat(found.out().lines()).hasSize(6);
         assertThat(found.screen()).doesNotContain(MARKER);
-        assertThat(shell(found.out(), "erase", "--from", "-").out())
+        assertThat(shell(found.out(), "erase", "--from", "-", "--accept-value-loss").out())
                 .startsWith("Would erase 6 versions in 6 commits, some on 1 timeline.");
         assertThat(find(SECRET)).hasSize(6);
-        assertThat(shell(found.out(), "erase", "--from", "-", "--reason", "leak", "--yes")
+        assertThat(shell(found.out(), "erase", "--from", "-", "--accept-value-loss", "--reason", "leak", "--yes")
                         .out())
                 .contains("6 versions unreadable");
 
@@ -132,6 +139,46 @@ class ErasureCommandsTest {
         assertThat(ok("replay", "ada", "--json")).contains("\"erased\":true").doesNotContain(MARKER);
         assertThat(ok("verify")).contains("is intact", "erasures rewrote");
         assertThat(shell("", "find", "--text", SECRET).screen()).doesNotContain(MARKER);
+    }
+
+    @Test
+    void labelMatchIsRefusedUnlessTheLossOfItsValueIsAccepted() {
+        db.commit(Commit.builder()
+                .put("ada", "unrelated", Json.of("kept"))
+                .label("note", SECRET)
+                .build());
+
+        assertThat(eraseFound().err()).contains("--accept-value-loss");
+        assertThat(db.get("ada", "unrelated").exists()).isTrue();
+        assertThat(eraseFound("--accept-value-loss").code()).isEqualTo(CommandExit.OK);
+        assertThat(find(SECRET)).isEmpty();
+    }
+
+    @Test
+    void labelLeavesWithAMatchingValueAndSparesTheOthers() {
+        db.commit(Commit.builder()
+                .put("ada", "first", Json.of("kept"))
+                .put("ada", "second", Json.of(SECRET))
+                .label("note", SECRET)
+                .build());
+
+        assertThat(eraseFound().code()).isEqualTo(CommandExit.OK);
+
+        assertThat(find(SECRET)).isEmpty();
+        assertThat(db.get("ada", "first").exists()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unrelated", SECRET})
+    void actorMatchRequiresNames(String value) {
+        db.commit(Commit.builder().put("ada", "key", Json.of(value)).actor(SECRET).build());
+
+        assertThat(shell(SECRET, "find", "--text", "-").screen()).contains("in the actor", "Found in 1 version");
+        assertThat(eraseFound("--accept-value-loss").err()).contains("add --names");
+        assertThat(eraseFound("--names").err()).contains("--accept-value-loss");
+        assertThat(db.erasures().list()).isEmpty();
+        assertThat(eraseFound("--names", "--accept-value-loss").code()).isEqualTo(CommandExit.OK);
+        assertThat(find(SECRET)).isEmpty();
     }
 
     @Test

@@ -40,7 +40,7 @@ public final class TextSearch {
     /** The search continues on this timeline after this commit. */
     public record Position(int timeline, CommitTs after) {}
 
-    /** A version that has the text in its value, its name, or its commit's labels. */
+    /** A version that has the text in its value, its name, or its commit's labels or actor. */
     public record Match(Key key, long version, CommitTs commitTs, String place) {}
 
     /** Some matches; {@code next} is null after the last page, and {@code last} is the newest commit of the store. */
@@ -74,32 +74,47 @@ public final class TextSearch {
     }
 
     private void search(CommittedTransaction commit, TimelineId timeline) {
-        boolean isInOrigin = isIn(commit.origin());
+        int before = matches.size();
+        // The version through which the commit's origin can be erased: one that matches anyway, or else the first.
+        KeyEvent carrier = null;
         for (KeyEvent event : commit.events()) {
             operations++;
-            Key key = event.key();
-            if (!key.agent().timeline().equals(timeline)
-                    || !key.agent().namespace().equals(namespace)) {
+            Agent agent = event.key().agent();
+            if (!agent.timeline().equals(timeline) || !agent.namespace().equals(namespace)) {
                 continue;
             }
-            String place = null;
-            if (pattern.isIn(key.name()) || pattern.isIn(key.agent().id())) {
-                place = "name";
-            } else if (event instanceof KeyEvent.EntryPut put && isIn(put.value())) {
-                place = "value";
-            } else if (isInOrigin) {
-                place = "label";
-            }
+            String place = placeIn(event);
             if (place != null) {
-                matches.add(new Match(key, event.version(), commit.commitTs(), place));
+                add(event, commit, place);
             }
-            isInOrigin = false;
+            if (place != null || carrier == null) {
+                carrier = event;
+            }
+        }
+        if (carrier == null) {
+            return;
+        }
+        // Erasing any version removes the labels, but the actor only together with names.
+        if (pattern.isIn(commit.origin().actor())) {
+            add(carrier, commit, "actor");
+        } else if (matches.size() == before && isInLabels(commit.origin())) {
+            add(carrier, commit, "label");
         }
     }
 
-    private boolean isIn(CommitOrigin origin) {
-        return pattern.isIn(origin.actor())
-                || pattern.isIn(origin.traceId())
+    private @Nullable String placeIn(KeyEvent event) {
+        if (pattern.isIn(event.key().name()) || pattern.isIn(event.key().agent().id())) {
+            return "name";
+        }
+        return event instanceof KeyEvent.EntryPut put && isIn(put.value()) ? "value" : null;
+    }
+
+    private void add(KeyEvent event, CommittedTransaction commit, String place) {
+        matches.add(new Match(event.key(), event.version(), commit.commitTs(), place));
+    }
+
+    private boolean isInLabels(CommitOrigin origin) {
+        return pattern.isIn(origin.traceId())
                 || origin.labels().stream()
                         .anyMatch(label -> pattern.isIn(label.name()) || pattern.isIn(label.value()));
     }
