@@ -229,6 +229,10 @@ public final class EraseCommand extends CliCommand {
         if (preview.legacyCommits() > 0) {
             session.output().line(ReceiptText.legacy(preview.legacyCommits()));
         }
+        if (isWholeNamespace) {
+            session.output().line("The records of tool calls are erased too, so tools can run again.");
+            session.output().line("With --names, fencing tokens restart.");
+        }
         session.output().line("Repeat with --yes and --reason to erase.");
     }
 }

@@ -354,6 +354,18 @@ class ErasureCommandsTest {
     }
 
     @Test
+    void wholeNamespaceWarnsThatToolsRunAgainAndTokensRestart() {
+        Map<?, ?> first = claimMail(1, 1);
+        finishMail(first, "succeeded", "sent");
+        assertThat(ok("erase", "--whole-namespace")).contains("tools can run again", "fencing tokens restart");
+        assertThat(ok("erase", "--tool-call", "mail")).doesNotContain("run again");
+
+        ok("erase", "--whole-namespace", "--names", "--reason", "r", "--yes");
+
+        assertThat(claimMail(1, 1).get("token")).isEqualTo(first.get("token"));
+    }
+
+    @Test
     void ambiguousScopesAreRefusedAndEraseNothing() {
         db.put("ada", "key", Json.of("kept"));
 
