@@ -330,6 +330,19 @@ class ErasureCommandsTest {
     }
 
     @Test
+    void erasedFailureIsRetriedWithinItsAttempts() {
+        finishMail(claimMail(1, 1), "failed", SECRET);
+        ok("erase", "--tool-call", "mail", "--reason", "r", "--yes");
+
+        Map<?, ?> exhausted = claimMail(1, 1);
+        assertThat(exhausted.toString()).contains("status=failed");
+        assertThat(exhausted.get("token")).isNull();
+        finishMail(claimMail(1, 2), "succeeded", "sent");
+
+        assertThatThrownBy(() -> claimMail(2, 2)).hasMessageContaining("another input");
+    }
+
+    @Test
     void cachedSessionStateAndRetriedCallsDoNotReturnErasedData() {
         Map<String, ?> recorded = record("chat", "first", SECRET);
         agents.execute("first-call", "events.record", recorded);

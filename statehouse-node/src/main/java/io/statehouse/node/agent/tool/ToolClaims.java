@@ -106,8 +106,8 @@ final class ToolClaims {
         if (record == null || !record.tool().equals(request.tool())) {
             throw otherInput();
         }
-        // An erasure removes the hash. The call then matches any input, so that it is answered and not run again.
-        boolean isErased = record.inputHash().isEmpty() && record.status() != ToolStatus.FAILED;
+        // An erasure removes the hash. The call then matches any input, and its status decides whether it runs again.
+        boolean isErased = record.inputHash().isEmpty();
         if (!isErased && !record.inputHash().equals(inputHash)) {
             if (record.status() != ToolStatus.FAILED || !Defaults.isTrue(request.replaceFailed())) {
                 throw otherInput();
@@ -149,6 +149,8 @@ final class ToolClaims {
 
     private Decisions.Step<ToolClaim> grant(ToolRecord record, @Nullable StoredEntry entry, StateView view) {
         long keepMillis = Math.max(1, Defaults.or(request.keepMs(), KEEP_DEFAULT.toMillis()));
+        // An erased record gets a hash again, or the new result would answer any input.
+        record.setInputHash(inputHash);
         record.start(
                 request.holder(),
                 call.nowMillis(view),

@@ -160,6 +160,10 @@ final class ToolRecord {
         document.with("granted_again", repeats() + 1);
     }
 
+    void setInputHash(String hash) {
+        document.with("input_sha256", hash);
+    }
+
     void setApproval(String id) {
         document.with("approval", id);
     }
