@@ -40,16 +40,16 @@ public final class OfflineErasure {
      */
     public static int apply(StateMachine state, List<ErasureReceipt> list) {
         OfflineErasure offline = new OfflineErasure(state);
-        offline.finishRunning();
         Set<ErasureReceipt.Request> known = new HashSet<>();
         state.erasures().list(0, Integer.MAX_VALUE).forEach(receipt -> known.add(receipt.request()));
-        // All names are read first, because one erasure may remove a name that another one refers to.
+        // All names are read first, because one erasure, also a running one, may remove a name that another one refers to.
         CommitTs last = state.progress().commitTs();
         Map<ErasureReceipt.Request, ErasureScope> scopes = new LinkedHashMap<>();
         list.stream()
                 .filter(receipt -> known.add(receipt.request()))
                 .forEach(receipt -> scopes.put(receipt.request(), offline.scopeOf(receipt, last)));
         scopes.values().removeIf(scope -> scope.targets().isEmpty());
+        offline.finishRunning();
         scopes.forEach(offline::erase);
         return scopes.size();
     }

@@ -390,6 +390,28 @@ class ErasureTest {
     }
 
     @Test
+    void restoreReadsNamesBeforeARunningErasureRemovesThem() {
+        session.put(BOB.key("prefix/1"), "secret");
+        session.put(BOB.key("prefix/2"), "secret");
+        for (int index = 0; index < 40; index++) {
+            session.put(ADA.key("k" + index), "x".repeat(500_000));
+        }
+        session.begin(true, ErasureTarget.agent("ada"), ErasureTarget.key("bob", "prefix/1"));
+        TreeStore backup = copy(session.store);
+        session.begin(false, ErasureTarget.prefix("bob", "prefix/"));
+        session.finish();
+        assertThat(tablesWith(backup, "prefix/1")).isNotEmpty();
+
+        StateMachine restored = StateMachine.open(backup, Limits.DEFAULT);
+        int applied = OfflineErasure.apply(restored, session.state.erasures().list(0, 10));
+
+        assertThat(applied).isEqualTo(1);
+        assertThat(tablesWith(backup, "secret")).isEmpty();
+        assertThat(tablesWith(backup, "prefix/1")).isEmpty();
+        assertConsistent(backup);
+    }
+
+    @Test
     void restoreAppliesLaterErasuresToAnOlderBackup() {
         session.put(BOB.key("token"), "secret-past");
         session.put(ADA.key("secret-name/1"), "secret-value");
