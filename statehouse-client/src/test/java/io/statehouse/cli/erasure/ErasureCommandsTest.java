@@ -127,7 +127,8 @@ class ErasureCommandsTest {
         CommandShell.Run found = shell(SECRET + "\n", "find", "--text", "-", "--json");
         assertThat(found.out().lines()).hasSize(6);
         assertThat(found.screen()).doesNotContain(MARKER);
-        assertThat(shell(found.out(), "erase", "--from", "-", "--accept-value-loss").out())
+        assertThat(shell(found.out(), "erase", "--from", "-", "--accept-value-loss")
+                        .out())
                 .startsWith("Would erase 6 versions in 6 commits, some on 1 timeline.");
         assertThat(find(SECRET)).hasSize(6);
         assertThat(shell(found.out(), "erase", "--from", "-", "--accept-value-loss", "--reason", "leak", "--yes")
@@ -171,7 +172,8 @@ class ErasureCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"unrelated", SECRET})
     void actorMatchRequiresNames(String value) {
-        db.commit(Commit.builder().put("ada", "key", Json.of(value)).actor(SECRET).build());
+        db.commit(
+                Commit.builder().put("ada", "key", Json.of(value)).actor(SECRET).build());
 
         assertThat(shell(SECRET, "find", "--text", "-").screen()).contains("in the actor", "Found in 1 version");
         assertThat(eraseFound("--accept-value-loss").err()).contains("add --names");

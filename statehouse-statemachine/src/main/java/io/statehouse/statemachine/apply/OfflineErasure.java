@@ -42,7 +42,8 @@ public final class OfflineErasure {
         OfflineErasure offline = new OfflineErasure(state);
         Set<ErasureReceipt.Request> known = new HashSet<>();
         state.erasures().list(0, Integer.MAX_VALUE).forEach(receipt -> known.add(receipt.request()));
-        // All names are read first, because one erasure, also a running one, may remove a name that another one refers to.
+        // All names are read first, because one erasure, also a running one, may remove a name that another one refers
+        // to.
         CommitTs last = state.progress().commitTs();
         Map<ErasureReceipt.Request, ErasureScope> scopes = new LinkedHashMap<>();
         list.stream()
