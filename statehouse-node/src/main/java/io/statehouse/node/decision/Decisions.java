@@ -323,9 +323,10 @@ public final class Decisions {
         // Read the unscoped journal: it has no retention floor, so old retries are still recognized.
         CommittedTransaction whole =
                 past.machine().journal().record(committed.commitTs()).commit();
-        // An erasure removes the hash of the parameters.
+        // An erasure removes the hash of the parameters and the session id.
         List<CommitOrigin.Label> afterErasure = asked.labels().stream()
                 .filter(label -> !label.name().equals(PARAMS_LABEL))
+                .filter(label -> !label.name().equals(RunContract.SESSION_LABEL))
                 .toList();
         if (!whole.origin().labels().equals(asked.labels())
                 && !whole.origin().labels().equals(afterErasure)) {
