@@ -36,7 +36,9 @@ def shared_nodes() -> Iterator[dict[str, str]]:
     if "STATEHOUSE_TEST_ADDRESS" in os.environ:
         yield {}
         return
-    node, guarded = clusters = Cluster(1, IN_MEMORY), Cluster(1, GUARDED)
+    # The open node keeps the data of all packages' tests in its heap.
+    roomy = {**IN_MEMORY, "STATEHOUSE_JVM_OPTS": "-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"}
+    node, guarded = clusters = Cluster(1, roomy), Cluster(1, GUARDED)
     with ExitStack() as running:
 
         def start(cluster: Cluster) -> None:

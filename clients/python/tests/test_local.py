@@ -77,6 +77,7 @@ def shared(tmp_path_factory):
     assert os.listdir(directory.parent) == [directory.name]
 
 
+@pytest.mark.long
 def test_second_client_joins_the_node_and_leaves_it_running(shared):
     with statehouse.local(shared.directory, timeout=TIMEOUT) as second:
         assert second.dashboard_url == shared.dashboard_url
@@ -85,6 +86,7 @@ def test_second_client_joins_the_node_and_leaves_it_running(shared):
     assert shared.own_token().name == "local"
 
 
+@pytest.mark.long
 def test_every_port_refuses_callers_without_the_token(shared):
     node = announced(shared.directory)
     for token in ("", "0" * 64):

@@ -131,6 +131,7 @@ def test_storage_is_linear_even_if_sessions_are_evicted(db, monkeypatch):
     assert max(sizes[1:]) < 300 < sizes[0]
 
 
+@pytest.mark.long
 def test_all_kinds_of_reads_are_captured_beyond_the_limit_of_a_read_set(db, address):
     db.commit(*(Put("many", f"{number:04}", number) for number in range(1100)), *(Put("few", key, 1) for key in "abcd"))
 

@@ -105,7 +105,7 @@ test("members and leadership are changed as the contract says", async () => {
 test("what knows no timelines is refused on one", async () => {
   const admin = new Admin({ timeline: "try", fetch: async () => Response.json({ number: 1 }) });
   await assert.rejects(admin.quota("shop"), (error) => {
-    return error instanceof Unsupported && /main alone; nothing was sent/.test(error.message);
+    return error instanceof Unsupported && /only the main timeline; nothing was sent/.test(error.message);
   });
 });
 

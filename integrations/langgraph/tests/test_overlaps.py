@@ -70,7 +70,7 @@ def test_a_thread_that_a_run_begins_is_not_copied_over(saver: StatehouseSaver, m
         return pieces(puts)
 
     monkeypatch.setattr(_threads, "batches", begun)
-    with pytest.raises(StatehouseError, match="'t2' exists already"):
+    with pytest.raises(StatehouseError, match="'t2' already exists"):
         saver.copy_thread("t1", "t2")
     assert said(talker(saver, 0).get_state(thread("t2")).values) == [large(-1), large(-2)]
     assert len(list(saver.list(thread("t2")))) == 4

@@ -87,8 +87,8 @@ final class Tidiness extends TreePathScanner<@Nullable Void, @Nullable Void> {
         boolean isShipped = !file.isTest() && type.getModifiers().getFlags().contains(Modifier.PUBLIC);
         // A CLI command is described by its help text.
         boolean isCommand = type.getModifiers().getAnnotations().stream()
-                .anyMatch(annotation ->
-                        annotation.getAnnotationType().toString().equals("Command"));
+                .anyMatch(
+                        annotation -> annotation.getAnnotationType().toString().equals("Command"));
         if (isShipped && !isCommand && !opensWithASentence()) {
             complain(
                     lineOf(type), "the public type " + type.getSimpleName() + " does not say its idea in one sentence");

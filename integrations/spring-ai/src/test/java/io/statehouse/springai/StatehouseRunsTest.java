@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -148,6 +149,7 @@ class StatehouseRunsTest {
     }
 
     @Test
+    @Tag("cluster")
     void retryAfterTheMemoryWindowMovedReusesThePlan(StatehouseClient client) {
         var shop = new Shop(client);
         var memory = MessageWindowChatMemory.builder().maxMessages(4).build();
@@ -215,6 +217,7 @@ class StatehouseRunsTest {
     }
 
     @Test
+    @Tag("cluster")
     void largeResultIsRecordedAndReused(StatehouseClient client) {
         var shop = new Shop(client);
         ChatClient chat =

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -234,6 +235,7 @@ class ImportTest {
 
     /** No value is so large that it travels in parts, and together they are more than a server takes at once. */
     @Test
+    @Tag("cluster")
     void editsThatMadeMoreThanATransactionTakesAreImportedInSeveral() {
         try (var source = SteppedClockNode.start();
                 var target = SteppedClockNode.start();
@@ -259,6 +261,7 @@ class ImportTest {
     }
 
     @Test
+    @Tag("cluster")
     void anImportIsRepeatedWhereADecisionHadReadMoreThanAnAnswerHolds() {
         try (var source = SteppedClockNode.start();
                 var target = SteppedClockNode.start();
