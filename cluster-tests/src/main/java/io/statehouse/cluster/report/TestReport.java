@@ -115,9 +115,7 @@ public final class TestReport {
         if (suite.contains("/")) {
             // A test of Python: the folder of its package, then its module, and behind its name what it was given.
             return "./scripts/check-python --tests %s -- -m '' -k %s"
-                    .formatted(
-                            suite.substring(0, suite.indexOf('.')),
-                            failure.name().replaceFirst("\\[.*", ""));
+                    .formatted(suite.replaceFirst("\\..*", ""), failure.name().replaceFirst("\\[.*", ""));
         }
         var seed = SEED.matcher(failure.output()).results().reduce((first, last) -> last);
         return "./scripts/test -Dtest=" + suite.substring(suite.lastIndexOf('.') + 1)
