@@ -9,10 +9,15 @@ public final class ErasedAgents {
 
     private ErasedAgents() {}
 
+    /** Returns whether an erasure made the commit. */
+    static boolean isStep(ReplayedCommit commit) {
+        return commit.txnId().value().equals("erasure-" + commit.commitTs());
+    }
+
     /** Returns whether the commit changes only such agents, or is a step of an erasure that changes no key. */
     static boolean explain(ReplayedCommit commit) {
         return commit.events().isEmpty()
-                ? commit.txnId().value().equals("erasure-" + commit.commitTs())
+                ? isStep(commit)
                 : commit.events().stream()
                         .allMatch(event -> event.key().agent().id().startsWith(PREFIX));
     }

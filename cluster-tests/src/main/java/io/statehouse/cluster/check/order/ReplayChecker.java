@@ -51,7 +51,13 @@ public final class ReplayChecker implements Checker {
         TimelineCommits elsewhere = TimelineCommits.of(history);
         for (JournalReplay replay : history.replays()) {
             long expected = 1;
+            boolean isAfterErasure = false;
             for (ReplayedCommit commit : replay.commits()) {
+                // The commit that closes an erasure has no operation, so a replay does not deliver it.
+                if (isAfterErasure && commit.commitTs().value() > expected) {
+                    expected++;
+                }
+                isAfterErasure = ErasedAgents.isStep(commit);
                 expected = elsewhere.passed(expected, commit.commitTs().value());
                 if (commit.commitTs().value() != expected) {
                     findings.add(
