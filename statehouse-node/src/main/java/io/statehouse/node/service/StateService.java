@@ -20,7 +20,6 @@ import io.statehouse.raft.Leadership;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.ReplicatedLog;
-import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.FeatureLevel;
 import io.statehouse.statemachine.NoTimelineException;
 import io.statehouse.statemachine.Role;
@@ -30,12 +29,10 @@ import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.view.StateView;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +56,7 @@ public final class StateService {
     private final Rates rates;
     private final PeerCalls peers;
     private final LeaderRoute leader;
+    private final ReadWaits waits;
     private final LargeValueCheck large;
     private final NodeMetrics metrics;
     private final WaitDeadlines deadlines;
@@ -77,6 +75,7 @@ public final class StateService {
         this.rates = new Rates(log, System::nanoTime);
         this.peers = peers;
         this.leader = new LeaderRoute(log, deadlines);
+        this.waits = new ReadWaits(log, leader, deadlines);
         this.large = new LargeValueCheck(log, guard);
         this.metrics = metrics;
         this.deadlines = deadlines;
@@ -346,7 +345,7 @@ public final class StateService {
         // The timeline may be newer than this node's state, so retry after a read barrier.
         return responded.exceptionallyCompose(
                 failure -> failure instanceof NoTimelineException || failure.getCause() instanceof NoTimelineException
-                        ? readable(caller, 0).thenApplyAsync(response, caller.threads())
+                        ? waits.readable(caller).thenApplyAsync(response, caller.threads())
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -370,51 +369,6 @@ public final class StateService {
 
     /** Completes when this node may answer a read at the point. */
     public CompletableFuture<Void> fresh(CallContext caller, ReadPoint point) {
-        // History is immutable, so an applied commit needs no confirmation from the leader.
-        if (point.moment() instanceof ReadPoint.Moment.AtCommit at && isApplied(at.commitTs())) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return switch (point.freshness()) {
-            case ReadPoint.Freshness.Local local -> {
-                requireMember();
-                yield CompletableFuture.completedFuture(null);
-            }
-            case ReadPoint.Freshness.Linearizable now -> readable(caller, 0);
-            case ReadPoint.Freshness.AtLeast at -> bounded(log.awaitApplied(at.commitTs()), caller.timeLeft());
-        };
-    }
-
-    /** Waits for a read barrier. Reads are safe to retry, so it retries across leader changes until the deadline. */
-    private CompletableFuture<Void> readable(CallContext caller, int round) {
-        CompletableFuture<Void> wait = bounded(log.awaitReadable(), caller.timeLeft());
-        return !caller.mayForward() || (wait.isDone() && !wait.isCompletedExceptionally())
-                ? wait
-                : wait.exceptionallyCompose(failure ->
-                        LeaderRoute.isLeaderless(Refusals.of(failure).kind())
-                                ? leader.pause(caller, round, failure)
-                                        .thenComposeAsync(paused -> readable(caller, round + 1), caller.threads())
-                                : CompletableFuture.failedFuture(failure));
-    }
-
-    /** Rejects local reads on a non-member, whose state would silently go stale. */
-    private void requireMember() {
-        if (!log.isMember()) {
-            throw Refusals.notReady(NodeHealth.NO_MEMBER);
-        }
-    }
-
-    private boolean isApplied(CommitTs at) {
-        return !at.isAfter(log.query(machine -> machine.view().at()));
-    }
-
-    private CompletableFuture<Void> bounded(CompletableFuture<Void> wait, Duration timeout) {
-        return deadlines.within(timeout, wait).exceptionallyCompose(failure -> {
-            if (failure instanceof TimeoutException) {
-                wait.cancel(false);
-                return CompletableFuture.failedFuture(Refusals.notReady(
-                        "this node did not reach the requested commit within " + timeout.toMillis() + " ms"));
-            }
-            return CompletableFuture.failedFuture(failure);
-        });
+        return waits.fresh(caller, point);
     }
 }
