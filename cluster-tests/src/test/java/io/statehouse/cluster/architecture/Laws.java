@@ -30,12 +30,13 @@ final class Laws {
     /** From top to bottom, as in docs/architecture.md. */
     private static final List<String> RAFT_LAYERS = List.of(
             "server",
+            "backup",
             "cleanup",
             "membership",
             "read",
             "clock",
             "peer",
-            "backup",
+            "archive",
             "snapshot",
             "apply",
             "propose",
