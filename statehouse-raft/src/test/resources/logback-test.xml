@@ -6,6 +6,9 @@
   </appender>
   <!-- Ratis tells at length what it was made to go through here. -->
   <logger name="org.apache.ratis" level="OFF" />
+  <!-- Ratis exits the JVM when its server cannot start; these loggers give the reason. -->
+  <logger name="org.apache.ratis.grpc.server.GrpcServicesImpl" level="ERROR" />
+  <logger name="org.apache.ratis.util.ExitUtils" level="ERROR" />
   <logger name="io.statehouse" level="WARN" />
   <!-- Says once per torn record what it did; the tests tear thousands. -->
   <logger name="io.statehouse.raft.disk.LogTailCheck" level="ERROR" />
