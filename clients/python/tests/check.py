@@ -161,7 +161,7 @@ def main() -> None:
         if chosen.bench:
             home = ROOT / "integrations" / "langgraph"
             os.environ["PYTHONPATH"] = f"{home / 'tests'}{os.pathsep}{ROOT / CLIENT / 'tests'}"
-            os.execv(sys.executable, ["python", str(home / "bench.py"), *chosen.packages])
+            os.execv(sys.executable, ["python", str(home / "bench.py"), *chosen.packages, *for_pytest])
         packages = [one for one in chosen.packages or PACKAGES if one in fitting]
         for left_out in set(chosen.packages or PACKAGES) - set(packages):
             print(f"left out, for its framework does not run on this Python: {left_out}")

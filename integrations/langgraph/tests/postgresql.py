@@ -1,11 +1,12 @@
-"""Starts a real PostgreSQL server for tests and benchmarks."""
+"""Starts real PostgreSQL servers for tests and benchmarks."""
 
 import os
 import shutil
+import signal
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import psycopg
@@ -23,21 +24,43 @@ def programs() -> Path | None:
 
 
 @contextmanager
-def postgres(folder: Path, programs: Path) -> Iterator[str]:
-    """Runs a server with default settings and yields its URL."""
-    home, port = folder / "postgres", free_port()
-    home.mkdir()
-    command: list[str] = []
+def postgres(folder: Path, programs: Path, standbys: int = 0) -> Iterator[str]:
+    """Runs a server with default settings and yields its URL. With standbys, a commit waits until one has flushed it."""
+    names = [f"standby{number}" for number in range(standbys)]
+    with ExitStack() as servers:
+        primary = _prepare(folder / "postgres", programs / "initdb", "-U", OWNER, "-A", "trust")
+        quorum = ["-c", f"synchronous_standby_names=ANY 1 ({','.join(names)})"] if names else []
+        address = servers.enter_context(_server(primary, programs, *quorum))
+        for name in names:
+            copy = _prepare(folder / name, programs / "pg_basebackup", "-d", address, "-R", "--checkpoint=fast")
+            servers.enter_context(_server(copy, programs, "-c", f"cluster_name={name}"))
+        _await_quorum(address, standbys)
+        yield address
+
+
+def _as_owner(program: Path) -> list[str]:
+    """PostgreSQL refuses to run as root."""
+    switch = ["setpriv", f"--reuid={OWNER}", f"--regid={OWNER}", "--init-groups"] if os.geteuid() == 0 else []
+    return [*switch, str(program)]
+
+
+def _prepare(home: Path, program: Path, *arguments: str) -> Path:
+    home.mkdir(0o700)
     if os.geteuid() == 0:
-        # It refuses to run as root.
-        folder.chmod(0o755)
+        home.parent.chmod(0o755)
         shutil.chown(home, OWNER, OWNER)
-        command = ["setpriv", f"--reuid={OWNER}", f"--regid={OWNER}", "--init-groups"]
-    made = [*command, str(programs / "initdb"), "-D", str(home), "-U", OWNER, "-A", "trust"]
-    subprocess.run(made, check=True, capture_output=True, cwd=home)
-    settings = ["-D", str(home), "-p", str(port), "-k", "", "-c", "listen_addresses=127.0.0.1"]
-    with (folder / "postgres.log").open("w") as log:
-        server = subprocess.Popen([*command, str(programs / "postgres"), *settings], stdout=log, stderr=log, cwd=home)
+    subprocess.run([*_as_owner(program), "-D", str(home), *arguments], check=True, capture_output=True, cwd=home)
+    return home
+
+
+@contextmanager
+def _server(home: Path, programs: Path, *settings: str) -> Iterator[str]:
+    port = free_port()
+    command = [*_as_owner(programs / "postgres"), "-D", str(home), "-p", str(port), "-k", ""]
+    with home.with_suffix(".log").open("w") as log:
+        server = subprocess.Popen(
+            [*command, "-c", "listen_addresses=127.0.0.1", *settings], stdout=log, stderr=log, cwd=home
+        )
     try:
         address = f"postgresql://{OWNER}@127.0.0.1:{port}/postgres"
         end = time.monotonic() + READY_SECONDS
@@ -51,5 +74,18 @@ def postgres(folder: Path, programs: Path) -> Iterator[str]:
                 time.sleep(0.1)
         yield address
     finally:
-        server.terminate()
+        # A fast shutdown, which does not wait for clients to disconnect.
+        server.send_signal(signal.SIGINT)
         server.wait()
+
+
+def _await_quorum(address: str, standbys: int) -> None:
+    end = time.monotonic() + READY_SECONDS
+    with psycopg.connect(address, autocommit=True) as connection:
+        while (
+            len(connection.execute("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'").fetchall())
+            < standbys
+        ):
+            if time.monotonic() > end:
+                raise TimeoutError(f"the standbys did not join the quorum within {READY_SECONDS} s")
+            time.sleep(0.1)

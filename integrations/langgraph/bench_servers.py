@@ -1,0 +1,49 @@
+"""./scripts/bench langgraph serve [NAME...]   Starts the servers of the comparison on loopback and prints their addresses.
+
+The names are cluster (three nodes), node, replicated (PostgreSQL with two standbys and quorum commit) and postgres.
+"""
+
+import signal
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from pathlib import Path
+
+from nodes import Cluster
+from postgresql import postgres, programs
+
+
+@contextmanager
+def nodes(count: int) -> Iterator[str]:
+    """Runs nodes on disk with the JVM's default compilers and collector, and yields their addresses."""
+    with Cluster(count, {"STATEHOUSE_JVM_OPTS": "-Xmx1g"}) as cluster:
+        # With the leader last, a client has to find it.
+        leader = cluster.leader()
+        yield ",".join(node.api for node in sorted(cluster.nodes, key=lambda node: node is leader))
+
+
+@contextmanager
+def postgresql(standbys: int) -> Iterator[str]:
+    """Runs PostgreSQL in a temporary directory and yields its URL."""
+    binaries = programs() or sys.exit("PostgreSQL is not installed; on Debian, install the package postgresql")
+    with tempfile.TemporaryDirectory() as folder, postgres(Path(folder), binaries, standbys) as url:
+        yield url
+
+
+SERVERS: dict[str, Callable[[], AbstractContextManager[str]]] = {
+    "cluster": lambda: nodes(3),
+    "node": lambda: nodes(1),
+    "replicated": lambda: postgresql(2),
+    "postgres": lambda: postgresql(0),
+}
+
+
+def main(names: list[str]) -> None:
+    """Runs the named servers, or all, until it is interrupted."""
+    if unknown := set(names) - SERVERS.keys():
+        sys.exit(f"unknown server {min(unknown)}; choose from {', '.join(SERVERS)}")
+    with ExitStack() as stack, suppress(KeyboardInterrupt):
+        for name in names or SERVERS:
+            print(f"{name.upper()}={stack.enter_context(SERVERS[name]())}", flush=True)
+        signal.pause()
