@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.Comparison;
+import io.statehouse.proto.v1.EraseRequest;
+import io.statehouse.proto.v1.ErasureServiceGrpc;
+import io.statehouse.proto.v1.ErasureTarget;
 import io.statehouse.proto.v1.ErrorCode;
 import io.statehouse.proto.v1.FieldCondition;
 import io.statehouse.proto.v1.GetStateRequest;
@@ -18,10 +21,12 @@ import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.proto.v1.ScanPrefixRequest;
 import io.statehouse.proto.v1.ScanPrefixResponse;
 import io.statehouse.proto.v1.StateEntry;
+import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.proto.v1.ValueFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,6 +53,69 @@ class ChosenReadsTest extends NativeSession {
         assertThat(keys(state.getScans(1))).containsExactly("w/7/3", "w/7/2");
         assertThat(state.getReadTs()).isGreaterThanOrEqualTo(last.getCommitTs());
         assertThat(state.getScans(0).getReadTs()).isEqualTo(state.getReadTs());
+    }
+
+    @Test
+    void followReturnsThePrefixesAndRangesThatAValueLists() {
+        commit(IntStream.range(100, 300)
+                .mapToObj(number -> put("i/" + number, "1"))
+                .toArray(TransactionOperation[]::new));
+        commit(
+                put("c/7", "1"),
+                put("c/8", "1"),
+                put("w/7/a", "1"),
+                put("😀", "1"),
+                put("😁", "1"),
+                put("😂", "1"),
+                delete("i/111"));
+
+        assertThat(followed("[\"w/7/\", \"c/7\", \"none\"]")).containsExactly("w/7/a", "c/7");
+        assertThat(followed("[[\"i/109\", \"i/112\"]]")).containsExactly("i/109", "i/110", "i/112");
+        assertThat(followed("[[\"i/111\", \"i/250\"]]"))
+                .hasSize(139)
+                .startsWith("i/112")
+                .endsWith("i/250");
+        assertThat(followed("[[\"c/7\", \"c/7\"], [\"c/8\", \"c/7\"], [\"\", \"c/7\"]]"))
+                .containsExactly("c/7", "c/7");
+        assertThat(followed("[[\"😀\", \"😁\"]]")).containsExactly("😀", "😁");
+        assertThat(followed("[1, null, [\"c\"], [\"c\", 2], \"\\ud800\", \"c\\u0000\", {}, \"c/8\"]"))
+                .containsExactly("c/8");
+        assertThat(followed("\"c/\"")).isEmpty();
+    }
+
+    @Test
+    void followReportsThatALimitCutItShort() {
+        commit(put("small", "1"), put("large", '"' + "x".repeat(900_000) + '"'));
+
+        GetStatesResponse tooMany = follow("[" + "\"small\",".repeat(100) + "\"small\"]");
+        GetStatesResponse tooLarge = follow("[" + "\"large\",".repeat(20) + "\"small\"]");
+
+        assertThat(tooMany.getFollowedCount()).isEqualTo(100);
+        assertThat(tooMany.getFollowedAll()).isFalse();
+        assertThat(tooLarge.getFollowedList())
+                .isNotEmpty()
+                .allMatch(entry -> entry.getKey().equals("large"));
+        assertThat(tooLarge.getFollowedAll()).isFalse();
+    }
+
+    @Test
+    void erasureChangesTheEpoch() {
+        commit(put("secret", "1"));
+        long before = follow("[]").getErasureEpoch();
+        assertThat(follow("[]").getErasureEpoch()).isEqualTo(before);
+
+        ErasureServiceGrpc.newBlockingStub(client.stub().getChannel())
+                .erase(EraseRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .addTargets(ErasureTarget.newBuilder()
+                                .setKind(ErasureTarget.Kind.KEY)
+                                .setAgentId(ADA)
+                                .setName("secret"))
+                        .setReason("test")
+                        .setTxnId(namespace)
+                        .build());
+
+        assertThat(follow("[]").getErasureEpoch()).isGreaterThan(before);
     }
 
     @Test
@@ -251,6 +319,23 @@ class ChosenReadsTest extends NativeSession {
     private List<String> where(String field, Comparison comparison, String json) {
         return pages(
                 scan("").setPageSize(1).setList(ListOptions.newBuilder().addWhere(condition(field, comparison, json))));
+    }
+
+    private List<String> followed(String references) {
+        GetStatesResponse response = follow(references);
+        assertThat(response.getFollowedAll()).isTrue();
+        return response.getFollowedList().stream().map(StateEntry::getKey).toList();
+    }
+
+    private GetStatesResponse follow(String references) {
+        commit(put("head", "{\"keys\":" + references + "}"));
+        return client.stub()
+                .getStates(GetStatesRequest.newBuilder()
+                        .addGets(get("head"))
+                        .addGets(get("never"))
+                        .setFollow("keys")
+                        .setOptions(AS_JSON)
+                        .build());
     }
 
     private static FieldCondition condition(String field, Comparison comparison, String json) {

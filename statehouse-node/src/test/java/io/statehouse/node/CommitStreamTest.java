@@ -71,6 +71,65 @@ class CommitStreamTest extends NativeSession {
     }
 
     @Test
+    void requestsOfABatchHaveSeparateOutcomes() {
+        StreamObserver<StreamedCommit> stream = open();
+        StreamedCommit nested = batch(List.of(request(9, put("nested", "1")))).toBuilder()
+                .setNumber(4)
+                .build();
+        stream.onNext(batch(
+                List.of(request(1, put("a", "1")), request(2, put("b", "{")), request(3, put("c", "3")), nested)));
+        stream.onCompleted();
+        end.join();
+
+        assertThat(answers.stream().map(answer -> answer.getNumber() + " " + answer.getOutcomeCase()))
+                .containsExactlyInAnyOrder("1 COMMITTED", "2 ERROR", "3 COMMITTED", "4 ERROR");
+        assertThat(get("c", AS_JSON).getExists()).isTrue();
+        assertThat(get("nested", AS_JSON).getExists()).isFalse();
+    }
+
+    @Test
+    void oversizedBatchIsRefusedAsAWhole() {
+        StreamObserver<StreamedCommit> stream = open();
+        stream.onNext(batch(LongStream.rangeClosed(1, 33)
+                .mapToObj(number -> request(number, put("k", "1")))
+                .toList()));
+        stream.onCompleted();
+        end.join();
+
+        assertThat(answers)
+                .singleElement()
+                .extracting(answer -> answer.getError().getCode())
+                .isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+        assertThat(get("k", AS_JSON).getExists()).isFalse();
+    }
+
+    @Test
+    void batchesBeyondTheFlowControlWindowAreAllAnswered() {
+        StreamObserver<StreamedCommit> stream = open();
+        // Requests without a transaction are refused at once, which keeps this test short.
+        for (int i = 0; i < MANY; i += 2) {
+            stream.onNext(batch(LongStream.of(i + 1, i + 2)
+                    .mapToObj(number ->
+                            StreamedCommit.newBuilder().setNumber(number).build())
+                    .toList()));
+        }
+        stream.onCompleted();
+        end.join();
+
+        assertThat(answers).hasSize(MANY);
+    }
+
+    @Test
+    void emptyMessageIsAPing() {
+        StreamObserver<StreamedCommit> stream = open();
+        stream.onNext(StreamedCommit.getDefaultInstance());
+        stream.onCompleted();
+        end.join();
+
+        assertThat(answers).containsExactly(StreamedAnswer.getDefaultInstance());
+    }
+
+    @Test
     void aRepeatedCommitGetsTheFirstAnswer() {
         StreamedCommit first = request(1, put("k", "1"));
         StreamObserver<StreamedCommit> stream = open();
@@ -176,6 +235,10 @@ class CommitStreamTest extends NativeSession {
                 end.complete(null);
             }
         };
+    }
+
+    private static StreamedCommit batch(List<StreamedCommit> requests) {
+        return StreamedCommit.newBuilder().addAllBatch(requests).build();
     }
 
     private static StreamedCommit request(long number, TransactionOperation operation) {

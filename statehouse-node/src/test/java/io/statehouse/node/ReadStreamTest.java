@@ -10,8 +10,11 @@ import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.Consistency;
 import io.statehouse.proto.v1.ErrorCode;
 import io.statehouse.proto.v1.GetStateRequest;
+import io.statehouse.proto.v1.GetStatesRequest;
+import io.statehouse.proto.v1.GetStatesResponse;
 import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.proto.v1.ReadStreamServiceGrpc;
+import io.statehouse.proto.v1.ScanPrefixRequest;
 import io.statehouse.proto.v1.StreamedRead;
 import io.statehouse.proto.v1.StreamedReadAnswer;
 import io.statehouse.proto.v1.Transaction;
@@ -49,6 +52,44 @@ class ReadStreamTest extends NativeSession {
         assertThat(answers)
                 .allMatch(answer ->
                         answer.getState().getJson().equals(ByteString.copyFromUtf8("" + answer.getNumber() % 10)));
+    }
+
+    @Test
+    void batchReadsGetTheResponsesOfGetStates() {
+        commit(put("head", "1"));
+        commit(put("w/1", "2"));
+        GetStatesRequest states = GetStatesRequest.newBuilder()
+                .addGets(read(0, "head").getGet().toBuilder().clearOptions())
+                .addScans(ScanPrefixRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setAgentId(ADA)
+                        .setPrefix("w/"))
+                .setOptions(AS_JSON)
+                .build();
+        GetStatesResponse unary = client.stub().getStates(states);
+        StreamObserver<StreamedRead> stream = open();
+        for (int number = 1; number <= 100; number++) {
+            stream.onNext(StreamedRead.newBuilder()
+                    .setNumber(number)
+                    .setStates(states)
+                    .build());
+        }
+        stream.onNext(StreamedRead.newBuilder()
+                .setNumber(101)
+                .setStates(states.toBuilder().setOptions(AS_JSON.toBuilder().setCommitTs(1)))
+                .build());
+        stream.onNext(read(102, "head").toBuilder().setStates(states).build());
+        stream.onNext(StreamedRead.getDefaultInstance());
+        stream.onCompleted();
+        end.join();
+
+        assertThat(unary.getScans(0).getEntriesCount()).isEqualTo(1);
+        assertThat(LongStream.rangeClosed(1, 100)
+                        .mapToObj(number -> answer(number).getStates()))
+                .containsOnly(unary);
+        assertThat(answer(101).getError().getMessage()).contains("use GetStates");
+        assertThat(answer(102).getError().getMessage()).contains("cannot be combined");
+        assertThat(answer(0)).as("the ping").isEqualTo(StreamedReadAnswer.getDefaultInstance());
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.statehouse.node.grpc.mapping.ApiMapper;
 import io.statehouse.node.grpc.mapping.ResultMapper;
 import io.statehouse.node.grpc.stream.CallStream;
 import io.statehouse.node.grpc.stream.OpenStreams;
+import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.service.StateService;
 import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Handles the bidirectional stream that multiplexes commits. */
 record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams streams)
         implements CommitStreamServiceGrpc.AsyncService {
+    private static final int BATCH_MAX = 32;
+
     @Override
     public StreamObserver<StreamedCommit> commitStream(StreamObserver<StreamedAnswer> observer) {
         CallContext caller = Calls.caller();
@@ -30,7 +33,20 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
                 new CallStream<>(observer, (request, stream) -> take(caller, request, stream), caller.threads()));
     }
 
-    private void take(CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
+    private void take(CallContext caller, StreamedCommit message, CallStream<StreamedCommit, StreamedAnswer> stream) {
+        List<StreamedCommit> batch = message.getBatchList();
+        if (message.getSerializedSize() == 0) {
+            stream.respond(StreamedAnswer.getDefaultInstance());
+        } else if (batch.isEmpty() || batch.size() > BATCH_MAX || message.hasCommit()) {
+            // An invalid batch is refused as one request.
+            serve(caller, message, stream);
+        } else {
+            stream.expectMoreResponses(batch.size() - 1);
+            batch.forEach(request -> serve(caller, request, stream));
+        }
+    }
+
+    private void serve(CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
         long arrived = System.nanoTime();
         long number = request.getNumber();
         var unused = begin(caller, request, stream).whenComplete((response, failure) -> {
@@ -61,6 +77,10 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
             CallContext caller, StreamedCommit request, CallStream<StreamedCommit, StreamedAnswer> stream) {
         try {
             stream.requireNotEnding();
+            LimitGuard.atMost("streamedBatchMax", BATCH_MAX, request.getBatchCount());
+            if (request.getBatchCount() > 0) {
+                throw Refusals.invalid("batch", "cannot be nested or combined with commit");
+            }
             if (!request.getCommit().hasTransaction()) {
                 throw Refusals.invalid("transaction", "is not set");
             }

@@ -32,12 +32,9 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.TxnId;
-import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.StateView;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Answers read requests from a view of the state, in messages of bounded size. */
@@ -118,60 +115,45 @@ public record StateReads(
 
     /** Reads all requested keys and scans at a single commit. */
     public CompletableFuture<GetStatesResponse> getAll(CallContext caller, GetStatesRequest request) {
+        BatchRead batch = batch(caller, request);
+        return state.read(
+                caller, null, ApiMapper.readPointOnTimeline(request.getOptions()), view -> find(caller, batch, view));
+    }
+
+    /** Validates and authorizes a batch read. */
+    public BatchRead batch(CallContext caller, GetStatesRequest request) {
         LimitGuard.atMost("getStatesKeysMax", GETS_MAX, request.getGetsCount());
         LimitGuard.atMost("getStatesScansMax", SCANS_MAX, request.getScansCount());
         int timeline = request.getOptions().getTimeline();
-        int responseBytesMax = limits.responseBytesMax();
         ValueForm form = ValueForm.of(request.getOptions(), starts);
         Overlay overlay = overlay(caller, request.getOptions());
         List<Key> keys = request.getGetsList().stream()
                 .peek(get -> requireNone(get.hasOptions(), "gets.options"))
                 .map(get -> checked(ApiMapper.key(timeline, get.getNamespace(), get.getAgentId(), get.getKey())))
                 .toList();
-        List<Scan> scans = request.getScansList().stream()
+        List<BatchRead.Scan> scans = request.getScansList().stream()
                 .map(scan -> scan(timeline, scan))
                 .toList();
-        Set<String> namespaces = new LinkedHashSet<>();
-        keys.forEach(key -> namespaces.add(key.agent().namespace()));
-        scans.forEach(scan -> namespaces.add(scan.agent().namespace()));
-        namespaces.forEach(namespace -> state.requireReader(caller, namespace));
-        return state.read(caller, null, ApiMapper.readPointOnTimeline(request.getOptions()), view -> {
-            // Check again: access may have been revoked while the read waited.
-            namespaces.forEach(namespace -> state.requireReader(caller, namespace));
-            GetStatesResponse.Builder response =
-                    GetStatesResponse.newBuilder().setReadTs(view.at().value());
-            int scansLeft = scans.size();
-            long left = (long) responseBytesMax - PagedListing.HEAD_BYTES - (long) PagedListing.PAGE_BYTES * scansLeft;
-            ReadCost begun = new ReadCost();
-            for (Key key : keys) {
-                StoredEntry entry = overlay.find(view, key);
-                begun.readStartOfMany(entry, form);
-                GetStateResponse result = ResultMapper.oneOfMany(view, key, entry, form);
-                left -= (long) PagedListing.ITEM_OVERHEAD_BYTES + result.getSerializedSize();
-                if (left < 0) {
-                    throw Refusals.limitExceeded(
-                            "responseBytesMax (request fewer keys at once)", responseBytesMax, responseBytesMax + 1L);
-                }
-                response.addGets(result);
-            }
-            ReadCost cost = new ReadCost();
-            for (Scan scan : scans) {
-                PagedListing listing = scan.listing().sharing(left, scansLeft--, cost);
-                ScanPrefixResponse result = listing.scan(view, overlay, scan.agent(), form);
-                left += (long) PagedListing.PAGE_BYTES - PagedListing.ITEM_OVERHEAD_BYTES - result.getSerializedSize();
-                PagedListing.requireRoom(left, responseBytesMax);
-                response.addScans(result);
-            }
-            return response.build();
-        });
+        var batch = new BatchRead(keys, scans, request.getFollow(), form, overlay);
+        requireReader(caller, batch);
+        return batch;
     }
 
-    private record Scan(Agent agent, PagedListing listing) {}
+    /** Executes a batch read on the view. */
+    public GetStatesResponse find(CallContext caller, BatchRead batch, StateView view) {
+        // Check again: access may have been revoked while the read waited.
+        requireReader(caller, batch);
+        return batch.read(view, limits.responseBytesMax());
+    }
 
-    private Scan scan(int timeline, ScanPrefixRequest request) {
+    private void requireReader(CallContext caller, BatchRead batch) {
+        batch.namespaces().forEach(namespace -> state.requireReader(caller, namespace));
+    }
+
+    private BatchRead.Scan scan(int timeline, ScanPrefixRequest request) {
         requireNone(request.hasOptions(), "scans.options");
         requireNone(!request.getPageToken().isEmpty(), "scans.page_token");
-        return new Scan(
+        return new BatchRead.Scan(
                 checked(ApiMapper.agent(timeline, request.getNamespace(), request.getAgentId())),
                 listing(request.getPrefix(), request.getPageSize(), "", request.getList()));
     }

@@ -51,8 +51,8 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     /** Positive while a send is running or scheduled, so that only one thread sends and no wake-up is lost. */
     private final AtomicInteger wakeUps = new AtomicInteger();
 
-    /** Responses sent since credit was last granted. Accessed only by the sending thread. */
-    private int responded;
+    /** Responses sent since credit was last granted, less those beyond one per message. */
+    private final AtomicInteger credit = new AtomicInteger();
 
     private volatile Runnable onOver = () -> {};
     private volatile boolean isEnding;
@@ -89,6 +89,12 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
     public void onNext(Q request) {
         inFlight.incrementAndGet();
         handler.take(request, this);
+    }
+
+    /** Announces that the message being taken gets further responses. Must be called before its first response. */
+    public void expectMoreResponses(int count) {
+        inFlight.addAndGet(count);
+        credit.addAndGet(-count);
     }
 
     public void respond(A response) {
@@ -213,10 +219,10 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
                 observer.onNext(next);
                 sent++;
             }
-            responded += sent;
-            if (responded >= REQUEST_BATCH) {
-                observer.request(responded);
-                responded = 0;
+            int earned = credit.addAndGet(sent);
+            if (earned >= REQUEST_BATCH) {
+                credit.addAndGet(-earned);
+                observer.request(earned);
             }
             if (responses.isEmpty()) {
                 handler.sent(this);

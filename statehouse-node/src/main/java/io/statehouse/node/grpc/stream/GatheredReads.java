@@ -4,10 +4,12 @@ import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.grpc.call.StatusMapper;
+import io.statehouse.node.grpc.mapping.BatchRead;
 import io.statehouse.node.grpc.mapping.StateReads;
 import io.statehouse.node.service.ReadPoint;
 import io.statehouse.node.service.StateService;
 import io.statehouse.proto.v1.Consistency;
+import io.statehouse.proto.v1.GetStateRequest;
 import io.statehouse.proto.v1.GetStateResponse;
 import io.statehouse.proto.v1.ReadOptions;
 import io.statehouse.proto.v1.StreamedRead;
@@ -31,6 +33,12 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     /** Reading pauses when this many bytes of responses are queued, until the caller consumes them. */
     static final long RESPONSE_BYTES_MAX = 4L << 20;
 
+    /** A GetStates can read much and return little, so only this many run before the thread is yielded. */
+    private static final int GET_STATES_MAX = 16;
+
+    private static final String GET_STATE = "GetState";
+    private static final String GET_STATES = "GetStates";
+
     private final StateService state;
     private final StateReads reads;
     private final OpenStreams streams;
@@ -44,9 +52,15 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     /**
      * A queued read.
      *
+     * @param rpc the equivalent unary method
      * @param bytes charged to the caller until the read is answered
      */
-    private record Waiting(long number, StateReads.Place place, CallContext caller, long arrivedNanos, long bytes) {}
+    private record Waiting(long number, String rpc, Query query, CallContext caller, long arrivedNanos, long bytes) {}
+
+    /** Executes a validated read. */
+    private interface Query {
+        StreamedReadAnswer.Builder run(StateView view);
+    }
 
     public GatheredReads(StateService state, StateReads reads, OpenStreams streams, CallContext caller) {
         this.state = state;
@@ -57,22 +71,49 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
 
     @Override
     public void take(StreamedRead read, CallStream<StreamedRead, StreamedReadAnswer> stream) {
+        if (read.getSerializedSize() == 0) {
+            stream.respond(StreamedReadAnswer.getDefaultInstance());
+            return;
+        }
         long arrived = System.nanoTime();
+        String rpc = read.hasStates() ? GET_STATES : GET_STATE;
         try {
             stream.requireNotEnding();
-            requireOfThePresent(read.getGet().getOptions());
-            var place = reads.place(read.getGet());
             CallContext reader = streams.caller(caller, read.getTimeoutMs());
+            Query query = read.hasStates() ? getStates(reader, read) : getState(reader, read.getGet());
             long bytes = (long) read.getSerializedSize() + CallStream.REQUEST_BYTES;
             streams.requestBytes().take(account(), bytes);
-            await(new Waiting(read.getNumber(), place, reader, arrived, bytes));
+            await(new Waiting(read.getNumber(), rpc, query, reader, arrived, bytes));
         } catch (ServiceException e) {
             StreamedReadAnswer refusal = failed(read.getNumber(), e);
-            streams.ended("GetState", arrived, refusal.getError());
+            streams.ended(rpc, arrived, refusal.getError());
             stream.respond(refusal);
             return;
         }
         readNext(stream);
+    }
+
+    private Query getState(CallContext reader, GetStateRequest request) {
+        requireOfThePresent(request.getOptions(), GET_STATE);
+        StateReads.Place place = reads.place(request);
+        return view -> {
+            GetStateResponse response = reads.find(reader, place, view);
+            // A message above the client's size limit would fail the stream and all its reads.
+            int bytesMax = streams.limits().responseBytesMax();
+            if (response.getSerializedSize() > bytesMax) {
+                throw Refusals.limitExceeded("responseBytesMax", bytesMax, response.getSerializedSize());
+            }
+            return StreamedReadAnswer.newBuilder().setState(response);
+        };
+    }
+
+    private Query getStates(CallContext reader, StreamedRead read) {
+        if (read.hasGet()) {
+            throw Refusals.invalid("states", "cannot be combined with get");
+        }
+        requireOfThePresent(read.getStates().getOptions(), GET_STATES);
+        BatchRead batch = reads.batch(reader, read.getStates());
+        return view -> StreamedReadAnswer.newBuilder().setStates(reads.find(reader, batch, view));
     }
 
     private String account() {
@@ -87,15 +128,15 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         }
     }
 
-    private static void requireOfThePresent(ReadOptions options) {
+    private static void requireOfThePresent(ReadOptions options, String rpc) {
         if (!options.getTxnId().isEmpty()) {
             throw Refusals.invalid(
-                    "options.txn_id", "a read stream does not support reads in a staged transaction; use GetState");
+                    "options.txn_id", "a read stream does not support reads in a staged transaction; use " + rpc);
         }
         if (options.getConsistency() != Consistency.CONSISTENCY_LINEARIZABLE
                 || options.getAtCase() != ReadOptions.AtCase.AT_NOT_SET) {
             throw Refusals.invalid(
-                    "options", "a read stream supports only linearizable reads of the latest state; use GetState");
+                    "options", "a read stream supports only linearizable reads of the latest state; use " + rpc);
         }
     }
 
@@ -172,7 +213,8 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         release(group.subList(0, responses.size()));
         for (int i = 0; i < responses.size(); i++) {
             StreamedReadAnswer result = responses.get(i);
-            streams.ended("GetState", group.get(i).arrivedNanos(), result.hasError() ? result.getError() : null);
+            Waiting read = group.get(i);
+            streams.ended(read.rpc(), read.arrivedNanos(), result.hasError() ? result.getError() : null);
         }
     }
 
@@ -182,7 +224,8 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
         List<StreamedReadAnswer> responses = new ArrayList<>(group.size());
         long room = RESPONSE_BYTES_MAX - stream.responseBytes();
         int read = 0;
-        for (; read < group.size() && room > 0; read++) {
+        for (int heavy = 0; read < group.size() && room > 0 && heavy < GET_STATES_MAX; read++) {
+            heavy += group.get(read).rpc().equals(GET_STATES) ? 1 : 0;
             StreamedReadAnswer result = response(group.get(read), view, stream);
             room -= result.getSerializedSize();
             responses.add(result);
@@ -204,16 +247,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
             Waiting read, StateView view, CallStream<StreamedRead, StreamedReadAnswer> stream) {
         try {
             stream.requireRoom();
-            GetStateResponse response = reads.find(read.caller(), read.place(), view);
-            // A message above the client's size limit would fail the stream and all its reads.
-            int bytesMax = streams.limits().responseBytesMax();
-            if (response.getSerializedSize() > bytesMax) {
-                throw Refusals.limitExceeded("responseBytesMax", bytesMax, response.getSerializedSize());
-            }
-            return StreamedReadAnswer.newBuilder()
-                    .setNumber(read.number())
-                    .setState(response)
-                    .build();
+            return read.query().run(view).setNumber(read.number()).build();
         } catch (ServiceException | CompactedException | NoTimelineException e) {
             return failed(read.number(), e);
         }
