@@ -26,7 +26,7 @@ record EventLog(AgentClient agents, String id) {
     }
 
     /** Whether a run has made the session. */
-    static boolean isThere(AgentClient agents, String id) {
+    static boolean exists(AgentClient agents, String id) {
         try {
             return agents.query("events.get_session", Map.of("id", id)).toMap().containsKey("id");
         } catch (Refused e) {

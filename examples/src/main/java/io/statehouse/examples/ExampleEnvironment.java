@@ -9,17 +9,17 @@ import java.util.concurrent.TimeUnit;
 /** What an example is given from outside: the cluster, how slow the world is, and a reader of what it prints. */
 final class ExampleEnvironment {
     /** Long enough for an election, with room to spare. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String PAUSE = "EXAMPLES_PAUSE_MS";
-    private static final long PAUSE_USUAL_MILLIS = 200;
+    private static final long PAUSE_DEFAULT_MILLIS = 200;
 
     private ExampleEnvironment() {}
 
     /** The cluster of {@code $STATEHOUSE_ADDRESS}. */
     static StatehouseClient connect() {
         return StatehouseClient.connect(
-                ClientOptions.fromEnvironment(System.getenv()).callTimeout(PATIENCE));
+                ClientOptions.fromEnvironment(System.getenv()).callTimeout(CALL_TIMEOUT));
     }
 
     /** The namespace of {@code $STATEHOUSE_NAMESPACE}. */
@@ -30,7 +30,7 @@ final class ExampleEnvironment {
     /** As long as a model, or a mail server, takes to answer; {@code $EXAMPLES_PAUSE_MS}. */
     static void pause() {
         String given = System.getenv(PAUSE);
-        long millis = given == null ? PAUSE_USUAL_MILLIS : Long.parseLong(given);
+        long millis = given == null ? PAUSE_DEFAULT_MILLIS : Long.parseLong(given);
         try {
             boolean unused = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

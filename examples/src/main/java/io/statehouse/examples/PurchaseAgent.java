@@ -131,7 +131,7 @@ public final class PurchaseAgent {
     }
 
     private EventLog open() {
-        if (!EventLog.isThere(agents, session)) {
+        if (!EventLog.exists(agents, session)) {
             begin();
         }
         return new EventLog(agents, session);

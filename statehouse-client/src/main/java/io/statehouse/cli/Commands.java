@@ -120,7 +120,7 @@ public final class Commands {
      * Returns a command line with only the commands that the arguments may refer to. picocli reads a command's
      * annotations when it is added, and reading all of them takes longer than a call to the server.
      */
-    static CommandLine meantBy(CommandContext session, String... args) {
+    static CommandLine selectedBy(CommandContext session, String... args) {
         List<String> words = Arrays.asList(args);
         List<String> named = ALL.keySet().stream().filter(words::contains).toList();
         boolean isAboutOne = !named.isEmpty()

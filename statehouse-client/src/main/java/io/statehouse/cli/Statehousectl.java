@@ -65,7 +65,7 @@ public final class Statehousectl {
     }
 
     private static CommandLine commandLine(CommandContext session, CommandEnvironment environment, String[] args) {
-        var line = Commands.meantBy(session, args);
+        var line = Commands.selectedBy(session, args);
         line.setOut(new PrintWriter(environment.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(environment.err(), true, StandardCharsets.UTF_8));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(ansi(environment)));

@@ -194,7 +194,7 @@ public final class AgentClient {
         if (parts.isEmpty()) {
             return CallSender.map(caller.write(execute, request, transactionId), AgentClient::result);
         }
-        var answer = caller.writeMending(
+        var answer = caller.writeWithParts(
                 execute, request, transactionId, new LargeValues(caller).uploading(parts, transactionId));
         return CallSender.map(answer, response -> SessionPayloads.withPayload(result(response), params));
     }

@@ -85,11 +85,11 @@ public final class Approvals {
      * Waits until an approval is decided or expires.
      *
      * @param id the approval ID, chosen by the requester, such as {@code order-7}
-     * @param patience the maximum time to wait
+     * @param maxWait the maximum time to wait
      * @return the approval, which is still pending if the wait timed out
      */
-    public Approval await(String id, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    public Approval await(String id, Duration maxWait) {
+        long end = System.nanoTime() + maxWait.toNanos();
         while (true) {
             long left = Math.max(0, Duration.ofNanos(end - System.nanoTime()).toMillis());
             var request = new GetApproval(id, Math.min(left, POLL.toMillis()));

@@ -49,7 +49,7 @@ record AttemptFailure(Kind kind, RefusalCode code, String message, Map<String, S
         }
         ConnectFailure failure = ConnectFailure.of(status, sent);
         String message = failure == null ? describe(status) : failure.text();
-        if (failure != null && failure.isMistake()) {
+        if (failure != null && failure.isMisconfigured()) {
             return new AttemptFailure(Kind.MISCONNECTED, RefusalCode.OTHER, message, Map.of(), status.getCode());
         }
         RefusalCode refusal = refusalOf(status.getCode());

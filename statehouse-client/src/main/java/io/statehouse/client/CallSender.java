@@ -86,13 +86,13 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     /** Sends a {@link #write} that refers to parts, and uploads them if the server reports them missing. */
-    <Q, R> CompletableFuture<R> writeMending(
-            MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.Mending upload) {
+    <Q, R> CompletableFuture<R> writeWithParts(
+            MethodDescriptor<Q, R> method, Q request, String transactionId, UnaryCall.MissingPartsUpload upload) {
         return startWaiting(keyed(method, request, transactionId).withUpload(upload), LargeValues.CHECKED_WITHIN);
     }
 
     /** Commits a transaction that is uploaded as parts when the server reports them missing. */
-    CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.Mending upload) {
+    CompletableFuture<CommitResponse> commitBulk(CommitBulkRequest request, UnaryCall.MissingPartsUpload upload) {
         var call = keyed(LargeValueServiceGrpc.getCommitBulkMethod(), request, request.getTxnId());
         // It may wait for other bulk commits, so a single attempt gets the whole call timeout.
         return startWaiting(call.withUpload(upload), options.callTimeout());
@@ -104,8 +104,9 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
     }
 
     private <Q, R> CompletableFuture<R> startWaiting(UnaryCall<Q, R> call, Duration wait) {
-        Duration patient = options.tryTimeout().plus(wait);
-        Duration tryTimeout = patient.compareTo(options.callTimeout()) < 0 ? patient : options.callTimeout();
+        Duration attemptTimeout = options.tryTimeout().plus(wait);
+        Duration tryTimeout =
+                attemptTimeout.compareTo(options.callTimeout()) < 0 ? attemptTimeout : options.callTimeout();
         return failover.start(call, options.callTimeout(), tryTimeout);
     }
 

@@ -42,7 +42,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
      * Returns an executor that runs tasks inline when {@code caller} submits them, which saves a thread switch for a
      * response that arrives while the call is still being sent.
      */
-    Executor besides(Thread caller) {
+    Executor inlineFor(Thread caller) {
         return work -> {
             if (Thread.currentThread().equals(caller)) {
                 work.run();

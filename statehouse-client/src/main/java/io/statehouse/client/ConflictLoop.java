@@ -26,14 +26,14 @@ final class ConflictLoop {
         this.caller = caller;
     }
 
-    <T> T run(Supplier<T> deed) {
+    <T> T run(Supplier<T> action) {
         long startNanos = System.nanoTime();
         int runsMax = caller.failover().retry().conflictTriesMax();
         String conflict = "";
         int alike = 0;
         for (int run = 1; ; run++) {
             try {
-                return deed.get();
+                return action.get();
             } catch (StatehouseException.Refused e) {
                 String met = e.getMessage() + e.details();
                 alike = met.equals(conflict) ? alike + 1 : 1;

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Explains a connection failure that gRPC reports only as "io exception" or similar.
  *
  * @param text the cause and the remedy
- * @param isMistake whether a node is listening but its connection settings do not match the client's, so that retrying
+ * @param isMisconfigured whether a node is listening but its connection settings do not match the client's, so that retrying
  *     does not help
  */
-record ConnectFailure(String text, boolean isMistake) {
+record ConnectFailure(String text, boolean isMisconfigured) {
     private static final int CAUSES_MAX = 16;
 
     private static final TlsFault.Names NAMES = new TlsFault.Names(

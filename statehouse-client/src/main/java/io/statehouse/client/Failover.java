@@ -93,7 +93,7 @@ final class Failover implements AutoCloseable {
         }
         return options.withExecutor(
                 isFirstAttempt && mayCompleteInline
-                        ? callbackThreads.besides(Thread.currentThread())
+                        ? callbackThreads.inlineFor(Thread.currentThread())
                         : callbackThreads);
     }
 

@@ -67,11 +67,11 @@ final class LargeValues {
         String id = request.getTxnId();
         Set<PutPartRequest> parts = new LinkedHashSet<>();
         CommitRequest referring = referring(request, plan, parts);
-        UnaryCall.Mending upload = uploading(parts, id);
+        UnaryCall.MissingPartsUpload upload = uploading(parts, id);
         if (!plan.isBulk()) {
             return parts.isEmpty()
                     ? caller.commit(request, id)
-                    : caller.writeMending(StatehouseServiceGrpc.getCommitMethod(), referring, id, upload);
+                    : caller.writeWithParts(StatehouseServiceGrpc.getCommitMethod(), referring, id, upload);
         }
         Transaction transaction = caller.placed(referring).getTransaction();
         CommitPlan.requireAtMost(
@@ -90,9 +90,9 @@ final class LargeValues {
      * Returns a handler that uploads {@code parts} when the server reports some missing. The set is read at upload
      * time.
      */
-    UnaryCall.Mending uploading(Set<PutPartRequest> parts, String transactionId) {
+    UnaryCall.MissingPartsUpload uploading(Set<PutPartRequest> parts, String transactionId) {
         var uploadsLeft = new AtomicInteger(UPLOADS_MAX);
-        return refusal -> isLacking(refusal) && uploadsLeft.getAndDecrement() > 0
+        return refusal -> isMissingParts(refusal) && uploadsLeft.getAndDecrement() > 0
                 ? send(List.copyOf(parts), transactionId)
                 : null;
     }
@@ -101,7 +101,7 @@ final class LargeValues {
      * A release without support for parts rejects the operation for having no action. The upload then fails with an
      * error that shows that the server is too old.
      */
-    private static boolean isLacking(AttemptFailure refusal) {
+    private static boolean isMissingParts(AttemptFailure refusal) {
         return refusal.code() == RefusalCode.PARTS_MISSING
                 || "operations".equals(refusal.details().get("field"));
     }
@@ -185,23 +185,23 @@ final class LargeValues {
     }
 
     /** Runs an action for each part with bounded concurrency. Stops at the first failure or on cancellation. */
-    private static CompletableFuture<Void> each(int count, IntFunction<CompletableFuture<?>> deed) {
+    private static CompletableFuture<Void> each(int count, IntFunction<CompletableFuture<?>> action) {
         var next = new AtomicInteger();
         CompletableFuture<?>[] lanes = new CompletableFuture<?>[IN_FLIGHT_MAX];
-        Arrays.setAll(lanes, lane -> resume(next, count, deed));
+        Arrays.setAll(lanes, lane -> resume(next, count, action));
         var all = CompletableFuture.allOf(lanes);
         var unused = all.whenComplete((done, failure) -> next.addAndGet(count));
         return all;
     }
 
     private static CompletableFuture<Void> resume(
-            AtomicInteger next, int count, IntFunction<CompletableFuture<?>> deed) {
+            AtomicInteger next, int count, IntFunction<CompletableFuture<?>> action) {
         int part = next.getAndIncrement();
         if (part >= count) {
             return CompletableFuture.completedFuture(null);
         }
-        return deed.apply(part)
+        return action.apply(part)
                 .whenComplete((done, failure) -> next.addAndGet(failure == null ? 0 : count))
-                .thenCompose(done -> resume(next, count, deed));
+                .thenCompose(done -> resume(next, count, action));
     }
 }

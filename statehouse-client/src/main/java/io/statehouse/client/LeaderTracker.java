@@ -114,7 +114,7 @@ final class LeaderTracker {
     }
 
     /** Clears the presumed leader if it is this endpoint. */
-    void leadsNot(NodeAddress endpoint) {
+    void forgetLeader(NodeAddress endpoint) {
         leader.compareAndSet(endpoint, null);
     }
 
@@ -131,7 +131,7 @@ final class LeaderTracker {
      * @return whether it came from a hint and has never responded, in which case its connection should be dropped
      */
     boolean failed(NodeAddress endpoint) {
-        leadsNot(endpoint);
+        forgetLeader(endpoint);
         if (hasReached(endpoint)) {
             avoidedUntil.put(endpoint, nanoTime.getAsLong() + AVOIDED_FOR.toNanos());
             return false;

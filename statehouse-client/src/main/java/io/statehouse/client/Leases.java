@@ -37,13 +37,13 @@ public final class Leases {
      * Acquires all the resources, waiting in their queues if necessary.
      *
      * @param timeToLive how long the lease lasts unless it is renewed
-     * @param patience the maximum time to wait, capped at about the client's call timeout
+     * @param maxWait the maximum time to wait, capped at about the client's call timeout
      * @param resources the names of the resources
      * @return the lease, or empty if the wait timed out
      */
-    public Optional<Lease> acquire(Duration timeToLive, Duration patience, String... resources) {
-        var request = new AcquireLease(List.of(resources), holder, timeToLive.toMillis(), patience.toMillis(), null);
-        return granted(agents.callWaiting(LeaseContract.ACQUIRE, request, patience));
+    public Optional<Lease> acquire(Duration timeToLive, Duration maxWait, String... resources) {
+        var request = new AcquireLease(List.of(resources), holder, timeToLive.toMillis(), maxWait.toMillis(), null);
+        return granted(agents.callWaiting(LeaseContract.ACQUIRE, request, maxWait));
     }
 
     /**

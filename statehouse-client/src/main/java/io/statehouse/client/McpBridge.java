@@ -147,7 +147,7 @@ public final class McpBridge implements AutoCloseable {
                 Event event = watch.poll(POLL_INTERVAL);
                 if (event != null && subscribed.contains(id)) {
                     response.getSubscription().getNotificationsList().stream()
-                            .filter(notification -> isMeant(notification, event))
+                            .filter(notification -> matches(notification, event))
                             .forEach(notification -> send(notification.getJson().toStringUtf8()));
                 }
             }
@@ -173,7 +173,7 @@ public final class McpBridge implements AutoCloseable {
                 .build();
     }
 
-    private static boolean isMeant(McpNotification notification, Event event) {
+    private static boolean matches(McpNotification notification, Event event) {
         return event.operations().stream()
                 .map(Operation::key)
                 .anyMatch(key -> notification.getAgentId().equals(key.agentId())

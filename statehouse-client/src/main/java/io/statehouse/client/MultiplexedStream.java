@@ -47,7 +47,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
 
     private final StreamKind<Q, R, S, A> kind;
     private final Executor callbacks;
-    private final Consumer<Duration> onUnfit;
+    private final Consumer<Duration> onUnsupported;
     private final SendTracker sending = new SendTracker();
     private final StreamObserver<S> requests;
     private @Nullable ClientCallStreamObserver<S> call;
@@ -77,12 +77,13 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
      *
      * @param callbacks runs the listeners, so that one that blocks does not delay other responses; must not reject
      *     tasks
-     * @param onUnfit receives the time for which requests to this endpoint should use unary calls instead
+     * @param onUnsupported receives the time for which requests to this endpoint should use unary calls instead
      */
-    MultiplexedStream(StreamKind<Q, R, S, A> kind, Channel channel, Executor callbacks, Consumer<Duration> onUnfit) {
+    MultiplexedStream(
+            StreamKind<Q, R, S, A> kind, Channel channel, Executor callbacks, Consumer<Duration> onUnsupported) {
         this.kind = kind;
         this.callbacks = callbacks;
-        this.onUnfit = onUnfit;
+        this.onUnsupported = onUnsupported;
         // Other callers share the stream, so it must not be canceled with the context of its first user.
         Context users = Context.ROOT.attach();
         try {
@@ -161,7 +162,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
         Status status = Status.fromThrowable(failure);
         AttemptFailure refusal = AttemptFailure.ofRejectedCall(status, Status.trailersFromThrowable(failure));
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            onUnfit.accept(UNKNOWN_FOR);
+            onUnsupported.accept(UNKNOWN_FOR);
             // The node has not processed any of the requests.
             breakWith(AttemptFailure.of(
                     Status.UNAVAILABLE.withDescription("this node does not support streaming " + kind.name()),
@@ -171,7 +172,7 @@ final class MultiplexedStream<Q extends MessageLite, R, S, A> implements ClientR
             breakWith(refusal);
         } else {
             if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-                onUnfit.accept(TOO_LARGE_FOR);
+                onUnsupported.accept(TOO_LARGE_FOR);
             }
             breakWith(AttemptFailure.of(unavailable(status), null, sending.isSent()));
         }

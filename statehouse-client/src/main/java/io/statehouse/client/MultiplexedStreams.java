@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryCall.Shortcut<Q, R> {
     /** Number of in-flight requests from which the stream is used. */
-    static final int TOGETHER_FROM = 4;
+    static final int IN_FLIGHT_THRESHOLD = 4;
 
     /** A request that starts within this time after the previous one also uses the stream. */
     static final Duration SOON = Duration.ofMillis(100);
@@ -27,7 +27,7 @@ final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryC
     private final Failover failover;
     private final Executor callbacks;
     private final ConcurrentHashMap<NodeAddress, MultiplexedStream<Q, R, S, A>> streams = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<NodeAddress, Long> unfitUntilNanos = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NodeAddress, Long> unsupportedUntilNanos = new ConcurrentHashMap<>();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicLong begunNanos = new AtomicLong(System.nanoTime() - SOON.toNanos());
@@ -55,7 +55,7 @@ final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryC
 
     @Override
     public boolean take(NodeAddress endpoint, Q request, Duration time, UnaryCall.ResponseListener<R> listener) {
-        if ((!isSoon && inFlight.get() < TOGETHER_FROM) || isUnfit(endpoint)) {
+        if ((!isSoon && inFlight.get() < IN_FLIGHT_THRESHOLD) || isUnsupported(endpoint)) {
             return false;
         }
         boolean isTaken = to(endpoint).take(request, time, listener);
@@ -77,11 +77,11 @@ final class MultiplexedStreams<Q extends MessageLite, R, S, A> implements UnaryC
                 kind,
                 failover.connections().to(endpoint),
                 callbacks,
-                time -> unfitUntilNanos.put(endpoint, System.nanoTime() + time.toNanos()));
+                time -> unsupportedUntilNanos.put(endpoint, System.nanoTime() + time.toNanos()));
     }
 
-    private boolean isUnfit(NodeAddress endpoint) {
-        Long until = unfitUntilNanos.get(endpoint);
+    private boolean isUnsupported(NodeAddress endpoint) {
+        Long until = unsupportedUntilNanos.get(endpoint);
         return until != null && until - System.nanoTime() > 0;
     }
 

@@ -14,7 +14,7 @@ record NodeAddress(String host, int port) {
     /** Prefix of an address that requires TLS. */
     private static final String TLS_SCHEME = "https://";
 
-    private static final Pattern ASKS_FOR_TLS = Pattern.compile("^(https|grpcs)://", Pattern.CASE_INSENSITIVE);
+    private static final Pattern TLS_PREFIX = Pattern.compile("^(https|grpcs)://", Pattern.CASE_INSENSITIVE);
     private static final Pattern SCHEME = Pattern.compile("^[a-zA-Z][a-zA-Z0-9+.-]*://");
 
     /** Accepts an IPv6 address with or without brackets. */
@@ -77,7 +77,7 @@ record NodeAddress(String host, int port) {
     }
 
     static boolean requiresTls(String text) {
-        return ASKS_FOR_TLS.matcher(text.strip()).find();
+        return TLS_PREFIX.matcher(text.strip()).find();
     }
 
     @Override

@@ -102,7 +102,7 @@ final class RunningCall<Q, R> {
         } else if (attempts - attemptsBefore >= failover.retry().triesMax()) {
             giveUp("no response after " + attempts + " attempts");
         } else {
-            Duration most = mostOf(left);
+            Duration most = attemptTimeout(left);
             attempt(left.compareTo(most) < 0 ? left : most);
         }
     }
@@ -111,7 +111,7 @@ final class RunningCall<Q, R> {
      * Returns the timeout of one attempt. A call that cannot be retried once sent gets at least half of the remaining
      * time.
      */
-    private Duration mostOf(Duration left) {
+    private Duration attemptTimeout(Duration left) {
         if (call.repeating() != UnaryCall.Repeating.ONCE) {
             return tryTimeout;
         }
@@ -198,7 +198,7 @@ final class RunningCall<Q, R> {
                 failOver(verdict);
             }
             case NOT_READY, OVERLOADED -> {
-                failover.leader().leadsNot(endpoint);
+                failover.leader().forgetLeader(endpoint);
                 failOver(verdict);
             }
             case NOT_SENT, MISCONNECTED, IN_DOUBT -> {
@@ -209,7 +209,7 @@ final class RunningCall<Q, R> {
     }
 
     private void refuse(AttemptFailure verdict) {
-        CompletableFuture<?> uploaded = mended(verdict);
+        CompletableFuture<?> uploaded = uploadMissingParts(verdict);
         if (uploaded != null) {
             upload = uploaded;
             var unused = uploaded.whenComplete((done, failure) -> {
@@ -227,8 +227,8 @@ final class RunningCall<Q, R> {
         }
     }
 
-    private @Nullable CompletableFuture<?> mended(AttemptFailure verdict) {
-        UnaryCall.Mending remedy = call.upload();
+    private @Nullable CompletableFuture<?> uploadMissingParts(AttemptFailure verdict) {
+        UnaryCall.MissingPartsUpload remedy = call.upload();
         try {
             return remedy == null || result.isDone() ? null : remedy.upload(verdict);
         } catch (IllegalStateException e) {
@@ -256,7 +256,7 @@ final class RunningCall<Q, R> {
 
     private void follow(NodeAddress endpoint, @Nullable NodeAddress hint) {
         if (hint == null || hint.equals(endpoint)) {
-            failover.leader().leadsNot(endpoint);
+            failover.leader().forgetLeader(endpoint);
         } else {
             followers.add(endpoint);
             failover.leader().leads(failover.leader().nearest(hint, followers));
@@ -299,8 +299,8 @@ final class RunningCall<Q, R> {
     }
 
     private void giveUp(String why) {
-        boolean isMistake = last != null && last.kind() == AttemptFailure.Kind.MISCONNECTED;
-        end(inDoubt ? outcomeUnknown(why, null) : new StatehouseException.Unavailable(describe(why), isMistake));
+        boolean isMisconfigured = last != null && last.kind() == AttemptFailure.Kind.MISCONNECTED;
+        end(inDoubt ? outcomeUnknown(why, null) : new StatehouseException.Unavailable(describe(why), isMisconfigured));
     }
 
     private StatehouseException outcomeUnknown(String why, @Nullable Throwable refusal) {

@@ -24,7 +24,7 @@ record UnaryCall<Q, R>(
         @Nullable String transactionId,
         @Nullable NodeAddress only,
         @Nullable Shortcut<Q, R> shortcut,
-        @Nullable Mending upload,
+        @Nullable MissingPartsUpload upload,
         boolean isAwaited) {
     /** Sends an attempt by other means than a unary call. */
     interface Shortcut<Q, R> {
@@ -40,7 +40,7 @@ record UnaryCall<Q, R>(
 
     /** Uploads the parts that the server reports missing. */
     @FunctionalInterface
-    interface Mending {
+    interface MissingPartsUpload {
         /** Returns a future that completes when the call can be retried, or null if an upload would not help. */
         @Nullable
         CompletableFuture<?> upload(AttemptFailure refusal);
@@ -94,8 +94,9 @@ record UnaryCall<Q, R>(
         return new UnaryCall<>(method, request, repeating, route, transactionId, only, way, upload, awaited);
     }
 
-    UnaryCall<Q, R> withUpload(Mending deed) {
-        return new UnaryCall<>(method, request, repeating, route, transactionId, only, shortcut, deed, isAwaited);
+    UnaryCall<Q, R> withUpload(MissingPartsUpload partsUpload) {
+        return new UnaryCall<>(
+                method, request, repeating, route, transactionId, only, shortcut, partsUpload, isAwaited);
     }
 
     String name() {

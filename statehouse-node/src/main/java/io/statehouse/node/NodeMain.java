@@ -70,7 +70,7 @@ public final class NodeMain {
             typed = TypedText.arguments(arguments);
             environment = TypedText.environment(System.getenv());
         } catch (IllegalArgumentException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
             return ExitCode.BAD_CONFIGURATION;
         }
         return run(typed, environment);
@@ -92,7 +92,7 @@ public final class NodeMain {
                 case Flags.Action.Run run -> awaitStop(run.settings(), configured(run.settings(), build));
             };
         } catch (ConfigException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
             return ExitCode.BAD_CONFIGURATION;
         }
     }
@@ -104,7 +104,7 @@ public final class NodeMain {
     }
 
     /** Prints an error on a single line, even if it quotes input with line breaks. */
-    private void complain(@Nullable String text) {
+    private void printError(@Nullable String text) {
         err.println("statehoused: " + Printable.of(String.valueOf(text)));
     }
 
@@ -116,7 +116,7 @@ public final class NodeMain {
     /** Turns success into failure if stdout could not be written, unless the reader closed the pipe, as head does. */
     private ExitCode written(ExitCode code) {
         if (code == ExitCode.OK && out.checkError() && !isReaderGone()) {
-            complain("cannot write to stdout");
+            printError("cannot write to stdout");
             return ExitCode.STORAGE_FAILED;
         }
         return code;
@@ -138,7 +138,7 @@ public final class NodeMain {
         try {
             return written(new OfflineWork(out).run(command));
         } catch (StartRefusedException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
             return e.exitCode();
         }
     }
@@ -148,7 +148,7 @@ public final class NodeMain {
         try {
             config = NodeConfig.from(settings);
         } catch (ConfigException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
             return ExitCode.BAD_CONFIGURATION;
         }
         return serve(config, build);
@@ -160,7 +160,7 @@ public final class NodeMain {
             return code;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> Halt.ofRefusedStart(code), "statehouse-refused"));
-        complain("waiting to be stopped, because a restart would not help (refusal.wait); the exit code" + " will be "
+        printError("waiting to be stopped, because a restart would not help (refusal.wait); the exit code" + " will be "
                 + code.number());
         try {
             new CountDownLatch(1).await();
@@ -203,7 +203,7 @@ public final class NodeMain {
         try {
             run.untilStopped();
         } catch (StartRefusedException e) {
-            complain(e.getMessage());
+            printError(e.getMessage());
             return e.exitCode();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -43,13 +43,13 @@ final class OfflineWork {
         Restore.Restored restored = Restore.run(
                 wish.backup(), wish.dataDirectory(), wish.nodeId(), wish.point(), erasures(wish.erasures()));
         Applied holds = restored.holds();
-        say("Restored " + wish.nodeId() + " in " + wish.dataDirectory() + " up to commit_ts " + restored.at()
+        print("Restored " + wish.nodeId() + " in " + wish.dataDirectory() + " up to commit_ts " + restored.at()
                 + " of " + Instant.ofEpochMilli(holds.wallMillis()) + ", chain "
                 + HexFormat.of().formatHex(holds.chainHash()) + ", state " + holds.digest());
         if (wish.erasures() != null) {
-            say("Later erasures that found data in the backup: " + restored.erasures());
+            print("Later erasures that found data in the backup: " + restored.erasures());
         }
-        say("Restore every founding member like this, then start them all.");
+        print("Restore every founding member like this, then start them all.");
         return ExitCode.OK;
     }
 
@@ -66,14 +66,14 @@ final class OfflineWork {
 
     private ExitCode salvage(OfflineCommand.Salvage wish) {
         Salvage.Saved saved = Salvage.run(wish.dataDirectory(), wish.backup());
-        say("Saved the state of " + saved.nodeId() + " up to commit_ts " + saved.at() + " into " + wish.backup()
+        print("Saved the state of " + saved.nodeId() + " up to commit_ts " + saved.at() + " into " + wish.backup()
                 + "; its log ends at " + text(saved.last()));
-        say("Restore every founding member of a new cluster from it: statehoused restore");
+        print("Restore every founding member of a new cluster from it: statehoused restore");
         return ExitCode.OK;
     }
 
     private ExitCode repairLog(OfflineCommand.RepairLog wish) {
-        say("The log in " + wish.dataDirectory() + " is intact and ends at "
+        print("The log in " + wish.dataDirectory() + " is intact and ends at "
                 + text(Salvage.repairLog(wish.dataDirectory())));
         return ExitCode.OK;
     }
@@ -81,14 +81,14 @@ final class OfflineWork {
     private ExitCode verifyAudit(OfflineCommand.VerifyAudit wish) {
         try {
             for (AuditVerifier.Stream found : AuditVerifier.run(wish.audit(), wish.chain())) {
-                say("The audit log " + found.name() + " is intact: "
+                print("The audit log " + found.name() + " is intact: "
                         + (found.last() < found.first() ? "no line" : "lines " + found.first() + " to " + found.last())
                         + " in " + found.files() + (found.files() == 1 ? " file" : " files") + ", chain "
                         + found.chain());
             }
             return ExitCode.OK;
         } catch (AuditVerifier.BrokenException e) {
-            say("Audit log verification failed: " + e.getMessage());
+            print("Audit log verification failed: " + e.getMessage());
             return ExitCode.AUDIT_DAMAGED;
         } catch (IOException e) {
             throw new StartRefusedException(
@@ -96,7 +96,7 @@ final class OfflineWork {
         }
     }
 
-    private void say(String line) {
+    private void print(String line) {
         out.println(Printable.of(line));
     }
 
@@ -107,11 +107,11 @@ final class OfflineWork {
     private ExitCode rebuild(OfflineCommand.Rebuild wish) {
         OfflineRebuild.Outcome outcome = OfflineRebuild.run(wish.dataDirectory());
         if (outcome.difference() != null) {
-            say("The state in " + wish.dataDirectory() + " does not match its events: " + outcome.difference());
+            print("The state in " + wish.dataDirectory() + " does not match its events: " + outcome.difference());
             return ExitCode.STATE_UNTRUSTED;
         }
-        say("The state in " + wish.dataDirectory() + " matches its events, up to commit_ts " + outcome.at() + ", chain "
-                + outcome.chainHash() + ", state " + outcome.digest());
+        print("The state in " + wish.dataDirectory() + " matches its events, up to commit_ts " + outcome.at()
+                + ", chain " + outcome.chainHash() + ", state " + outcome.digest());
         return ExitCode.OK;
     }
 }

@@ -18,7 +18,7 @@ public final class ConnectionFailure {
     private ConnectionFailure() {}
 
     /** Returns whether the call failed for lack of a connection or timed out, as opposed to being rejected. */
-    public static boolean isOne(Status status) {
+    public static boolean isConnectionFailure(Status status) {
         return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 
@@ -33,7 +33,7 @@ public final class ConnectionFailure {
     }
 
     /** Returns whether the connection settings of the two sides are incompatible, so that retrying cannot help. */
-    public static boolean isMistake(Status status) {
+    public static boolean isMisconfigured(Status status) {
         return tlsFault(status).isPresent() || status.getCode() == Status.Code.PERMISSION_DENIED;
     }
 

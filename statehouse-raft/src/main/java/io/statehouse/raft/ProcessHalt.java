@@ -22,7 +22,7 @@ final class ProcessHalt implements Halt {
     private static final Duration GUARD_START_MAX = Duration.ofMillis(300);
 
     /** Time for a failed database's background threads, one per table, to report the same error before the exit. */
-    private static final Duration NEWS_MAX = Duration.ofMillis(200);
+    private static final Duration ERROR_REPORT_WAIT = Duration.ofMillis(200);
 
     private static final AtomicBoolean IS_ENDING = new AtomicBoolean();
 
@@ -49,7 +49,7 @@ final class ProcessHalt implements Halt {
             }
             guard();
             if (cause instanceof StoreFailedException) {
-                LockSupport.parkNanos(NEWS_MAX.toNanos());
+                LockSupport.parkNanos(ERROR_REPORT_WAIT.toNanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

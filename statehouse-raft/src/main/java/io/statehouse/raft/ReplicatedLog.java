@@ -88,8 +88,8 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /** Returns this replica's metrics. Not meant to be called often. */
-    default LogFigures figures() {
-        return LogFigures.NONE;
+    default LogStatistics statistics() {
+        return LogStatistics.NONE;
     }
 
     /**

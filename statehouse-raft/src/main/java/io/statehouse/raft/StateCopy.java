@@ -43,7 +43,7 @@ public final class StateCopy implements AutoCloseable {
 
     private boolean isClosed;
     private Map<String, FileSum> offered = Map.of();
-    private @Nullable FileOnItsWay open;
+    private @Nullable OutgoingFile open;
 
     private StateCopy(Path directory, Applied holds, List<Path> files, Consumer<Path> verifier, AtomicInteger readers) {
         this.directory = directory;
@@ -84,14 +84,14 @@ public final class StateCopy implements AutoCloseable {
         }
     }
 
-    private static final class FileOnItsWay {
+    private static final class OutgoingFile {
         private final String name;
         private final InputStream in;
         private final MessageDigest sha256 = Checksums.sha256();
         private long bytes;
         private boolean isBegun;
 
-        private FileOnItsWay(Path path) throws IOException {
+        private OutgoingFile(Path path) throws IOException {
             this.name = path.getFileName().toString();
             this.in = Files.newInputStream(path);
         }
@@ -146,7 +146,7 @@ public final class StateCopy implements AutoCloseable {
     /** Reads the next chunk. Returns null at the end, when {@link #files} is complete. */
     public @Nullable Piece next(int bytesMax) throws IOException {
         while (open != null || rest.hasNext()) {
-            FileOnItsWay file = open == null ? begin(rest.next()) : open;
+            OutgoingFile file = open == null ? begin(rest.next()) : open;
             open = file;
             if (!file.isBegun && file.bytes > 0) {
                 file.isBegun = true;
@@ -166,11 +166,11 @@ public final class StateCopy implements AutoCloseable {
         return null;
     }
 
-    private FileOnItsWay begin(Path path) throws IOException {
+    private OutgoingFile begin(Path path) throws IOException {
         verifier.accept(path);
         FileSum prefix = offered.get(path.getFileName().toString());
         if (prefix != null && prefix.bytes() <= Files.size(path)) {
-            var file = new FileOnItsWay(path);
+            var file = new OutgoingFile(path);
             // So that close() finds it if reading fails.
             open = file;
             if (file.skipIfEqual(prefix)) {
@@ -178,7 +178,7 @@ public final class StateCopy implements AutoCloseable {
             }
             file.in.close();
         }
-        return new FileOnItsWay(path);
+        return new OutgoingFile(path);
     }
 
     /** Returns the files that have been read completely, in the order in which they were read. */

@@ -30,7 +30,7 @@ public final class FeatureLevel {
     public static final int IDS_OF_ANY_TIME = 5;
 
     /** Aborts that are remembered permanently. */
-    public static final int ABORTED_FOR_GOOD = 5;
+    public static final int PERMANENT_ABORTS = 5;
 
     /** Resets that move log time backward. */
     public static final int LOG_TIME_RESETS = 5;

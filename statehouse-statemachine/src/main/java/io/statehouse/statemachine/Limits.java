@@ -91,7 +91,7 @@ public record Limits(
     private static final int PREFIX_DELETES_PER_OPERATION = 10;
 
     /** The number of keys that a prefix delete may scan, including deleted ones, for each key that it may delete. */
-    private static final int NAMES_PASSED_PER_DELETE = 10;
+    private static final int NAMES_SCANNED_PER_DELETE = 10;
 
     /**
      * The most digits, integer and fraction together, in an operand of an add. Such a number still parses when it is
@@ -209,6 +209,6 @@ public record Limits(
 
     /** Returns the most keys, live or deleted, that one prefix delete may scan. */
     public int prefixKeysMax() {
-        return NAMES_PASSED_PER_DELETE * prefixDeletesMax();
+        return NAMES_SCANNED_PER_DELETE * prefixDeletesMax();
     }
 }

@@ -79,7 +79,7 @@ public final class ConformanceServer {
 
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
-            boolean isCall = calls.isMeant(Request.getPathInContext(request));
+            boolean isCall = calls.handles(Request.getPathInContext(request));
             if (isCall) {
                 calls.handle(request, response, callback);
             }

@@ -24,7 +24,7 @@ record CheckpointRecord(Map<String, @Nullable Object> fields) {
     private static final int SMALL = 256;
 
     /** The minimum average element length for splitting a list. Below it, the references cost more than they save. */
-    private static final int ELEMENT_LEAST = 64;
+    private static final int ELEMENT_LENGTH_MIN = 64;
 
     static CheckpointRecord read(Json json) {
         return new CheckpointRecord(json.toMap());
@@ -50,7 +50,7 @@ record CheckpointRecord(Map<String, @Nullable Object> fields) {
         if (characters <= SMALL) {
             return whole;
         }
-        if (value instanceof List<?> elements && characters >= ELEMENT_LEAST * elements.size()) {
+        if (value instanceof List<?> elements && characters >= ELEMENT_LENGTH_MIN * elements.size()) {
             return Map.of(
                     ITEMS,
                     Items.ranges(items.name(elements.stream().map(Json::of).toList())));

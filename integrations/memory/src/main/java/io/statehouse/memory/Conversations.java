@@ -110,12 +110,12 @@ public final class Conversations {
      * @param id the conversation ID
      */
     public List<Json> read(String id) {
-        Conversation conversation = look(id);
+        Conversation conversation = peek(id);
         lastRead.set(new Reading(id, conversation.outline()));
         return conversation.messages();
     }
 
-    private Conversation look(String id) {
+    private Conversation peek(String id) {
         return Conversation.of(client.scan(AgentNames.of(id), Conversation.ITEMS));
     }
 
@@ -177,7 +177,7 @@ public final class Conversations {
             if (isOwn && question.moment() == before.changed() && begin < order.size()) {
                 // A String may name another request, whose messages must not be rolled back with this question.
                 Stream<Long> own = run.isShared() ? Stream.of() : added(before, order, begin);
-                questions.goOn(id, run, question.with(moment, own));
+                questions.update(id, run, question.with(moment, own));
             }
         }
     }
@@ -191,7 +191,7 @@ public final class Conversations {
         if (run == null) {
             questions.begin(id, request, question);
         } else {
-            questions.goOn(id, run, question);
+            questions.update(id, run, question);
         }
     }
 
@@ -207,7 +207,7 @@ public final class Conversations {
         List<Run<Question>> possible = possible(id, request);
         if (possible.size() > 1 || possible.stream().anyMatch(Run::isRefused)) {
             questions.refuse(id, possible);
-            possible.forEach(run -> takeBack(id, run.known()));
+            possible.forEach(run -> rollBack(id, run.known()));
             throw ConversationTakenOverException.unclear(id);
         }
         return possible.isEmpty() ? null : possible.get(0);
@@ -217,7 +217,7 @@ public final class Conversations {
     private Outline takeRead(String id) {
         Reading reading = lastRead.get();
         lastRead.remove();
-        return reading == null || !reading.id().equals(id) ? look(id).outline() : reading.outline();
+        return reading == null || !reading.id().equals(id) ? peek(id).outline() : reading.outline();
     }
 
     private long store(String id, Outline before, List<Long> order, @Nullable Run<Question> run) {
@@ -229,11 +229,11 @@ public final class Conversations {
             if (e.code() != RefusalCode.CONFLICT) {
                 throw e;
             }
-            throw takenOver(id, run, look(id).changed() == 0);
+            throw takenOver(id, run, peek(id).changed() == 0);
         } catch (StatehouseException.OutcomeUnknown e) {
             if (run != null) {
                 // The answer may have been stored, so the question must no longer be rolled back.
-                questions.goOn(id, run, new Question(run.known().moment(), Map.of()));
+                questions.update(id, run, new Question(run.known().moment(), Map.of()));
             }
             throw e;
         }
@@ -256,13 +256,13 @@ public final class Conversations {
     private ConversationTakenOverException takenOver(String id, @Nullable Run<Question> run, boolean isDeleted) {
         if (run != null) {
             questions.end(id, run);
-            takeBack(id, run.known());
+            rollBack(id, run.known());
         }
         return ConversationTakenOverException.by(id, isDeleted);
     }
 
     /** Deletes a question that will not be answered, so that a retry does not duplicate it. */
-    private void takeBack(String id, Question question) {
+    private void rollBack(String id, Question question) {
         question.stored().forEach((number, moment) -> {
             StateKey message = item(AgentNames.of(id), number);
             try {

@@ -26,7 +26,7 @@ public final class Runs<T> {
     private static final int RUNS_MAX = 100;
 
     /** The default timeout of model clients. A request that is inactive for longer is assumed to have failed. */
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
+    private static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
     /**
      * A request that is in flight, or that ended without notice.
@@ -156,7 +156,7 @@ public final class Runs<T> {
         }
         long now = clock.getAsLong();
         List<Run<T>> heard = possible.stream()
-                .filter(run -> now - run.heardNanos() < SILENCE_MAX.toNanos())
+                .filter(run -> now - run.heardNanos() < IDLE_MAX.toNanos())
                 .toList();
         return heard.size() == 1 ? heard : possible;
     }
@@ -168,7 +168,7 @@ public final class Runs<T> {
      * @param run the run
      * @param known the new state
      */
-    public synchronized void goOn(String id, Run<T> run, T known) {
+    public synchronized void update(String id, Run<T> run, T known) {
         end(id, run);
         add(id, new Run<>(run.number(), run.name(), run.thread(), clock.getAsLong(), known, false));
     }

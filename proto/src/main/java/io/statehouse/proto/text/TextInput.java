@@ -30,7 +30,7 @@ public final class TextInput {
     private final String name;
     private final TextEncoding encoding;
     private final byte[] unit;
-    private boolean isBehindCarriageReturn;
+    private boolean isAfterCarriageReturn;
     private long number;
 
     private TextInput(InputStream in, String name, TextEncoding encoding) {
@@ -118,10 +118,10 @@ public final class TextInput {
 
     private String anyLine(int bytesMax) throws IOException {
         int code = take();
-        if (isBehindCarriageReturn && code == '\n') {
+        if (isAfterCarriageReturn && code == '\n') {
             code = take();
         }
-        isBehindCarriageReturn = false;
+        isAfterCarriageReturn = false;
         if (code == END) {
             return null;
         }
@@ -134,7 +134,7 @@ public final class TextInput {
             }
             line.write(unit, 0, unit.length);
         }
-        isBehindCarriageReturn = code == '\r';
+        isAfterCarriageReturn = code == '\r';
         return withoutInvisibleEnd(decoded(line.toByteArray()));
     }
 

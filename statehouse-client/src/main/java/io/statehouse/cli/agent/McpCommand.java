@@ -26,7 +26,7 @@ public final class McpCommand extends CliCommand {
 
     @Override
     public void run() throws IOException {
-        session.willLast();
+        session.enableMemberDiscovery();
         try (var bridge = session.client().agentLayer().mcp(this::print)) {
             var in = TextInput.of(session.in(), "stdin");
             for (String message = next(in); message != null; message = next(in)) {

@@ -50,7 +50,7 @@ final class SessionImport {
             throw new UsageError(
                     file + " declares " + count + " events, but there are " + events + " in " + files.events(id));
         }
-        long found = compareWithWhatIsThere(id, events);
+        long found = compareWithExisting(id, events);
         if (found < events || sessions.find(id) == null) {
             send(session, id, found);
         }
@@ -69,7 +69,7 @@ final class SessionImport {
     }
 
     /** Returns how many events an earlier run imported, or throws if the existing session differs from the file. */
-    private long compareWithWhatIsThere(String id, long events) throws IOException {
+    private long compareWithExisting(String id, long events) throws IOException {
         SessionInfo there = sessions.find(id);
         long found = there == null ? 0 : there.eventCount();
         if (found > events) {

@@ -131,7 +131,7 @@ public final class ClusterCommand {
         }
 
         private void snapshot(AdminClient admin, String node, String at) {
-            String obstacle = MemberEndpoints.obstacle(at);
+            String obstacle = MemberEndpoints.whyUnreachable(at);
             if (!obstacle.isEmpty()) {
                 session.output()
                         .failure(node + " cannot be reached from here: " + obstacle

@@ -52,13 +52,13 @@ final class MemberCommands {
                     return;
                 } catch (StatehouseException e) {
                     long now = System.nanoTime();
-                    suspectSince = isSuspect(e) ? suspectSince : now;
+                    suspectSince = mayHaveWrongAddress(e) ? suspectSince : now;
                     boolean isOver = now - deadline > 0 || now - suspectSince > SUSPECT_WAIT_MAX.toNanos();
-                    if (isOver || !canStillBeDone(e) || (reported.isEmpty() && isNobodyThere(e))) {
+                    if (isOver || !mayStillSucceed(e) || (reported.isEmpty() && isClusterUnreachable(e))) {
                         throw e;
                     }
-                    String remark =
-                            "not done yet: " + e.getMessage() + (isSuspect(e) ? "; retrying for up to a minute" : "");
+                    String remark = "not done yet: " + e.getMessage()
+                            + (mayHaveWrongAddress(e) ? "; retrying for up to a minute" : "");
                     if (!remark.equals(reported)) {
                         session.output().remark(remark);
                         reported = remark;
@@ -69,20 +69,20 @@ final class MemberCommands {
         }
 
         /** Returns whether the change may still be running, or can start once the new member is reachable. */
-        private static boolean canStillBeDone(StatehouseException failure) {
+        private static boolean mayStillSucceed(StatehouseException failure) {
             return (failure instanceof StatehouseException.Unavailable unavailable && !unavailable.isMisconnected())
                     || (failure instanceof StatehouseException.Refused refused
                             && "UNREACHABLE".equals(refused.details().get("reason")));
         }
 
         /** Whether the address of the new member may be wrong. */
-        private static boolean isSuspect(StatehouseException failure) {
+        private static boolean mayHaveWrongAddress(StatehouseException failure) {
             return failure instanceof StatehouseException.Refused refused
                     && refused.details().containsKey("suspect");
         }
 
         /** Whether the cluster itself cannot be reached, so that nothing can have begun. */
-        private boolean isNobodyThere(StatehouseException failure) {
+        private boolean isClusterUnreachable(StatehouseException failure) {
             if (!(failure instanceof StatehouseException.Unavailable)) {
                 return false;
             }

@@ -48,7 +48,7 @@ public final class MemberEndpoints {
     }
 
     /** Returns why an endpoint is unreachable even if its node is healthy, or an empty string if it can be tried. */
-    public static String obstacle(String endpoint) {
+    public static String whyUnreachable(String endpoint) {
         var address = HostPort.parse(endpoint);
         if (address.isWildcard()) {
             return "its advertised address, " + endpoint + ", is a wildcard address";

@@ -23,7 +23,7 @@ public final class CommandContext implements AutoCloseable {
     /** The view of the connection on the selected timeline. */
     private @Nullable StatehouseClient client;
 
-    private boolean isLasting;
+    private boolean isLongRunning;
     private @Nullable Output output;
 
     public CommandContext(CommandEnvironment process) {
@@ -102,8 +102,8 @@ public final class CommandContext implements AutoCloseable {
      * Enables member discovery, so that a long-running command survives the loss of the configured nodes. Call this
      * before the first request.
      */
-    public void willLast() {
-        isLasting = true;
+    public void enableMemberDiscovery() {
+        isLongRunning = true;
     }
 
     /** Overrides {@code --namespace}. Call this before the first request. */
@@ -112,7 +112,7 @@ public final class CommandContext implements AutoCloseable {
     }
 
     public StatehouseClient client() {
-        return client == null ? connect(clientOptions().memberDiscovery(isLasting)) : client;
+        return client == null ? connect(clientOptions().memberDiscovery(isLongRunning)) : client;
     }
 
     /** Calls a read-only agent method that is not part of the typed contract, and returns its JSON result. */

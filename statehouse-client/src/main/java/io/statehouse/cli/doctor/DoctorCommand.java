@@ -159,7 +159,7 @@ public final class DoctorCommand extends CliCommand {
     }
 
     private NodeReport examine(AdminClient admin, ClusterMember member, String at) {
-        String obstacle = MemberEndpoints.obstacle(at);
+        String obstacle = MemberEndpoints.whyUnreachable(at);
         if (!obstacle.isEmpty()) {
             return NodeReport.unreachable(member.nodeId(), at, obstacle);
         }

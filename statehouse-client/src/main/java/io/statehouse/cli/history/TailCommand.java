@@ -49,7 +49,7 @@ public final class TailCommand extends CliCommand {
         var printer = new EventPrinter(session, options.isVerbose);
         ReplayQuery all = options.narrow(ReplayQuery.of(agent));
         if (isFollowing) {
-            session.willLast();
+            session.enableMemberDiscovery();
             // Fix the watch's start first and replay up to just before it, so that there is no gap or overlap.
             long next = placeToFollowFrom();
             printLast(printer, all.to(next - 1).read(Read.atLeast(next - 1)));

@@ -44,7 +44,7 @@ public final class WatchCommand extends CliCommand {
         if (limit < 0 || (from != null && from < 0)) {
             throw new UsageError((limit < 0 ? "--limit" : "--from") + " must be 0 or more");
         }
-        session.willLast();
+        session.enableMemberDiscovery();
         WatchQuery query = options.narrow(agent.isEmpty() ? WatchQuery.allAgents() : WatchQuery.of(agent));
         new LiveTail(session, new EventPrinter(session, options.isVerbose), limit == 0 ? Long.MAX_VALUE : limit)
                 .follow(from == null ? query : query.from(from));

@@ -76,7 +76,7 @@ public final class NotifyCommand extends CliCommand {
     @Override
     public void run() throws IOException, InterruptedException {
         session.requireMain();
-        session.willLast();
+        session.enableMemberDiscovery();
         PayloadFormat payload = payloadFormat();
         String links = dashboardUrl();
         URI url = webhookUrl();

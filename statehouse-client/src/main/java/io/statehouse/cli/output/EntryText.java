@@ -8,7 +8,7 @@ public final class EntryText {
     private EntryText() {}
 
     /** Returns the fields of an entry that a dump contains. */
-    public static JsonLine essence(Entry entry) {
+    public static JsonLine dumpFields(Entry entry) {
         return new JsonLine()
                 .json("value", JsonText.of(entry.value()))
                 .number("version", entry.version())

@@ -112,7 +112,7 @@ public final class DumpCommand extends CliCommand {
         String comma = "";
         for (Entry entry : entries) {
             lines.add(pending + comma);
-            pending = "  " + JsonText.quote(entry.key()) + ":" + EntryText.essence(entry);
+            pending = "  " + JsonText.quote(entry.key()) + ":" + EntryText.dumpFields(entry);
             comma = ",";
         }
         lines.add(pending);

@@ -49,7 +49,7 @@ final class EventImport {
     private long leftOut;
 
     private long lastCommitTs;
-    private boolean isBeyondWhatIsThere;
+    private boolean isPastImportedCommits;
 
     /** Log time at the start of the import, so that remaining TTLs do not depend on this machine's clock. */
     private Instant clusterTime = Instant.EPOCH;
@@ -112,7 +112,7 @@ final class EventImport {
         for (Commit.Builder deletes : expired.deletes()) {
             part++;
             String id = origin + last + "-expired-" + part;
-            if (!isThere(id)) {
+            if (!isAlreadyImported(id)) {
                 lastCommitTs = session.client().commit(deletes.id(id).build()).commitTs();
             }
         }
@@ -153,10 +153,10 @@ final class EventImport {
     /** Commits a transaction unless it was already imported, and returns whether this run applied it. */
     private boolean commit(ExportedLine.Committed line, String id, Instant untilTime) {
         // Commits are applied in order, so all commits after the first missing one are missing too.
-        if (!isBeyondWhatIsThere && isThere(id)) {
+        if (!isPastImportedCommits && isAlreadyImported(id)) {
             return false;
         }
-        isBeyondWhatIsThere = true;
+        isPastImportedCommits = true;
         Commit.Builder commit = line.builder(untilTime, clusterTime.plusNanos(System.nanoTime() - clusterTimeNanos));
         String originalId = commit.build().id();
         CommitResult result = session.client()
@@ -170,7 +170,7 @@ final class EventImport {
     }
 
     /** Looks an id up in the journal, which keeps it permanently; the ids kept for retries expire after a day. */
-    private boolean isThere(String id) {
+    private boolean isAlreadyImported(String id) {
         try {
             lastCommitTs = session.client().history().explain(id, false).event().commitTs();
             return true;

@@ -36,7 +36,7 @@ final class ExportReader {
         if (parse(lines, first) instanceof ExportedLine.Header header) {
             return new ExportReader(lines, lineBytesMax, header, first);
         }
-        throw complaint(lines, "is not an export header; to import a dump, specify the agent first");
+        throw errorAt(lines, "is not an export header; to import a dump, specify the agent first");
     }
 
     ExportedLine.Header header() {
@@ -57,7 +57,7 @@ final class ExportReader {
         }
         ExportedLine parsed = parse(lines, line);
         if (parsed instanceof ExportedLine.Header) {
-            throw complaint(lines, "is a second header");
+            throw errorAt(lines, "is a second header");
         }
         if (parsed instanceof ExportedLine.End end) {
             requireWhole(end);
@@ -68,7 +68,7 @@ final class ExportReader {
 
     private ExportedLine.Committed commit(ExportedLine.Committed committed, String line) {
         if (committed.commitTs() <= lastCommitTs) {
-            throw complaint(lines, "has commit_ts " + committed.commitTs() + " after " + lastCommitTs);
+            throw errorAt(lines, "has commit_ts " + committed.commitTs() + " after " + lastCommitTs);
         }
         lastCommitTs = committed.commitTs();
         commits++;
@@ -78,13 +78,13 @@ final class ExportReader {
 
     private void requireWhole(ExportedLine.End end) throws IOException {
         if (end.commits() != commits) {
-            throw complaint(lines, "declares " + end.commits() + " commits, but there are " + commits);
+            throw errorAt(lines, "declares " + end.commits() + " commits, but there are " + commits);
         }
         if (!end.sha256().equals(count.sum())) {
-            throw complaint(lines, "has a SHA-256 that does not match the preceding lines: one of them was changed");
+            throw errorAt(lines, "has a SHA-256 that does not match the preceding lines: one of them was changed");
         }
         if (lines.nextLine(lineBytesMax) != null) {
-            throw complaint(lines, "comes after the end of the export");
+            throw errorAt(lines, "comes after the end of the export");
         }
     }
 
@@ -92,11 +92,11 @@ final class ExportReader {
         try {
             return ExportedLine.parse(line);
         } catch (UsageError e) {
-            throw complaint(lines, String.valueOf(e.getMessage()));
+            throw errorAt(lines, String.valueOf(e.getMessage()));
         }
     }
 
-    private static UsageError complaint(TextInput lines, String what) {
+    private static UsageError errorAt(TextInput lines, String what) {
         return new UsageError("line " + lines.lineNumber() + " " + what);
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Takes online backups of this node's state. */
 public final class BackupService {
     /** A backup reads the whole state and pins files that the store would otherwise delete. */
-    private static final int AT_ONCE_MAX = 1;
+    private static final int CONCURRENT_MAX = 1;
 
     private final StateService state;
     private final ReplicatedLog log;
@@ -36,9 +36,9 @@ public final class BackupService {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         int count = running.incrementAndGet();
         try {
-            if (count > AT_ONCE_MAX) {
-                limit.reached(caller.authority().account(), AT_ONCE_MAX, count, 1);
-                throw Refusals.overloaded("backupsMax", AT_ONCE_MAX, count);
+            if (count > CONCURRENT_MAX) {
+                limit.reached(caller.authority().account(), CONCURRENT_MAX, count, 1);
+                throw Refusals.overloaded("backupsMax", CONCURRENT_MAX, count);
             }
             return state.fresh(caller, ReadPoint.NOW)
                     .thenApplyAsync(

@@ -77,7 +77,7 @@ public final class ClusterService {
                 health.whyNotReady(),
                 clock.millis(),
                 disk.space(),
-                log.figures().store().compactionRoomBytes(),
+                log.statistics().store().compactionRoomBytes(),
                 UncleanErasure.of(log),
                 config.shown(),
                 config.security().certificateEnds());

@@ -123,7 +123,7 @@ public final class DiskWatch implements AutoCloseable {
         // Only once per process; otherwise a deleted ballast file would be recreated before its space was used.
         hasBallast = true;
         try {
-            if (!Ballast.isThere(directory)) {
+            if (!Ballast.exists(directory)) {
                 Ballast.take(directory);
             }
         } catch (IOException e) {

@@ -40,7 +40,7 @@ public final class NamespaceService {
 
     public CompletableFuture<Kept> retention(CallContext caller, String namespace, ReadPoint.Freshness freshness) {
         guard.checkNamespace(namespace);
-        return state.look(
+        return state.queryHistory(
                 caller,
                 namespace,
                 ReadPoint.present(freshness),
@@ -51,7 +51,7 @@ public final class NamespaceService {
 
     public CompletableFuture<Usage> usage(CallContext caller, String namespace) {
         guard.checkNamespace(namespace);
-        return state.look(
+        return state.queryHistory(
                 caller, namespace, ReadPoint.NOW, past -> past.machine().usage(namespace));
     }
 

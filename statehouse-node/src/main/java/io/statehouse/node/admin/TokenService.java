@@ -27,9 +27,9 @@ import java.util.concurrent.CompletableFuture;
 /** Creates, lists and revokes tokens. A caller manages only tokens of namespaces in which it is admin. */
 public final class TokenService {
     /** A hex SHA-256 that matches no known secret, so that a retry gets its recorded result and revokes nothing. */
-    private static final String SECRET_OF_NONE = "0".repeat(64);
+    private static final String UNMATCHABLE_SECRET = "0".repeat(64);
 
-    private static final int FORGOTTEN_AT_ONCE = 100;
+    private static final int EXPIRED_BATCH_SIZE = 100;
 
     private final StateService state;
     private final ReplicatedLog log;
@@ -88,7 +88,7 @@ public final class TokenService {
         }
         return CompletableFuture.allOf(all.stream()
                 .filter(token -> !token.isActive(nowMillis))
-                .limit(FORGOTTEN_AT_ONCE)
+                .limit(EXPIRED_BATCH_SIZE)
                 .map(token -> {
                     TxnId id = new TxnId("expired-" + token.createdMillis() + "-" + token.secretSha256());
                     TxnId owned = state.owners().administered(caller, id);
@@ -109,7 +109,7 @@ public final class TokenService {
             // Check the id after reading the token: an earlier attempt may have revoked the token, whose grants are
             // needed to authorize the request.
             if (isNamed && isUsed(id)) {
-                RevokeToken again = new RevokeToken(id, revoke.name(), SECRET_OF_NONE);
+                RevokeToken again = new RevokeToken(id, revoke.name(), UNMATCHABLE_SECRET);
                 return propose(caller, Subject.revoked(revoke.name(), null), again);
             }
             // A caller that may not see the token gets the same answer whether it exists or not.

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Verifies this node's store against its journal while the node is running. */
 public final class VerifyService {
     /** A verification reads the whole store and pins a snapshot of it on disk. */
-    private static final int AT_ONCE_MAX = 2;
+    private static final int CONCURRENT_MAX = 2;
 
     /** Operations or versions per step; few enough not to block a shared thread. */
     private static final int ROWS_PER_STEP = 512;
@@ -35,9 +35,9 @@ public final class VerifyService {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
         int count = running.incrementAndGet();
         try {
-            if (count > AT_ONCE_MAX) {
-                limit.reached(caller.authority().account(), AT_ONCE_MAX, count, 1);
-                throw Refusals.overloaded("verificationsMax", AT_ONCE_MAX, count);
+            if (count > CONCURRENT_MAX) {
+                limit.reached(caller.authority().account(), CONCURRENT_MAX, count, 1);
+                throw Refusals.overloaded("verificationsMax", CONCURRENT_MAX, count);
             }
             return log.query(machine -> {
                 CommitTs latest = machine.view().at();

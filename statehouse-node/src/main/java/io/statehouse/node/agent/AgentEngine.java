@@ -178,7 +178,7 @@ public final class AgentEngine {
             return admitted.method().body().run(admitted.context(), admitted.params());
         } catch (ServiceException e) {
             // JSON-RPC and MCP callers did not choose the id, and need it to resolve an unknown outcome.
-            throw Refusals.naming(call.txnId(), e);
+            throw Refusals.withTransactionId(call.txnId(), e);
         }
     }
 
@@ -234,7 +234,7 @@ public final class AgentEngine {
                 call.method(), method.isWrite() ? IdempotencyKey.ofParams(params.toNode()) : "", null);
         MethodCall context = new MethodCall(
                 decisions,
-                new Decisions.Asked(caller, call.timeline(), call.namespace(), call.txnId(), contents),
+                new Decisions.Request(caller, call.timeline(), call.namespace(), call.txnId(), contents),
                 dependencies.clock(),
                 this::newTxnId,
                 call.responseBytesMax());

@@ -25,7 +25,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
     @FunctionalInterface
     public interface HangUp {
         /** Returns whether the call was canceled. Thread-safe. */
-        boolean isSo();
+        boolean isCanceled();
 
         /**
          * Registers a short action to run on cancellation, until the result is closed. The action never runs if the
@@ -63,7 +63,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
     }
 
     /** Returns whether this node may forward the call to the home node of a staged transaction. */
-    public boolean mayGoHome() {
+    public boolean mayForwardToHome() {
         return hop == Hop.FREE || hop == Hop.LEADER_AWARE;
     }
 
@@ -74,7 +74,7 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
 
     /** Returns whether the caller has canceled, in which case no further attempt should be made. */
     public boolean hasHungUp() {
-        return hangUp.isSo();
+        return hangUp.isCanceled();
     }
 
     /** Throws if the call was canceled or its deadline passed while it was queued. */

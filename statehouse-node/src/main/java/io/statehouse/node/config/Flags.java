@@ -153,7 +153,7 @@ public final class Flags {
         return switch (deepest.commandSpec().name()) {
             case NAME -> new Action.Run(settings);
             case "print" -> new Action.PrintConfig(settings);
-            default -> new Action.Offline(OfflineFlags.wish(deepest, settings));
+            default -> new Action.Offline(OfflineFlags.toCommand(deepest, settings));
         };
     }
 

@@ -258,8 +258,8 @@ public record NodeConfig(
         List<String> warnings = new ArrayList<>(settings.warnings());
         warnings.addAll(NodeAgents.warnings(settings));
         warnings.addAll(NodeSecurity.warnings(settings));
-        warnings.addAll(notFoundByOthers(settings, members));
-        warnings.addAll(notCalledWhereItListens(settings, members, self));
+        warnings.addAll(unreachableAddressWarnings(settings, members));
+        warnings.addAll(listenAddressWarnings(settings, members, self));
         Set<String> advertised = new TreeSet<>(advertisedAddresses(settings).keySet());
         members.forEach(member -> advertised.remove(member.id()));
         if (!members.isEmpty() && !advertised.isEmpty()) {
@@ -277,7 +277,7 @@ public record NodeConfig(
      * Warns about members with machine-local addresses in a cluster that spans machines. The first leader distributes
      * all addresses, and a node that connects to 0.0.0.0 or localhost reaches itself.
      */
-    private static List<String> notFoundByOthers(Settings settings, List<Member> members) {
+    private static List<String> unreachableAddressWarnings(Settings settings, List<Member> members) {
         long machines = members.stream()
                 .map(member -> HostPort.parse(member.raftAddress()))
                 .map(raft -> raft.isOfOwnMachine() ? "" : raft.host())
@@ -298,7 +298,7 @@ public record NodeConfig(
      * Warns if the listen address differs from the one in members. Such a node reports ready, but once it leads, every
      * write through another member fails.
      */
-    private static List<String> notCalledWhereItListens(Settings settings, List<Member> members, Member self) {
+    private static List<String> listenAddressWarnings(Settings settings, List<Member> members, Member self) {
         if (members.size() < 2 || settings.isDefault(Setting.ADDR)) {
             return List.of();
         }

@@ -33,26 +33,26 @@ final class OfflineFlags {
     /**
      * Adds the offline subcommands.
      *
-     * @param usual creates a command with the common flags
+     * @param newCommand creates a command with the common flags
      */
-    static void addTo(CommandSpec main, Supplier<CommandSpec> usual) {
-        main.addSubcommand(RESTORE, restore(usual.get()));
+    static void addTo(CommandSpec main, Supplier<CommandSpec> newCommand) {
+        main.addSubcommand(RESTORE, restore(newCommand.get()));
         main.addSubcommand(
                 REBUILD,
                 described(
-                        usual.get(),
+                        newCommand.get(),
                         "Rebuilds the state of a data directory from its events and compares it with the stored"
                                 + " state, row by row.",
                         "The directory is not changed. The node must be stopped. Exit code 76 if the states differ."));
-        main.addSubcommand(SALVAGE, salvage(usual.get()));
+        main.addSubcommand(SALVAGE, salvage(newCommand.get()));
         main.addSubcommand(
                 REPAIR_LOG,
                 described(
-                        usual.get(),
+                        newCommand.get(),
                         "Checks the Raft log of a stopped node, as startup does.",
                         "Truncates a torn last record, which was never acknowledged. Any other damage gives exit"
                                 + " code 66, and nothing is changed."));
-        main.addSubcommand(VERIFY_AUDIT, verifyAudit(usual.get()));
+        main.addSubcommand(VERIFY_AUDIT, verifyAudit(newCommand.get()));
     }
 
     private static CommandSpec restore(CommandSpec spec) {
@@ -125,7 +125,7 @@ final class OfflineFlags {
                 .build();
     }
 
-    static OfflineCommand wish(ParseResult result, Settings settings) {
+    static OfflineCommand toCommand(ParseResult result, Settings settings) {
         Path dataDirectory = settings.directory(Setting.DATA_DIR);
         Path backup = result.matchedPositionalValue(0, Path.of(""));
         return switch (result.commandSpec().name()) {

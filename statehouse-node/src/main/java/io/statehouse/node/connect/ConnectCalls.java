@@ -79,7 +79,7 @@ public final class ConnectCalls implements AutoCloseable {
     /**
      * Returns whether the path names a method, or looks like an attempt to because it names a service or its package.
      */
-    public boolean isMeant(String path) {
+    public boolean handles(String path) {
         if (methods.containsKey(path)) {
             return true;
         }

@@ -38,20 +38,21 @@ record JsonToMessage(JsonForm form) {
     private static final int FRACTION_DIGITS_MAX = 100;
 
     /** A conversion error and its JSON path, which is extended as the exception propagates. */
-    private static final class Misfit extends Exception {
+    private static final class FieldMismatch extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final String place;
         private final String reason;
 
-        private Misfit(String place, String reason) {
+        private FieldMismatch(String place, String reason) {
             super(reason, null, false, false);
             this.place = place;
             this.reason = reason;
         }
 
-        private Misfit within(String outer) {
-            return new Misfit(place.isEmpty() || place.startsWith("[") ? outer + place : outer + "." + place, reason);
+        private FieldMismatch within(String outer) {
+            return new FieldMismatch(
+                    place.isEmpty() || place.startsWith("[") ? outer + place : outer + "." + place, reason);
         }
     }
 
@@ -59,12 +60,12 @@ record JsonToMessage(JsonForm form) {
         try {
             Message message = message(prototype.newBuilderForType(), node);
             return form.isPlain() ? withOptions(message) : message;
-        } catch (Misfit e) {
+        } catch (FieldMismatch e) {
             throw Refusals.invalid(e.place.isEmpty() ? "request" : e.place, e.reason);
         }
     }
 
-    private Message message(Message.Builder builder, JsonNode node) throws Misfit {
+    private Message message(Message.Builder builder, JsonNode node) throws FieldMismatch {
         Descriptor type = builder.getDescriptorForType();
         if (JsonForm.isStruct(type)) {
             return StructJson.toStruct(JsonWriter.write(object(node)));
@@ -77,10 +78,11 @@ record JsonToMessage(JsonForm form) {
             FieldDescriptor field = field(type, member.getKey());
             try {
                 if (!given.add(field)) {
-                    throw new Misfit("", "given twice, as " + field.getName() + " and as " + field.getJsonName());
+                    throw new FieldMismatch(
+                            "", "given twice, as " + field.getName() + " and as " + field.getJsonName());
                 }
                 set(builder, field, member.getValue());
-            } catch (Misfit e) {
+            } catch (FieldMismatch e) {
                 throw e.within(member.getKey());
             }
         }
@@ -90,16 +92,16 @@ record JsonToMessage(JsonForm form) {
         return builder.build();
     }
 
-    private Message wellKnown(Message.Builder builder, JsonNode node) throws Misfit {
+    private Message wellKnown(Message.Builder builder, JsonNode node) throws FieldMismatch {
         try {
             JsonFormat.parser().usingTypeRegistry(form.types()).merge(JsonWriter.text(node), builder);
             return builder.build();
         } catch (InvalidProtocolBufferException e) {
-            throw new Misfit("", String.valueOf(e.getMessage()));
+            throw new FieldMismatch("", String.valueOf(e.getMessage()));
         }
     }
 
-    private static FieldDescriptor field(Descriptor type, String name) throws Misfit {
+    private static FieldDescriptor field(Descriptor type, String name) throws FieldMismatch {
         for (FieldDescriptor field : type.getFields()) {
             if (name.equals(field.getJsonName()) || name.equals(field.getName())) {
                 return field;
@@ -109,7 +111,7 @@ record JsonToMessage(JsonForm form) {
                 ? "it has no fields"
                 : "did you mean "
                         + Spelling.nearest(name, type.getFields().stream().map(FieldDescriptor::getJsonName)) + "?";
-        throw new Misfit(name, type.getName() + " has no such field; " + known);
+        throw new FieldMismatch(name, type.getName() + " has no such field; " + known);
     }
 
     /**
@@ -146,14 +148,14 @@ record JsonToMessage(JsonForm form) {
         return builder.build();
     }
 
-    private void set(Message.Builder builder, FieldDescriptor field, JsonNode node) throws Misfit {
+    private void set(Message.Builder builder, FieldDescriptor field, JsonNode node) throws FieldMismatch {
         if (node instanceof JsonNull && !form.isInline(field)) {
             return;
         }
         OneofDescriptor choice = field.getRealContainingOneof();
         if (choice != null && builder.hasOneof(choice)) {
             FieldDescriptor other = builder.getOneofFieldDescriptor(choice);
-            throw new Misfit("", "cannot be combined with " + other.getJsonName());
+            throw new FieldMismatch("", "cannot be combined with " + other.getJsonName());
         }
         if (field.isMapField()) {
             entries(builder, field, object(node));
@@ -164,7 +166,7 @@ record JsonToMessage(JsonForm form) {
         }
     }
 
-    private void items(Message.Builder builder, FieldDescriptor field, JsonNode node) throws Misfit {
+    private void items(Message.Builder builder, FieldDescriptor field, JsonNode node) throws FieldMismatch {
         if (!(node instanceof JsonArray array)) {
             throw expected("an array", node);
         }
@@ -172,14 +174,14 @@ record JsonToMessage(JsonForm form) {
         for (JsonNode item : array.items()) {
             try {
                 builder.addRepeatedField(field, value(builder, field, item));
-            } catch (Misfit e) {
+            } catch (FieldMismatch e) {
                 throw e.within("[" + index + "]");
             }
             index++;
         }
     }
 
-    private void entries(Message.Builder builder, FieldDescriptor field, JsonObject members) throws Misfit {
+    private void entries(Message.Builder builder, FieldDescriptor field, JsonObject members) throws FieldMismatch {
         for (var member : members.members().entrySet()) {
             Message.Builder entry = builder.newBuilderForField(field);
             FieldDescriptor key = entry.getDescriptorForType().findFieldByName("key");
@@ -187,14 +189,14 @@ record JsonToMessage(JsonForm form) {
             try {
                 entry.setField(key, value(entry, key, new JsonString(member.getKey())));
                 entry.setField(value, value(entry, value, member.getValue()));
-            } catch (Misfit e) {
+            } catch (FieldMismatch e) {
                 throw e.within(member.getKey());
             }
             builder.addRepeatedField(field, entry.build());
         }
     }
 
-    private Object value(Message.Builder builder, FieldDescriptor field, JsonNode node) throws Misfit {
+    private Object value(Message.Builder builder, FieldDescriptor field, JsonNode node) throws FieldMismatch {
         return switch (field.getType()) {
             case INT32, SINT32, SFIXED32 -> (int) integer(node, Integer.SIZE, true);
             case UINT32, FIXED32 -> (int) integer(node, Integer.SIZE, false);
@@ -215,7 +217,7 @@ record JsonToMessage(JsonForm form) {
         };
     }
 
-    private static long integer(JsonNode node, int bits, boolean isSigned) throws Misfit {
+    private static long integer(JsonNode node, int bits, boolean isSigned) throws FieldMismatch {
         String text = digits(node);
         try {
             BigDecimal number = new BigDecimal(text);
@@ -229,10 +231,10 @@ record JsonToMessage(JsonForm form) {
         } catch (ArithmeticException | NumberFormatException e) {
             // Reported below, like a number that is too large.
         }
-        throw new Misfit("", "an integer of " + bits + " bits" + (isSigned ? "" : " from 0") + " expected");
+        throw new FieldMismatch("", "an integer of " + bits + " bits" + (isSigned ? "" : " from 0") + " expected");
     }
 
-    private static double decimal(JsonNode node) throws Misfit {
+    private static double decimal(JsonNode node) throws FieldMismatch {
         try {
             return Double.parseDouble(digits(node));
         } catch (NumberFormatException e) {
@@ -244,15 +246,15 @@ record JsonToMessage(JsonForm form) {
      * Returns the text of a number, limiting its length. The JSON parser does not limit a quoted number, and millions
      * of digits take minutes to convert.
      */
-    private static String digits(JsonNode node) throws Misfit {
+    private static String digits(JsonNode node) throws FieldMismatch {
         String text = node instanceof JsonNumber number ? number.text() : string(node);
         if (text.length() > JsonParser.NUMBER_CHARS_MAX) {
-            throw new Misfit("", "a number of more than " + JsonParser.NUMBER_CHARS_MAX + " characters");
+            throw new FieldMismatch("", "a number of more than " + JsonParser.NUMBER_CHARS_MAX + " characters");
         }
         return text;
     }
 
-    private ByteString bytes(FieldDescriptor field, JsonNode node) throws Misfit {
+    private ByteString bytes(FieldDescriptor field, JsonNode node) throws FieldMismatch {
         if (form.isInline(field)) {
             return ByteString.copyFromUtf8(JsonWriter.text(node));
         }
@@ -267,11 +269,11 @@ record JsonToMessage(JsonForm form) {
             String standard = string.value().replace('-', '+').replace('_', '/');
             return ByteString.copyFrom(Base64.getDecoder().decode(standard));
         } catch (IllegalArgumentException e) {
-            throw new Misfit("", "base64 expected: " + e.getMessage());
+            throw new FieldMismatch("", "base64 expected: " + e.getMessage());
         }
     }
 
-    private static EnumValueDescriptor constant(EnumDescriptor type, JsonNode node) throws Misfit {
+    private static EnumValueDescriptor constant(EnumDescriptor type, JsonNode node) throws FieldMismatch {
         if (node instanceof JsonNumber) {
             return type.findValueByNumberCreatingIfUnknown((int) integer(node, Integer.SIZE, true));
         }
@@ -279,29 +281,29 @@ record JsonToMessage(JsonForm form) {
         EnumValueDescriptor constant = type.findValueByName(name);
         if (constant == null) {
             var known = type.getValues().stream().map(EnumValueDescriptor::getName);
-            throw new Misfit("", "unknown: " + name + "; did you mean " + Spelling.nearest(name, known) + "?");
+            throw new FieldMismatch("", "unknown: " + name + "; did you mean " + Spelling.nearest(name, known) + "?");
         }
         return constant;
     }
 
-    private static String string(JsonNode node) throws Misfit {
+    private static String string(JsonNode node) throws FieldMismatch {
         if (!(node instanceof JsonString string)) {
             throw expected("a string", node);
         }
         if (LoneSurrogates.areIn(string.value())) {
-            throw new Misfit("", "contains a lone surrogate, which is allowed only in JSON values");
+            throw new FieldMismatch("", "contains a lone surrogate, which is allowed only in JSON values");
         }
         return string.value();
     }
 
-    private static JsonObject object(JsonNode node) throws Misfit {
+    private static JsonObject object(JsonNode node) throws FieldMismatch {
         if (!(node instanceof JsonObject object)) {
             throw expected("an object", node);
         }
         return object;
     }
 
-    private static Misfit expected(String what, JsonNode node) {
+    private static FieldMismatch expected(String what, JsonNode node) {
         String is = switch (node) {
             case JsonNull ignored -> "null";
             case JsonBoolean bool -> Boolean.toString(bool.value());
@@ -310,6 +312,6 @@ record JsonToMessage(JsonForm form) {
             case JsonArray ignored -> "an array";
             case JsonObject ignored -> "an object";
         };
-        return new Misfit("", what + " expected, not " + is);
+        return new FieldMismatch("", what + " expected, not " + is);
     }
 }

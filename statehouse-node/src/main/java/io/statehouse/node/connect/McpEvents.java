@@ -158,7 +158,7 @@ final class McpEvents implements Framing {
     private void sendEvent(ReplayEvent commit, StringBuilder events) {
         List<McpNotification> notifications = response.getSubscription().getNotificationsList();
         for (int i = 0; i < notifications.size(); i++) {
-            if (isMeant(notifications.get(i), commit)) {
+            if (matches(notifications.get(i), commit)) {
                 due.set(i);
             }
         }
@@ -175,12 +175,12 @@ final class McpEvents implements Framing {
         due.clear();
     }
 
-    private static boolean isMeant(McpNotification notification, ReplayEvent event) {
-        return event.getOperationsList().stream().anyMatch(operation -> isMeant(notification, event, operation));
+    private static boolean matches(McpNotification notification, ReplayEvent event) {
+        return event.getOperationsList().stream().anyMatch(operation -> matches(notification, event, operation));
     }
 
     /** Matches one operation. The agent id is on the event if a single agent is watched, otherwise on the operation. */
-    private static boolean isMeant(McpNotification notification, ReplayEvent event, Operation operation) {
+    private static boolean matches(McpNotification notification, ReplayEvent event, Operation operation) {
         String agent = operation.getAgentId().isEmpty() ? event.getAgentId() : operation.getAgentId();
         return notification.getAgentId().equals(agent)
                 && (!notification.hasKey() || notification.getKey().equals(operation.getKey()));

@@ -19,7 +19,7 @@ final class StreamingResponder extends HttpResponder {
     // This field and all below are guarded by this.
     private final ByteArrayOutputStream waiting = new ByteArrayOutputStream();
     private boolean hasBegun;
-    private boolean hasNews;
+    private boolean hasPendingEvent;
     private boolean isEnding;
     private boolean isWriting;
     private int untaken;
@@ -40,7 +40,7 @@ final class StreamingResponder extends HttpResponder {
             return;
         }
         hasBegun = true;
-        hasNews = true;
+        hasPendingEvent = true;
         exchange.head(httpStatus, framing.contentType(), headers);
         framing.headers().forEach(exchange::header);
     }
@@ -64,7 +64,7 @@ final class StreamingResponder extends HttpResponder {
         }
         waiting.writeBytes(part);
         untaken += part.length;
-        hasNews = true;
+        hasPendingEvent = true;
         isEnding = isLast;
     }
 
@@ -73,11 +73,11 @@ final class StreamingResponder extends HttpResponder {
         byte[] part;
         boolean isLast;
         synchronized (this) {
-            if (isWriting || !hasNews) {
+            if (isWriting || !hasPendingEvent) {
                 return;
             }
             isWriting = true;
-            hasNews = false;
+            hasPendingEvent = false;
             isLast = isEnding;
             part = waiting.toByteArray();
             waiting.reset();

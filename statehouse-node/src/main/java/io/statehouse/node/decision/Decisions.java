@@ -28,7 +28,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalQuery;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.view.StateView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class Decisions {
      * @param contents distinguishes a retry from a different request with the same id
      * @param source who chooses the keys that are written
      */
-    public record Asked(
+    public record Request(
             CallContext caller,
             TimelineId timeline,
             String namespace,
@@ -81,23 +81,23 @@ public final class Decisions {
             Contents contents,
             CommitSource source) {
         /** Creates the call of a method that chooses its own keys. */
-        public Asked(CallContext caller, TimelineId timeline, String namespace, TxnId txnId, Contents contents) {
+        public Request(CallContext caller, TimelineId timeline, String namespace, TxnId txnId, Contents contents) {
             this(caller, timeline, namespace, txnId, contents, CommitSource.METHOD);
         }
 
-        public Asked under(TxnId id) {
-            return new Asked(caller, timeline, namespace, id, contents, source);
+        public Request under(TxnId id) {
+            return new Request(caller, timeline, namespace, id, contents, source);
         }
 
         /** Returns this call with its commits authorized like a client's own. */
-        public Asked asClient() {
-            return new Asked(caller, timeline, namespace, txnId, contents, CommitSource.CLIENT);
+        public Request asClient() {
+            return new Request(caller, timeline, namespace, txnId, contents, CommitSource.CLIENT);
         }
 
         /** Returns this call with commits that are labeled with a session. */
-        public Asked inSession(String sessionId) {
+        public Request inSession(String sessionId) {
             var labeled = new Contents(contents.method(), contents.params(), sessionId);
-            return new Asked(caller, timeline, namespace, txnId, labeled, source);
+            return new Request(caller, timeline, namespace, txnId, labeled, source);
         }
 
         /** Returns the labels of the call's commits, by which a retry is recognized. */
@@ -189,28 +189,28 @@ public final class Decisions {
     }
 
     /** Looks up a timeline other than main by id. Fails if the namespace does not have it. */
-    public CompletableFuture<LivingTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
-        return state.look(
+    public CompletableFuture<LiveTimeline> timeline(CallContext caller, String namespace, TimelineId timeline) {
+        return state.queryHistory(
                 caller, namespace, ReadPoint.ANY, past -> past.machine().timeline(timeline, namespace));
     }
 
     /** Looks up a timeline other than main by name. */
     public TimelineId timeline(CallContext caller, String namespace, String name) {
-        LivingTimeline found = await(
+        LiveTimeline found = await(
                 caller,
-                state.look(caller, namespace, ReadPoint.NOW, past -> past.requireTimeline(namespace, name)),
+                state.queryHistory(caller, namespace, ReadPoint.NOW, past -> past.requireTimeline(namespace, name)),
                 false);
         return found.timeline();
     }
 
     /** Runs a query at the read point and waits for the result. */
-    public <T> T read(Asked asked, ReadPoint point, Function<StateView, T> question) {
-        return await(asked.caller(), begin(asked, point, question), false);
+    public <T> T read(Request request, ReadPoint point, Function<StateView, T> question) {
+        return await(request.caller(), begin(request, point, question), false);
     }
 
     /** Starts a query at the read point without blocking. */
-    public <T> CompletableFuture<T> begin(Asked asked, ReadPoint point, Function<StateView, T> question) {
-        return state.readAtOnce(asked.caller(), asked.namespace(), point, question);
+    public <T> CompletableFuture<T> begin(Request request, ReadPoint point, Function<StateView, T> question) {
+        return state.readAtOnce(request.caller(), request.namespace(), point, question);
     }
 
     /**
@@ -219,19 +219,19 @@ public final class Decisions {
      * @param answer the new result, or null if the known one is still current
      * @param at the commit at which the result is valid
      */
-    public record News<T>(@Nullable T answer, CommitTs at) {}
+    public record ConditionalRead<T>(@Nullable T answer, CommitTs at) {}
 
     /**
      * Queries an agent's current state, unless the agent is unchanged since the known result.
      *
      * @param since the commit of the known result, or null if there is none
      */
-    public <T> CompletableFuture<News<T>> news(
-            Asked asked, Agent agent, @Nullable CommitTs since, Function<StateView, T> question) {
-        return state.queryNow(asked.caller(), asked.namespace(), ReadPoint.NOW, past -> {
+    public <T> CompletableFuture<ConditionalRead<T>> readIfChanged(
+            Request request, Agent agent, @Nullable CommitTs since, Function<StateView, T> question) {
+        return state.queryNow(request.caller(), request.namespace(), ReadPoint.NOW, past -> {
             StateView present = past.present();
             boolean isKnown = since != null && past.isUnchanged(agent, since);
-            return new News<>(isKnown ? null : question.apply(present), present.at());
+            return new ConditionalRead<>(isKnown ? null : question.apply(present), present.at());
         });
     }
 
@@ -241,24 +241,25 @@ public final class Decisions {
     }
 
     /** Waits until the key has no value on this node, or until the timeout. The caller must then read again. */
-    public void awaitRemoval(Asked asked, Key key, Duration most) {
-        removals.await(asked.caller(), key, most);
+    public void awaitRemoval(Request request, Key key, Duration most) {
+        removals.await(request.caller(), key, most);
     }
 
     /** Decides and commits, retrying on conflict. All failures are thrown as {@link ServiceException}. */
-    public <T> T commit(Asked asked, Decision<T> decision) {
+    public <T> T commit(Request request, Decision<T> decision) {
         ServiceException last = null;
         int conflicts = 0;
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             // Clients rely on this sequence of ids: they resolve each one when the outcome of a call is unknown.
-            TxnId id = conflicts == 0 ? asked.txnId() : new TxnId(asked.txnId().value() + "#" + conflicts);
+            TxnId id =
+                    conflicts == 0 ? request.txnId() : new TxnId(request.txnId().value() + "#" + conflicts);
             Found<T> found = await(
-                    asked.caller(),
-                    state.look(
-                            asked.caller(),
-                            asked.namespace(),
+                    request.caller(),
+                    state.queryHistory(
+                            request.caller(),
+                            request.namespace(),
                             ReadPoint.NOW,
-                            past -> find(past, asked.under(id), decision)),
+                            past -> find(past, request.under(id), decision)),
                     false);
             switch (found) {
                 case Found.Known<T> known -> {
@@ -274,9 +275,9 @@ public final class Decisions {
                     }
                     Step.Proposed<T> proposed = (Step.Proposed<T>) decided.step();
                     try {
-                        return decision.answer().apply(await(asked.caller(), begin(asked, id, proposed), true));
+                        return decision.answer().apply(await(request.caller(), begin(request, id, proposed), true));
                     } catch (ServiceException e) {
-                        last = requireConflict(Refusals.naming(id, e));
+                        last = requireConflict(Refusals.withTransactionId(id, e));
                         // If the id is already in use, look it up again: an earlier attempt has completed meanwhile.
                         conflicts += e.kind() == ErrorKind.CONFLICT ? 1 : 0;
                     }
@@ -295,47 +296,47 @@ public final class Decisions {
         record Decided<T>(Step<T> step) implements Found<T> {}
     }
 
-    private <T> Found<T> find(PastViews past, Asked asked, Decision<T> decision) {
-        TxnId id = asked.txnId();
-        Reply fate = past.fate(state.owners().owned(id, asked.namespace()));
+    private <T> Found<T> find(PastViews past, Request request, Decision<T> decision) {
+        TxnId id = request.txnId();
+        Reply fate = past.fate(state.owners().owned(id, request.namespace()));
         if (fate == null) {
             return new Found.Decided<>(decision.decide().apply(past.present()));
         }
         if (fate instanceof Reply.Committed committed) {
-            KeyEvent first = firstOwn(past, asked, committed);
+            KeyEvent first = firstOwn(past, request, committed);
             JsonBytes value = first instanceof KeyEvent.EntryPut put ? put.value() : null;
             boolean isErased = first instanceof KeyEvent.EntryErased
                     || (first instanceof KeyEvent.EntryDeleted deleted && deleted.isErasedPut());
             CompactedException erased = isErased
                     ? new CompactedException(
-                            asked.namespace(),
+                            request.namespace(),
                             past.floor(
                                     new JournalQuery.Scope.OfAgent(first.key().agent())))
                     : null;
             Done done = new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, erased);
             return new Found.Known<>(decision.repeated().apply(done, past.present()));
         }
-        return new Found.Conflicted<>(requireConflict(state.told(asked.caller(), id, Refusals.of(id, fate))));
+        return new Found.Conflicted<>(requireConflict(state.redact(request.caller(), id, Refusals.of(id, fate))));
     }
 
     /** Returns the commit's first event in the namespace. Fails if a different request committed under this id. */
-    private static KeyEvent firstOwn(PastViews past, Asked asked, Reply.Committed committed) {
+    private static KeyEvent firstOwn(PastViews past, Request request, Reply.Committed committed) {
         // Read the unscoped journal: it has no retention floor, so old retries are still recognized.
         CommittedTransaction whole =
                 past.machine().journal().record(committed.commitTs()).commit();
         // An erasure removes the hash of the parameters and the session id.
-        List<CommitOrigin.Label> afterErasure = asked.labels().stream()
+        List<CommitOrigin.Label> afterErasure = request.labels().stream()
                 .filter(label -> !label.name().equals(PARAMS_LABEL))
                 .filter(label -> !label.name().equals(RunContract.SESSION_LABEL))
                 .toList();
-        if (!whole.origin().labels().equals(asked.labels())
+        if (!whole.origin().labels().equals(request.labels())
                 && !whole.origin().labels().equals(afterErasure)) {
-            throw TransactionRefusals.reused(asked.txnId());
+            throw TransactionRefusals.reused(request.txnId());
         }
         return whole.events().stream()
-                .filter(event -> event.key().agent().namespace().equals(asked.namespace()))
+                .filter(event -> event.key().agent().namespace().equals(request.namespace()))
                 .findFirst()
-                .orElseThrow(() -> TransactionRefusals.reused(asked.txnId()));
+                .orElseThrow(() -> TransactionRefusals.reused(request.txnId()));
     }
 
     /**
@@ -343,17 +344,17 @@ public final class Decisions {
      * and contents, so both must be identical.
      */
     public CompletableFuture<Done> beginBlind(
-            Asked asked, List<KeyOperation> operations, List<CommitCondition> conditions) {
-        return begin(asked, asked.txnId(), new Step.Proposed<Void>(operations, conditions));
+            Request request, List<KeyOperation> operations, List<CommitCondition> conditions) {
+        return begin(request, request.txnId(), new Step.Proposed<Void>(operations, conditions));
     }
 
-    private <T> CompletableFuture<Done> begin(Asked asked, TxnId id, Step.Proposed<T> proposed) {
-        CommitOrigin origin = new CommitOrigin(asked.caller().authority().name(), "", asked.labels());
+    private <T> CompletableFuture<Done> begin(Request request, TxnId id, Step.Proposed<T> proposed) {
+        CommitOrigin origin = new CommitOrigin(request.caller().authority().name(), "", request.labels());
         CommitTransaction transaction =
                 new CommitTransaction(id, proposed.operations(), proposed.conditions(), proposed.readSet(), origin);
         KeyOperation first = proposed.operations().get(0);
         JsonBytes value = first instanceof KeyOperation.Put put ? put.value() : null;
-        return state.commitInTime(asked.caller(), transaction, asked.source())
+        return state.commitInTime(request.caller(), transaction, request.source())
                 .thenApply(committed ->
                         new Done(committed.commitTs(), committed.wallMillis(), committed.versions(), value, null));
     }

@@ -34,9 +34,9 @@ public final class KeyRemovals {
     private static final int KEYS_AT_ONCE = 256;
 
     /** The pause between polls, as a multiple of the last poll's duration. */
-    private static final int REST_TIMES = 9;
+    private static final int PAUSE_FACTOR = 9;
 
-    private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A wait ends after this time at the latest, to notice callers that are gone where the transport does not report it. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
@@ -150,7 +150,7 @@ public final class KeyRemovals {
                     completeIfGone(keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)));
                 }
                 long endNanos = System.nanoTime();
-                pollAfter(seen, endNanos + Math.max(REST_NANOS_MIN, REST_TIMES * (endNanos - beganNanos)));
+                pollAfter(seen, endNanos + Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (endNanos - beganNanos)));
             } catch (RuntimeException e) {
                 fail(e);
             }

@@ -75,7 +75,7 @@ public final class ErasureService {
     }
 
     private CompletableFuture<Started> erase(CallContext caller, Request request, int rounds) {
-        return state.look(
+        return state.queryHistory(
                         caller,
                         request.namespace(),
                         ReadPoint.NOW,
@@ -140,7 +140,7 @@ public final class ErasureService {
     public CompletableFuture<ErasurePreview> preview(
             CallContext caller, String namespace, List<RequestedTarget> targets) {
         requireOperator(caller, namespace);
-        return state.look(caller, namespace, ReadPoint.NOW, past -> {
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             ErasureScope scope =
                     ErasurePlan.of(past, namespace, targets, false, false).scope();
             requireValid(new Erase(new TxnId("preview"), scope, "preview", ""));
@@ -150,12 +150,12 @@ public final class ErasureService {
 
     public CompletableFuture<Receipts.Receipt> get(CallContext caller, String namespace, long number) {
         requireOperator(caller, namespace);
-        return state.look(caller, namespace, ReadPoint.NOW, past -> require(past.machine(), namespace, number));
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> require(past.machine(), namespace, number));
     }
 
     public CompletableFuture<Page> list(CallContext caller, String namespace, long after) {
         requireOperator(caller, namespace);
-        return state.look(caller, namespace, ReadPoint.NOW, past -> {
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
             List<ErasureReceipt> all = past.machine().erasures().list(after, PAGE_RECEIPTS);
             List<Receipts.Receipt> own = all.stream()
                     .filter(erasure -> erasure.request().namespace().equals(namespace))
@@ -168,7 +168,7 @@ public final class ErasureService {
     /** Returns the next erasures of all namespaces; few, because each may list thousands of targets. */
     public CompletableFuture<List<ErasureReceipt>> export(CallContext caller, long after) {
         policy.require(caller, Role.OPERATOR, Grant.EVERYWHERE);
-        return state.look(
+        return state.queryHistory(
                 caller,
                 Grant.EVERYWHERE,
                 ReadPoint.NOW,
@@ -185,7 +185,7 @@ public final class ErasureService {
             CallContext caller, String namespace, String text, TextSearch.Position from) {
         requireOperator(caller, namespace);
         TextPattern pattern = new TextPattern(text);
-        return state.look(
+        return state.queryHistory(
                 caller,
                 namespace,
                 ReadPoint.NOW,
@@ -198,7 +198,7 @@ public final class ErasureService {
     }
 
     private static void requireValid(Erase erase) {
-        Reply broken = new RequestRules(Limits.DEFAULT).firstBroken(erase);
+        Reply broken = new RequestRules(Limits.DEFAULT).firstViolation(erase);
         if (broken != null) {
             throw Refusals.of(erase.txnId(), broken);
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 public final class CallerRefusals {
     private CallerRefusals() {}
 
-    public static ServiceException beyondShare(String limit, long max, String caller, long holds) {
+    public static ServiceException shareExceeded(String limit, long max, String caller, long holds) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
                 caller + " holds " + holds + " of " + limit + " " + max
@@ -17,7 +17,7 @@ public final class CallerRefusals {
                 Refusals.with(Refusals.reached(limit, max, holds), "caller", caller));
     }
 
-    static ServiceException beyondQueueShare(String limit, LogException.QueueFull full) {
+    static ServiceException queueShareExceeded(String limit, LogException.QueueFull full) {
         String caller = full.caller().isEmpty() ? "the caller" : full.caller();
         return new ServiceException(
                 ErrorKind.OVERLOADED,
@@ -45,7 +45,7 @@ public final class CallerRefusals {
                 Map.of("limit", "callTimeout", "retry_after_ms", Refusals.RETRY_AFTER_MILLIS));
     }
 
-    static ServiceException beyondShareOfParts(long max, long own) {
+    static ServiceException partShareExceeded(long max, long own) {
         return new ServiceException(
                 ErrorKind.OVERLOADED,
                 "this caller or namespace would have " + own

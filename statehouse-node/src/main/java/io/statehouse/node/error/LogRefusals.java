@@ -15,7 +15,7 @@ public final class LogRefusals {
             case LogException.NotLeader notLeader -> notLeader(notLeader);
             case LogException.QueueFull full ->
                 full.isShareOfCaller()
-                        ? CallerRefusals.beyondQueueShare(QUEUE_LIMIT, full)
+                        ? CallerRefusals.queueShareExceeded(QUEUE_LIMIT, full)
                         : Refusals.overloaded(QUEUE_LIMIT, full.bytesMax(), full.bytes());
             case LogException.Unavailable unavailable -> Refusals.notReady(String.valueOf(unavailable.getMessage()));
             case LogException.ChangeRefused refused ->

@@ -123,7 +123,7 @@ public final class Refusals {
     }
 
     /** Adds the transaction id to an OUTCOME_UNKNOWN error that lacks one, so that the caller can look it up. */
-    public static ServiceException naming(TxnId id, ServiceException refusal) {
+    public static ServiceException withTransactionId(TxnId id, ServiceException refusal) {
         return refusal.kind() != ErrorKind.OUTCOME_UNKNOWN || refusal.details().containsKey("txn_id")
                 ? refusal
                 : new ServiceException(
@@ -247,17 +247,17 @@ public final class Refusals {
 
     private static ServiceException exceeded(Reply.LimitExceeded exceeded) {
         if (exceeded.limit().equals(Limits.UPLOADED_PARTS)) {
-            return CallerRefusals.beyondShareOfParts(exceeded.max(), exceeded.actual());
+            return CallerRefusals.partShareExceeded(exceeded.max(), exceeded.actual());
         }
         if (exceeded.limit().equals(Limits.ENTRY_EDIT_WORK) || exceeded.limit().equals(Limits.RUNNING_ERASURES)) {
             return overloaded(exceeded.limit(), exceeded.max(), exceeded.actual());
         }
         boolean isQuota =
                 exceeded.limit().equals(Limits.BYTES_QUOTA) || exceeded.limit().equals(Limits.AGENTS_QUOTA);
-        return isQuota ? beyondQuota(exceeded) : limitExceeded(exceeded.limit(), exceeded.max(), exceeded.actual());
+        return isQuota ? quotaExceeded(exceeded) : limitExceeded(exceeded.limit(), exceeded.max(), exceeded.actual());
     }
 
-    private static ServiceException beyondQuota(Reply.LimitExceeded exceeded) {
+    private static ServiceException quotaExceeded(Reply.LimitExceeded exceeded) {
         Map<String, String> details = new HashMap<>(limit(exceeded.limit(), exceeded.max(), exceeded.actual()));
         String whose = "a namespace";
         if (!exceeded.namespace().isEmpty()) {

@@ -80,7 +80,7 @@ public final class GrpcServer implements AutoCloseable {
         connections = new ApiConnections(shares.apiConnections(), ApiConnections.IDLE_MAX);
         var endpoints = new Endpoints(services, forwarding, dependencies, limits, version(setup));
         List<ServerServiceDefinition> all = endpoints.bind(calls, watches, streams).stream()
-                .map(endpoint -> ServerInterceptors.intercept(ruled(endpoint), calls))
+                .map(endpoint -> ServerInterceptors.intercept(requireAccessRules(endpoint), calls))
                 .toList();
         served = new ServedMethods(
                 all, calls.turns()::account, CallBytes.factory(shares), limits.requestBytesMax(), depthMax);
@@ -107,7 +107,7 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /** Fails if a method of the service has no access rule. */
-    private static ServerServiceDefinition ruled(ServerServiceDefinition service) {
+    private static ServerServiceDefinition requireAccessRules(ServerServiceDefinition service) {
         service.getMethods()
                 .forEach(method ->
                         ProtoAccessRules.of(method.getMethodDescriptor().getFullMethodName()));

@@ -29,7 +29,7 @@ public final class ActivityService {
     private static final int COUNTED_OF_SPAN_MIN = 64;
 
     /** Each sample after the exact count scans the span's budget divided by this number. */
-    private static final int LOOKS = 16;
+    private static final int SAMPLE_DIVISOR = 16;
 
     /**
      * The remainder of a span is extrapolated once it is this many times shorter than the part already covered, because
@@ -90,7 +90,7 @@ public final class ActivityService {
             throw Refusals.limitExceeded("spans", SPANS_MAX, Integer.toUnsignedLong(query.spans()));
         }
         guard.check(query.scope());
-        return state.look(
+        return state.queryHistory(
                 caller,
                 HistoryService.namespaceOf(query.scope()),
                 ReadPoint.present(query.freshness()),
@@ -196,7 +196,7 @@ public final class ActivityService {
          * have the mean density of its two samples, and a short remainder that of the last sample.
          */
         private long estimate(Journal.Listed listed) {
-            int scannedMax = countedMax() / LOOKS;
+            int scannedMax = countedMax() / SAMPLE_DIVISOR;
             long first = listed.first().value();
             long last = listed.last().value();
             long end = listed.counted().value();

@@ -127,8 +127,8 @@ public final class DiffService {
         String namespace = query.after().agent().namespace();
         ReadPoint point = ReadPoint.present(query.freshness());
         return query.after().key() != null
-                ? state.look(caller, namespace, point, past -> differenceOfKey(past, query))
-                : state.look(caller, namespace, point, past -> new Walk(past, query))
+                ? state.queryHistory(caller, namespace, point, past -> differenceOfKey(past, query))
+                : state.queryHistory(caller, namespace, point, past -> new Walk(past, query))
                         .thenCompose(walk -> state.pollUntilFound(caller, namespace, point, walk::step));
     }
 
@@ -224,7 +224,7 @@ public final class DiffService {
             return new Difference(pair.name(), versionBefore, after.version(), null, after.value());
         }
         JsonNode is = node(after);
-        JsonPatch patch = JsonDiff.between(isInParts(before) ? unlike(is) : node(before), is);
+        JsonPatch patch = JsonDiff.between(isInParts(before) ? differentFrom(is) : node(before), is);
         return before != null && patch.steps().isEmpty()
                 ? null
                 : new Difference(pair.name(), versionBefore, after.version(), JsonWriter.write(patch.toJson()));
@@ -235,7 +235,7 @@ public final class DiffService {
     }
 
     /** Returns a placeholder that differs from the node, so that the patch replaces an old large value entirely. */
-    private static JsonNode unlike(JsonNode node) {
+    private static JsonNode differentFrom(JsonNode node) {
         return node instanceof JsonNode.JsonNull ? new JsonNode.JsonBoolean(true) : new JsonNode.JsonNull();
     }
 

@@ -33,7 +33,7 @@ public final class HistoryService {
         String namespace = namespaceOf(query.scope());
         guard.check(query.scope());
         guard.checkPrefix(query.filter().keyPrefix());
-        return state.look(caller, namespace, query.point(), past -> {
+        return state.queryHistory(caller, namespace, query.point(), past -> {
             CommitTs at = past.at(query.point().moment()).at();
             CommitTs last = query.to().isAfter(at) ? at : query.to();
             CommitTs first = query.from().equals(CommitTs.ZERO) ? past.floor(query.scope()) : query.from();
@@ -58,7 +58,7 @@ public final class HistoryService {
             return CompletableFuture.completedFuture(new WatchCursor(log, range, start));
         }
         // A node that has not caught up yet may not know the timeline.
-        return state.look(caller, viewer.namespace(), ReadPoint.NOW, past -> {
+        return state.queryHistory(caller, viewer.namespace(), ReadPoint.NOW, past -> {
             past.requireTimeline(scope);
             return new WatchCursor(
                     log, range, start == null ? past.present().at().next() : start);

@@ -86,7 +86,7 @@ public final class ProvenanceService {
             throw Refusals.limitExceeded("downstream_page_size", PAGE_SIZE_MAX, query.readersMax());
         }
         ReadPoint point = ReadPoint.present(query.freshness());
-        return state.look(caller, namespaceOf(query.subject()), point, past -> {
+        return state.queryHistory(caller, namespaceOf(query.subject()), point, past -> {
             EventAccess viewer = state.viewer(caller, Grant.EVERYWHERE);
             return explain(past.machine(), find(past, query.subject(), viewer), query, viewer);
         });
@@ -105,7 +105,7 @@ public final class ProvenanceService {
     public CompletableFuture<Found> find(CallContext caller, Subject subject, ReadPoint.Freshness freshness) {
         check(subject);
         ReadPoint point = ReadPoint.present(freshness);
-        return state.look(caller, namespaceOf(subject), point, past -> {
+        return state.queryHistory(caller, namespaceOf(subject), point, past -> {
             EventAccess viewer = state.viewer(caller, Grant.EVERYWHERE);
             if (!(subject instanceof Subject.Version version)) {
                 return new Found(find(past, subject, viewer), null);

@@ -125,7 +125,7 @@ public final class RevertService {
         CompletableFuture<Void> place = mayBeLarge() ? state.leading() : CompletableFuture.completedFuture(null);
         return place.thenCompose(leading -> readAndBegin(caller, request)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                state.told(caller, request.txnId(), Refusals.of(failure)))))
+                                state.redact(caller, request.txnId(), Refusals.of(failure)))))
                 .thenCompose(begun -> switch (begun) {
                     case Known known -> CompletableFuture.completedFuture(known.reverted());
                     case Compared compared -> commit(caller, request, compared);
@@ -159,7 +159,7 @@ public final class RevertService {
     }
 
     private CompletableFuture<Begun> readAndBegin(CallContext caller, Request request) {
-        return state.look(caller, request.agent().namespace(), ReadPoint.NOW, past -> begin(past, request));
+        return state.queryHistory(caller, request.agent().namespace(), ReadPoint.NOW, past -> begin(past, request));
     }
 
     /** The state of a revert before it is committed. */
@@ -196,7 +196,7 @@ public final class RevertService {
             var old = new EntryPairs.Side(past.at(target), agent);
             long nowMillis = now.view().wallMillis();
             ListPage<EntryPairs.Pair> pairs =
-                    EntryPairs.step(now, old, from, pair -> !isThere(pair.before(), pair.after(), nowMillis));
+                    EntryPairs.step(now, old, from, pair -> !isRestored(pair.before(), pair.after(), nowMillis));
             for (EntryPairs.Pair pair : pairs.items()) {
                 Key key = agent.key(pair.name());
                 // Tombstones have versions too, and the read set must name them.
@@ -251,22 +251,22 @@ public final class RevertService {
         }
         StoredEntry current = past.present().find(key);
         var guard = new CommitCondition.VersionEquals(key, current == null ? 0 : current.version());
-        boolean isThere = isThere(current, old, past.present().wallMillis());
-        return new Compared(guard, isThere ? List.of() : List.of(new Change(key, old)));
+        boolean isRestored = isRestored(current, old, past.present().wallMillis());
+        return new Compared(guard, isRestored ? List.of() : List.of(new Change(key, old)));
     }
 
     /**
      * Returns whether the key already matches the old entry, including its expiry. An expired entry counts as absent.
      */
-    private static boolean isThere(@Nullable StoredEntry current, @Nullable StoredEntry old, long nowMillis) {
+    private static boolean isRestored(@Nullable StoredEntry current, @Nullable StoredEntry old, long nowMillis) {
         return EntryPairs.isSame(current, old == null ? null : old.at(nowMillis));
     }
 
     /** Returns the result of an earlier revert with this id, or null if the id is unused. */
     private @Nullable Reverted known(PastViews past, Request request) {
         Reply reply = null;
-        for (TxnId id :
-                state.owners().changingOrNot(request.txnId(), request.agent().namespace())) {
+        for (TxnId id : state.owners()
+                .writeAndReadOnlyIds(request.txnId(), request.agent().namespace())) {
             Reply fate = past.fate(id);
             reply = reply == null || fate instanceof Reply.Committed ? fate : reply;
         }

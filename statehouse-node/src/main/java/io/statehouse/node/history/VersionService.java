@@ -64,7 +64,7 @@ public final class VersionService {
             throw Refusals.limitExceeded("page_size", PAGE_SIZE_MAX, query.versionsMax());
         }
         String namespace = query.key().agent().namespace();
-        return state.look(caller, namespace, query.point(), past -> list(past, query));
+        return state.queryHistory(caller, namespace, query.point(), past -> list(past, query));
     }
 
     private Versions list(PastViews past, Query query) {

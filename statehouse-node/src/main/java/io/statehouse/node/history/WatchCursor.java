@@ -56,7 +56,7 @@ public final class WatchCursor {
     }
 
     /** Whether this node knows a leader. Without one it may be cut off, and its watches would stall unnoticed. */
-    public boolean isInTouch() {
+    public boolean knowsLeader() {
         return log.leadership().leader() != null;
     }
 

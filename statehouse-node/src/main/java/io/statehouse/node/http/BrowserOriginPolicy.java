@@ -41,7 +41,7 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
                             + "' is not allowed; use an IP address, or add the name to http.hosts (STATEHOUSE_HTTP_HOSTS)\n");
             return false;
         }
-        if (!isWelcome(origin, host)) {
+        if (!isAllowed(origin, host)) {
             refuse(
                     response,
                     callback,
@@ -80,7 +80,7 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
     }
 
     /** Whether the origin may call. A request without the header does not come from another site. */
-    boolean isWelcome(@Nullable String origin, @Nullable String host) {
+    boolean isAllowed(@Nullable String origin, @Nullable String host) {
         return origin == null
                 || origins.contains(ANY)
                 || origins.contains(origin.toLowerCase(Locale.ROOT))

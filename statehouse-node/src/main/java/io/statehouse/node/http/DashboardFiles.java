@@ -176,7 +176,7 @@ final class DashboardFiles {
     }
 
     /** Whether a request is for a page or a file. A POST to the same path is an API call. */
-    boolean isMeant(Request request) {
+    boolean handles(Request request) {
         String path = Request.getPathInContext(request);
         boolean isRead = HttpMethod.GET.is(request.getMethod()) || HttpMethod.HEAD.is(request.getMethod());
         return isRead && (path.equals(ROOT) || path.startsWith(ROOT + "/") || isBrowserAtRoot(request, path));

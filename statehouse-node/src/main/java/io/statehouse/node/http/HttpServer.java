@@ -172,7 +172,7 @@ public final class HttpServer implements AutoCloseable {
                 return;
             }
             String path = Request.getPathInContext(request);
-            if (dashboard != null && dashboard.isMeant(request)) {
+            if (dashboard != null && dashboard.handles(request)) {
                 dashboard.handle(request, response, callback);
             } else if (config.agents().isDashboardReadOnly()
                     && BrowserOriginPolicy.isFromOwnPage(request)
@@ -182,7 +182,7 @@ public final class HttpServer implements AutoCloseable {
                         callback,
                         HttpStatus.FORBIDDEN_403,
                         "the dashboard is read-only (http.dashboard.readonly); use statehousectl or a client\n");
-            } else if (connect.isMeant(path)) {
+            } else if (connect.handles(path)) {
                 connect.handle(request, response, callback);
             } else if (!path.equals(McpCalls.PATH)) {
                 rpc.handle(request, response, callback);

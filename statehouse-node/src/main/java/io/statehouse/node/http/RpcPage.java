@@ -35,12 +35,12 @@ record RpcPage(Services.AgentLayer agents, CallDependencies node, NodeLimits lim
     private static final Logger LOG = LoggerFactory.getLogger(RpcPage.class);
     private static final String JSON = "application/json; charset=utf-8";
     private static final String TEXT = "text/plain; charset=utf-8";
-    private static final String PAGES_MAY_SEND =
+    private static final String CORS_ALLOWED_HEADERS =
             "content-type, authorization, statehouse-namespace, statehouse-timeline, traceparent";
 
     void handle(Request request, Response response, Callback callback) {
         if (HttpMethod.OPTIONS.is(request.getMethod())) {
-            ConnectCalls.preflight(response, callback, "POST", PAGES_MAY_SEND);
+            ConnectCalls.preflight(response, callback, "POST", CORS_ALLOWED_HEADERS);
             return;
         }
         if (!HttpMethod.POST.is(request.getMethod())) {

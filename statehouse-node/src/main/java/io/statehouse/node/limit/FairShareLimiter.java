@@ -61,7 +61,7 @@ public final class FairShareLimiter {
         add(caller, amount);
         long all = taken.get();
         long own = held.getOrDefault(caller, 0L);
-        if (all > max || (own > amount && isBeyondShare(own, all))) {
+        if (all > max || (own > amount && exceedsShare(own, all))) {
             release(caller, amount);
             throw refusal(caller, own - amount, all - amount);
         }
@@ -77,7 +77,7 @@ public final class FairShareLimiter {
     public void requireRoom(String caller) {
         Long own = held.get(caller);
         long all = taken.get();
-        if (own != null && isBeyondShare(own, all)) {
+        if (own != null && exceedsShare(own, all)) {
             throw refusal(caller, own, all);
         }
     }
@@ -88,7 +88,7 @@ public final class FairShareLimiter {
     }
 
     /** A limit that is too small to divide is first come, first served. */
-    private boolean isBeyondShare(long own, long all) {
+    private boolean exceedsShare(long own, long all) {
         return max > TIMES_FREE && own > TIMES_FREE * (max - all);
     }
 
@@ -96,7 +96,7 @@ public final class FairShareLimiter {
         log.reached(caller, configuredMax, all, own);
         return all >= max
                 ? Refusals.overloaded(limit, configuredMax, all)
-                : CallerRefusals.beyondShare(limit, configuredMax, caller, own);
+                : CallerRefusals.shareExceeded(limit, configuredMax, caller, own);
     }
 
     /** Returns the caller that a connection is charged to. */

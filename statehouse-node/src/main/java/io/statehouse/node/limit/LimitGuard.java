@@ -136,7 +136,7 @@ public final class LimitGuard {
         if (limits.valueBytesMax() < Limits.DEFAULT.valueBytesMax()) {
             atMost("valueBytesMax", limits.valueBytesMax(), value.bytes());
         }
-        Reply broken = new RequestRules(Limits.DEFAULT).broken(value);
+        Reply broken = new RequestRules(Limits.DEFAULT).violation(value);
         if (broken != null) {
             throw Refusals.of(SystemCommand.NO_CALLER, broken);
         }

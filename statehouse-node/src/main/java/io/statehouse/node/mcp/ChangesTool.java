@@ -35,11 +35,11 @@ record ChangesTool(HistoryService history) {
      * Lists the changes after {@code since}, oldest first, so that the next call can continue from there. Without
      * {@code since}, searches backward for the most recent changes.
      */
-    JsonNode changes(MethodCall ask, Params params) {
-        Agent agent = ToolParams.agent(ask, params);
-        CommitTs latest = ask.look(ReadPoint.NOW, StateView::at);
+    JsonNode changes(MethodCall call, Params params) {
+        Agent agent = ToolParams.agent(call, params);
+        CommitTs latest = call.query(ReadPoint.NOW, StateView::at);
         boolean isFromEnd = ToolParams.text(params, "since") == null;
-        Place from = isFromEnd ? new Place(CommitTs.ZERO, 0) : Place.of(ask, params);
+        Place from = isFromEnd ? new Place(CommitTs.ZERO, 0) : Place.of(call, params);
         String prefix = ToolParams.text(params, "prefix");
         int limit = params.limit(COMMITS_DEFAULT, COMMITS_MAX);
         HistoryQuery query = new HistoryQuery(
@@ -56,16 +56,16 @@ record ChangesTool(HistoryService history) {
                         Long.MIN_VALUE,
                         Long.MAX_VALUE),
                 ReadPoint.NOW);
-        Found found = new Found(ask, limit, isFromEnd, from);
-        HistoryCursor cursor = ask.await(history.open(ask.caller(), query), false);
-        long end = ask.endOfWait(SEARCH_MAX.toMillis());
+        Found found = new Found(call, limit, isFromEnd, from);
+        HistoryCursor cursor = call.await(history.open(call.caller(), query), false);
+        long end = call.endOfWait(SEARCH_MAX.toMillis());
         boolean hasTime = true;
         while (!cursor.isDone() && !found.isEnough() && hasTime) {
             long began = System.nanoTime();
             // Run disk reads on the caller's call executor.
-            ask.await(
+            call.await(
                     CompletableFuture.runAsync(
-                            () -> cursor.advance(found::add), ask.caller().threads()),
+                            () -> cursor.advance(found::add), call.caller().threads()),
                     false);
             // The next page may be twice as large. At least one page is read, so every call makes progress.
             long now = System.nanoTime();
@@ -75,23 +75,23 @@ record ChangesTool(HistoryService history) {
     }
 
     /** The position at which a listing continues: a commit, and how many of its changes were already returned. */
-    record Place(CommitTs commit, int told) {
-        private static Place of(MethodCall ask, Params params) {
-            CommitTs since = ask.look(ToolParams.point(ask, params, "since"), StateView::at);
-            int told = ToolParams.told(params, "since");
-            return told == ToolParams.ALL ? new Place(since.next(), 0) : new Place(since, told);
+    record Place(CommitTs commit, int changesReturned) {
+        private static Place of(MethodCall call, Params params) {
+            CommitTs since = call.query(ToolParams.point(call, params, "since"), StateView::at);
+            int changesReturned = ToolParams.changesReturned(params, "since");
+            return changesReturned == ToolParams.ALL ? new Place(since.next(), 0) : new Place(since, changesReturned);
         }
 
         /** Returns the form that callers pass as {@code since}. */
         @Override
         public String toString() {
-            return commit + "/" + told;
+            return commit + "/" + changesReturned;
         }
     }
 
     /** Accumulates the changes found and the size of the result. */
     private static final class Found {
-        private final MethodCall ask;
+        private final MethodCall call;
         private final int commitsMax;
         private final boolean isFromEnd;
         private final Place from;
@@ -104,8 +104,8 @@ record ChangesTool(HistoryService history) {
 
         private int left;
 
-        private Found(MethodCall ask, int commitsMax, boolean isFromEnd, Place from) {
-            this.ask = ask;
+        private Found(MethodCall call, int commitsMax, boolean isFromEnd, Place from) {
+            this.call = call;
             this.commitsMax = commitsMax;
             this.isFromEnd = isFromEnd;
             this.from = from;
@@ -121,15 +121,17 @@ record ChangesTool(HistoryService history) {
                 return;
             }
             List<KeyEvent> events = isFromEnd ? commit.events().reversed() : commit.events();
-            int told = commit.commitTs().equals(from.commit()) ? Math.min(from.told(), events.size()) : 0;
-            for (; told < events.size() && chars < ShownValue.ANSWER_BYTES_MAX; told++) {
-                JsonNode change = shown(ask, commit, events.get(told)).toNode();
+            int changesReturned =
+                    commit.commitTs().equals(from.commit()) ? Math.min(from.changesReturned(), events.size()) : 0;
+            for (; changesReturned < events.size() && chars < ShownValue.ANSWER_BYTES_MAX; changesReturned++) {
+                JsonNode change =
+                        shown(call, commit, events.get(changesReturned)).toNode();
                 chars += JsonWriter.text(change).length();
                 changes.add(change);
             }
             commits++;
-            last = new Place(commit.commitTs(), told);
-            left = events.size() - told;
+            last = new Place(commit.commitTs(), changesReturned);
+            left = events.size() - changesReturned;
         }
 
         /**
@@ -178,7 +180,7 @@ record ChangesTool(HistoryService history) {
     }
 
     /** Describes a commit's change to one key. */
-    static DocumentBuilder shown(MethodCall ask, CommittedTransaction commit, KeyEvent event) {
+    static DocumentBuilder shown(MethodCall call, CommittedTransaction commit, KeyEvent event) {
         DocumentBuilder change = DocumentBuilder.empty()
                 .with("key", event.key().name())
                 .with("version", event.version())
@@ -188,7 +190,7 @@ record ChangesTool(HistoryService history) {
             change.with("by", commit.origin().actor());
         }
         return switch (event) {
-            case KeyEvent.EntryPut put -> ShownValue.add(ask, change, put.key(), put.value());
+            case KeyEvent.EntryPut put -> ShownValue.add(call, change, put.key(), put.value());
             case KeyEvent.EntryDeleted deleted -> change.with(deleted.isErasedPut() ? "erased" : "forgotten", true);
             case KeyEvent.EntryErased erased -> change.with("erased", true);
         };

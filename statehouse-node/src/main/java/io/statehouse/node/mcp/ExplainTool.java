@@ -37,7 +37,7 @@ record ExplainTool(ProvenanceService provenance) {
         Key key = ToolParams.agent(call, params).key(params.name("key"));
         Rest rest = Rest.of(ToolParams.text(params, "after"));
         long requested = rest.version() > 0 ? rest.version() : params.whole("version", 0, Long.MAX_VALUE);
-        long version = requested > 0 ? requested : call.look(ReadPoint.NOW, view -> newest(view, key));
+        long version = requested > 0 ? requested : call.query(ReadPoint.NOW, view -> newest(view, key));
         ProvenanceService.Explanation why = call.await(
                 provenance.explain(
                         call.caller(),

@@ -55,7 +55,7 @@ public final class McpServer {
     private static final Set<String> PRIVATE = Set.of("resources/list", "resources/read");
 
     /** Transient errors: a retry on this or another node may succeed. */
-    private static final Set<ErrorKind> PASSING =
+    private static final Set<ErrorKind> TRANSIENT =
             EnumSet.of(ErrorKind.NOT_LEADER, ErrorKind.NOT_READY, ErrorKind.OVERLOADED, ErrorKind.OUTCOME_UNKNOWN);
 
     private final AgentEngine agents;
@@ -140,7 +140,7 @@ public final class McpServer {
      */
     static ServiceException refusal(Throwable failure, @Nullable TxnId txnId) {
         ServiceException refusal = Refusals.of(failure);
-        if (txnId != null && PASSING.contains(refusal.kind())) {
+        if (txnId != null && TRANSIENT.contains(refusal.kind())) {
             throw refusal;
         }
         if (refusal.kind() == ErrorKind.INTERNAL_ERROR || refusal.kind() == ErrorKind.STORAGE_ERROR) {
@@ -298,7 +298,7 @@ public final class McpServer {
             case "resources/list" -> resources.list(context);
             case "resources/templates/list" -> AgentResources.templates();
             case "resources/read" -> resources.read(context);
-            default -> isNewest ? discover(method) : shakeHands(method, context.params());
+            default -> isNewest ? discover(method) : handshake(method, context.params());
         };
     }
 
@@ -316,7 +316,7 @@ public final class McpServer {
     /**
      * Handles the handshake of older revisions. Their clients get no change notifications, which would need a session.
      */
-    private DocumentBuilder shakeHands(String method, DocumentBuilder params) throws McpError {
+    private DocumentBuilder handshake(String method, DocumentBuilder params) throws McpError {
         return switch (method) {
             case "initialize" ->
                 DocumentBuilder.empty()

@@ -86,7 +86,7 @@ final class MemoryTools {
                 ToolParams.text(params, "after"),
                 params.limit(KEYS_DEFAULT, KEYS_MAX),
                 ShownValue.ANSWER_BYTES_MAX);
-        return call.look(
+        return call.query(
                 ToolParams.point(call, params, "at"),
                 view -> name == null ? several(call, view, agent, request) : one(call, view, agent.key(name)));
     }

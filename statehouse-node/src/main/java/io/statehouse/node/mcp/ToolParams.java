@@ -36,7 +36,7 @@ final class ToolParams {
     /** An integer as written by clients that have only floating-point numbers, such as 3.0. */
     private static final Pattern WHOLE = Pattern.compile("(-?\\d+)\\.0+");
 
-    /** The result of {@link #told} when all changes of the commit were already returned. */
+    /** The result of {@link #changesReturned} when all changes of the commit were already returned. */
     static final int ALL = -1;
 
     private ToolParams() {}
@@ -110,7 +110,7 @@ final class ToolParams {
     }
 
     /** Returns how many changes of the named commit were already returned. */
-    static int told(Params params, String name) {
+    static int changesReturned(Params params, String name) {
         Matcher commit = COMMIT.matcher(String.valueOf(text(params, name)));
         return commit.matches() && commit.group(2) != null ? Integer.parseInt(commit.group(2)) : ALL;
     }

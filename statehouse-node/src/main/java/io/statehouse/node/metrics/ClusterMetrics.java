@@ -7,10 +7,10 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.LogException;
-import io.statehouse.raft.LogFigures;
+import io.statehouse.raft.LogStatistics;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.UncleanErasure;
-import io.statehouse.statemachine.storage.StoreFigures;
+import io.statehouse.statemachine.storage.StoreStatistics;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class ClusterMetrics {
     private final ReplicatedLog log;
     private final MultiGauge followerLags;
     private volatile @Nullable ClusterView cluster;
-    private volatile LogFigures statistics = LogFigures.NONE;
+    private volatile LogStatistics statistics = LogStatistics.NONE;
     private volatile UncleanErasure unclean = UncleanErasure.NONE;
 
     ClusterMetrics(MeterRegistry registry, ReplicatedLog log) {
@@ -69,37 +69,40 @@ final class ClusterMetrics {
     }
 
     private void showLog() {
-        ofLog("statehouse.raft.log.entries", "Entries of the Raft log on this disk", LogFigures::entries);
-        quantile("0.5", LogFigures.Spread::median);
-        quantile("0.99", LogFigures.Spread::p99);
-        quantile("1", LogFigures.Spread::max);
+        ofLog("statehouse.raft.log.entries", "Entries of the Raft log on this disk", LogStatistics::entries);
+        quantile("0.5", LogStatistics.LatencySummary::median);
+        quantile("0.99", LogStatistics.LatencySummary::p99);
+        quantile("1", LogStatistics.LatencySummary::max);
         counter(
                 "statehouse.raft.log.flushes",
                 "Fsyncs of the Raft log; a commit is acknowledged only after one on a majority",
-                LogFigures::segmentFlushes);
-        counter("statehouse.raft.elections", "Elections in which this node was a candidate", LogFigures::elections);
-        counter("statehouse.raft.election.timeouts", "Election timeouts on this node", LogFigures::electionTimeouts);
+                LogStatistics::segmentFlushes);
+        counter("statehouse.raft.elections", "Elections in which this node was a candidate", LogStatistics::elections);
+        counter("statehouse.raft.election.timeouts", "Election timeouts on this node", LogStatistics::electionTimeouts);
     }
 
     private void showStore() {
-        ofStore("rows.estimate", "Estimated number of rows in all tables", StoreFigures::rowsEstimate);
-        ofStore("file.bytes", "Bytes of SST files", StoreFigures::fileBytes);
-        ofStore("files", "Live SST files", StoreFigures::files);
-        ofStore("live.bytes", "Estimated bytes of live data", StoreFigures::liveBytes);
-        ofStore("memtable.bytes", "Bytes in memtables", StoreFigures::memtableBytes);
-        ofStore("cache.bytes", "Bytes in the block cache", StoreFigures::cacheBytes);
+        ofStore("rows.estimate", "Estimated number of rows in all tables", StoreStatistics::rowsEstimate);
+        ofStore("file.bytes", "Bytes of SST files", StoreStatistics::fileBytes);
+        ofStore("files", "Live SST files", StoreStatistics::files);
+        ofStore("live.bytes", "Estimated bytes of live data", StoreStatistics::liveBytes);
+        ofStore("memtable.bytes", "Bytes in memtables", StoreStatistics::memtableBytes);
+        ofStore("cache.bytes", "Bytes in the block cache", StoreStatistics::cacheBytes);
         ofStore(
                 "reader.bytes",
                 "Estimated memory of SST readers, excluding the block cache",
-                StoreFigures::readerBytes);
-        ofStore("level.zero.files", "SST files at level 0", StoreFigures::levelZeroFiles);
-        ofStore("compaction.pending.bytes", "Estimated bytes pending compaction", StoreFigures::compactionBytesPending);
+                StoreStatistics::readerBytes);
+        ofStore("level.zero.files", "SST files at level 0", StoreStatistics::levelZeroFiles);
+        ofStore(
+                "compaction.pending.bytes",
+                "Estimated bytes pending compaction",
+                StoreStatistics::compactionBytesPending);
         ofStore(
                 "compaction.room.bytes",
                 "Free disk space that compaction may need at once",
-                StoreFigures::compactionRoomBytes);
-        ofStore("compactions.running", "Running compactions", StoreFigures::compactionsRunning);
-        ofStore("flushes.running", "Running memtable flushes", StoreFigures::flushesRunning);
+                StoreStatistics::compactionRoomBytes);
+        ofStore("compactions.running", "Running compactions", StoreStatistics::compactionsRunning);
+        ofStore("flushes.running", "Running memtable flushes", StoreStatistics::flushesRunning);
         ofStore(
                 "write.stopped",
                 "1 when writes wait for flushes or compactions",
@@ -107,8 +110,8 @@ final class ClusterMetrics {
         ofStore(
                 "delayed.write.bytes.per.second",
                 "Rate to which writes are throttled; 0 = not throttled",
-                StoreFigures::delayedWriteBytesPerSecond);
-        ofStore("snapshots.open", "Snapshots that readers hold", StoreFigures::snapshotsOpen);
+                StoreStatistics::delayedWriteBytesPerSecond);
+        ofStore("snapshots.open", "Snapshots that readers hold", StoreStatistics::snapshotsOpen);
     }
 
     private void ofCluster(String name, String description, ToDoubleFunction<ClusterView> value) {
@@ -120,17 +123,17 @@ final class ClusterMetrics {
         return view == null ? Double.NaN : value.applyAsDouble(view);
     }
 
-    private void ofLog(String name, String description, ToDoubleFunction<LogFigures> value) {
+    private void ofLog(String name, String description, ToDoubleFunction<LogStatistics> value) {
         Gauge.builder(name, () -> value.applyAsDouble(statistics))
                 .description(description)
                 .register(registry);
     }
 
-    private void ofStore(String name, String description, ToDoubleFunction<StoreFigures> value) {
+    private void ofStore(String name, String description, ToDoubleFunction<StoreStatistics> value) {
         ofLog("statehouse.rocksdb." + name, description, all -> value.applyAsDouble(all.store()));
     }
 
-    private void quantile(String quantile, ToDoubleFunction<LogFigures.Spread> value) {
+    private void quantile(String quantile, ToDoubleFunction<LogStatistics.LatencySummary> value) {
         Gauge.builder("statehouse.raft.log.flush.recent", () -> value.applyAsDouble(statistics.segmentFlush()))
                 .baseUnit("seconds")
                 .description("Duration of recent flushes of the Raft log")
@@ -138,7 +141,7 @@ final class ClusterMetrics {
                 .register(registry);
     }
 
-    private void counter(String name, String description, ToDoubleFunction<LogFigures> value) {
+    private void counter(String name, String description, ToDoubleFunction<LogStatistics> value) {
         FunctionCounter.builder(name, this, self -> value.applyAsDouble(self.statistics))
                 .description(description)
                 .register(registry);
@@ -148,7 +151,7 @@ final class ClusterMetrics {
     void refresh() {
         try {
             ClusterView view = log.cluster();
-            statistics = log.figures();
+            statistics = log.statistics();
             unclean = UncleanErasure.of(log);
             cluster = view;
             followerLags.register(

@@ -73,17 +73,18 @@ final class LargeValueCheck {
         }
         Executor turns = CHECKS.of(caller.authority().account());
         // Recheck after a read barrier: a new leader may not have applied acknowledged parts, or this commit, yet.
-        return CompletableFuture.supplyAsync(() -> firstLacking(caller, transaction), turns)
+        return CompletableFuture.supplyAsync(() -> firstWithMissingPart(caller, transaction), turns)
                 .thenCompose(lacking -> lacking.isEmpty()
                         ? CompletableFuture.completedFuture(lacking)
-                        : log.awaitReadable().thenApplyAsync(readable -> firstLacking(caller, transaction), turns))
+                        : log.awaitReadable()
+                                .thenApplyAsync(readable -> firstWithMissingPart(caller, transaction), turns))
                 .thenAccept(lacking -> lacking.ifPresent(key -> {
                     throw Refusals.of(transaction.txnId(), new Reply.PartsMissing(key));
                 }));
     }
 
     /** Returns the first key with a missing part. Skips an id that already has an outcome, whose parts may be gone. */
-    private Optional<Key> firstLacking(CallContext caller, CommitTransaction transaction) {
+    private Optional<Key> firstWithMissingPart(CallContext caller, CommitTransaction transaction) {
         boolean hasResponded = log.query(machine -> machine.fate(transaction.txnId()) != null);
         for (KeyOperation operation : transaction.operations()) {
             LargeValue value = operation.largeValue();
@@ -100,14 +101,14 @@ final class LargeValueCheck {
         try {
             JsonCheck.require(text::next, guard.jsonDepthMax());
         } catch (JsonSyntaxException e) {
-            if (!text.isLacking) {
+            if (!text.isMissingParts) {
                 throw Refusals.invalid("parts", "not JSON: " + e.getMessage());
             }
         }
-        if (!text.isLacking && text.bytes != value.bytes()) {
+        if (!text.isMissingParts && text.bytes != value.bytes()) {
             throw Refusals.invalid("parts", "they total " + text.bytes + " bytes, not " + value.bytes());
         }
-        return !text.isLacking;
+        return !text.isMissingParts;
     }
 
     /** Streams the parts in order, stopping at the first missing one. */
@@ -116,7 +117,7 @@ final class LargeValueCheck {
         private final String namespace;
         private final Iterator<PartId> parts;
         private long bytes;
-        private boolean isLacking;
+        private boolean isMissingParts;
 
         Text(CallContext caller, String namespace, LargeValue value) {
             this.caller = caller;
@@ -125,7 +126,7 @@ final class LargeValueCheck {
         }
 
         byte @Nullable [] next() {
-            if (isLacking || !parts.hasNext()) {
+            if (isMissingParts || !parts.hasNext()) {
                 return null;
             }
             caller.requireWaiting();
@@ -133,7 +134,7 @@ final class LargeValueCheck {
             byte[] content = log.query(machine -> Optional.ofNullable(machine.part(namespace, part)))
                     .orElse(null);
             if (content == null) {
-                isLacking = true;
+                isMissingParts = true;
                 return null;
             }
             if (parts.hasNext() && content.length != Limits.DEFAULT.partBytes()) {

@@ -91,7 +91,7 @@ public final class LargeValueService {
 
     private CompletableFuture<Optional<byte[]>> find(
             CallContext caller, String namespace, PartId part, ReadPoint point) {
-        return state.look(
+        return state.queryHistory(
                 caller,
                 namespace,
                 point,

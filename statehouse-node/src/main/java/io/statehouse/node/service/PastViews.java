@@ -11,7 +11,7 @@ import io.statehouse.statemachine.command.Lifetime;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.journal.JournalPage;
 import io.statehouse.statemachine.journal.JournalQuery;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +59,8 @@ public final class PastViews {
     }
 
     /** Returns the named timeline, or throws NOT_FOUND. */
-    public LivingTimeline requireTimeline(String namespace, String name) {
-        LivingTimeline found = machine.timeline(namespace, name);
+    public LiveTimeline requireTimeline(String namespace, String name) {
+        LiveTimeline found = machine.timeline(namespace, name);
         if (found == null) {
             throw Refusals.noTimeline(namespace, name);
         }

@@ -49,7 +49,7 @@ public final class StateService {
     private final CommitAccess access;
     private final ForwardingKeys forwardingKeys;
     private final TxnOwners owners;
-    private final TxnOutcomes fates;
+    private final TxnOutcomes outcomes;
     private final LimitGuard guard;
     private final DiskGauge disk;
     private final AdvertisedAddresses advertised;
@@ -68,7 +68,7 @@ public final class StateService {
         this.access = new CommitAccess(log, policy, node.guard().prefixDeletesMax());
         this.forwardingKeys = new ForwardingKeys(log::readForwardingKey);
         this.owners = new TxnOwners(log, policy);
-        this.fates = new TxnOutcomes(log, policy, owners);
+        this.outcomes = new TxnOutcomes(log, policy, owners);
         this.guard = node.guard();
         this.disk = node.disk();
         this.advertised = node.advertised();
@@ -258,7 +258,7 @@ public final class StateService {
     public CompletableFuture<TransactionOutcome> resolve(CallContext caller, TxnId id) {
         policy.require(caller, Role.WRITER, null);
         guard.check(id);
-        return repeatedOnLeader(caller, () -> fates.end(caller, id), peer -> peers.resolve(peer, id, caller));
+        return repeatedOnLeader(caller, () -> outcomes.end(caller, id), peer -> peers.resolve(peer, id, caller));
     }
 
     /** Returns the current outcome of an id. Unlike other reads, it runs even after the caller's deadline. */
@@ -269,14 +269,14 @@ public final class StateService {
                 .thenApplyAsync(
                         ignored -> {
                             policy.require(caller, Role.READER, null);
-                            return fates.find(caller, id);
+                            return outcomes.find(caller, id);
                         },
                         caller.threads());
     }
 
     /** Returns the error without the details that the caller may not read. */
-    public ServiceException told(CallContext caller, TxnId id, ServiceException refusal) {
-        return fates.forCaller(caller, id, refusal);
+    public ServiceException redact(CallContext caller, TxnId id, ServiceException refusal) {
+        return outcomes.forCaller(caller, id, refusal);
     }
 
     /** Forwards the request to the leader if this node is not the leader. A sent request is never retried. */
@@ -299,7 +299,7 @@ public final class StateService {
      */
     public <T> CompletableFuture<T> read(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<StateView, T> question) {
-        return look(caller, namespace, point, past -> question.apply(past.at(point.moment())));
+        return queryHistory(caller, namespace, point, past -> question.apply(past.at(point.moment())));
     }
 
     /** Runs one short query on a namespace's state, inline if no wait is needed. */
@@ -309,9 +309,9 @@ public final class StateService {
     }
 
     /** Runs a query that may read a namespace at several points in time, once the read point's freshness is met. */
-    public <T> CompletableFuture<T> look(
+    public <T> CompletableFuture<T> queryHistory(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
-        return look(caller, namespace, point, question, false);
+        return queryHistory(caller, namespace, point, question, false);
     }
 
     /**
@@ -320,10 +320,11 @@ public final class StateService {
      */
     public <T> CompletableFuture<T> queryNow(
             CallContext caller, @Nullable String namespace, ReadPoint point, Function<PastViews, T> question) {
-        return look(caller, namespace, point, question, !Thread.currentThread().isVirtual());
+        return queryHistory(
+                caller, namespace, point, question, !Thread.currentThread().isVirtual());
     }
 
-    private <T> CompletableFuture<T> look(
+    private <T> CompletableFuture<T> queryHistory(
             CallContext caller,
             @Nullable String namespace,
             ReadPoint point,
@@ -355,7 +356,7 @@ public final class StateService {
         if (caller.isLate()) {
             return CompletableFuture.failedFuture(Refusals.notReady("the comparison timed out"));
         }
-        return look(caller, namespace, point, question)
+        return queryHistory(caller, namespace, point, question)
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(found.get())
                         : pollUntilFound(caller, namespace, point, question));

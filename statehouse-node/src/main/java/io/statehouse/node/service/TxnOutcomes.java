@@ -59,10 +59,10 @@ final class TxnOutcomes {
     }
 
     private TransactionOutcome inLedger(List<TxnId> ids) {
-        return log.query(machine -> TransactionOutcome.strongest(ids.stream().map(owned -> fateIn(machine, owned))));
+        return log.query(machine -> TransactionOutcome.strongest(ids.stream().map(owned -> outcomeIn(machine, owned))));
     }
 
-    private static TransactionOutcome fateIn(StateMachine machine, TxnId id) {
+    private static TransactionOutcome outcomeIn(StateMachine machine, TxnId id) {
         Reply reply = machine.fate(id);
         return reply == null ? new TransactionOutcome.Unknown() : TransactionOutcome.of(id, reply);
     }

@@ -41,8 +41,8 @@ public final class TxnOwners {
     /**
      * Returns both scopes for a request that may change nothing: the namespace, and its scope for read-only commits.
      */
-    public List<TxnId> changingOrNot(TxnId id, String namespace) {
-        return List.of(owned(id, namespace), owned(id, CommitTransaction.lookingAt(namespace)));
+    public List<TxnId> writeAndReadOnlyIds(TxnId id, String namespace) {
+        return List.of(owned(id, namespace), owned(id, CommitTransaction.readOnlyOwner(namespace)));
     }
 
     /** Scopes the id of a request without a namespace to the first namespace in which the caller is admin. */
@@ -61,7 +61,7 @@ public final class TxnOwners {
                 ? List.of(id.common())
                 : Stream.of(
                                 namespaces.stream(),
-                                policy.namespaces(caller, Role.READER).stream().map(CommitTransaction::lookingAt),
+                                policy.namespaces(caller, Role.READER).stream().map(CommitTransaction::readOnlyOwner),
                                 Stream.of(CommitTransaction.NO_NAMESPACE))
                         .flatMap(owners -> owners)
                         .map(id::ownedBy)

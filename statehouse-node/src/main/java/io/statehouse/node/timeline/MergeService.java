@@ -21,7 +21,7 @@ import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.event.CommittedTransaction;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -170,7 +170,7 @@ public final class MergeService {
 
     private CompletableFuture<Compared> compared(
             CallContext caller, String namespace, TimelineId timeline, @Nullable String agent) {
-        return state.look(caller, namespace, ReadPoint.NOW, past -> begin(past, namespace, timeline, agent))
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> begin(past, namespace, timeline, agent))
                 .thenCompose(comparison -> state.pollUntilFound(
                         caller,
                         namespace,
@@ -190,7 +190,7 @@ public final class MergeService {
      * @param agent the only agent to compare, or null for all
      */
     static TimelineComparison begin(PastViews past, String namespace, TimelineId timeline, @Nullable String agent) {
-        LivingTimeline found = past.machine().timeline(timeline, namespace);
+        LiveTimeline found = past.machine().timeline(timeline, namespace);
         StoredEntry mark = past.present().find(markOf(found, null));
         CommitTs base = mergedTo(mark, found);
         CommitTs merged = mark == null || base.equals(found.parent().upTo()) ? base : mark.commitTs();
@@ -199,7 +199,7 @@ public final class MergeService {
     }
 
     /** Returns the commit up to which a timeline is merged. A mark inherited from its parent is ignored. */
-    static CommitTs mergedTo(@Nullable StoredEntry mark, LivingTimeline timeline) {
+    static CommitTs mergedTo(@Nullable StoredEntry mark, LiveTimeline timeline) {
         CommitTs fork = timeline.parent().upTo();
         if (mark == null
                 || mark.value() == null
@@ -217,7 +217,7 @@ public final class MergeService {
      *
      * @param agent the agent that was merged separately, or null for the whole timeline
      */
-    static Key markOf(LivingTimeline timeline, @Nullable String agent) {
+    static Key markOf(LiveTimeline timeline, @Nullable String agent) {
         Agent marks = new Agent(timeline.timeline(), timeline.namespace(), LayerKeys.MERGE_MARKS);
         if (agent == null) {
             return marks.key(MARK);
@@ -245,7 +245,7 @@ public final class MergeService {
         }
         // Run on the leader: the transaction may be too large to forward.
         return state.leading()
-                .thenCompose(leading -> state.look(
+                .thenCompose(leading -> state.queryHistory(
                         caller, request.namespace(), ReadPoint.NOW, past -> Optional.ofNullable(known(past, request))))
                 .thenCompose(known -> known.isPresent()
                         ? CompletableFuture.completedFuture(known.get())
@@ -269,7 +269,8 @@ public final class MergeService {
         if (Refusals.of(failure).kind() != ErrorKind.TXN_ID_REUSED) {
             return CompletableFuture.failedFuture(failure);
         }
-        return state.look(caller, request.namespace(), ReadPoint.NOW, past -> Optional.ofNullable(known(past, request)))
+        return state.queryHistory(
+                        caller, request.namespace(), ReadPoint.NOW, past -> Optional.ofNullable(known(past, request)))
                 .thenCompose(known -> known.<CompletableFuture<Merged>>map(CompletableFuture::completedFuture)
                         .orElseGet(() -> CompletableFuture.failedFuture(failure)));
     }
@@ -298,7 +299,7 @@ public final class MergeService {
     }
 
     private CompletableFuture<Merged> commit(CallContext caller, Request request, Compared found) {
-        return state.look(
+        return state.queryHistory(
                         caller,
                         request.namespace(),
                         atLeast(found.sides()),

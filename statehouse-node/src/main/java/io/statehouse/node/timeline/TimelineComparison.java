@@ -8,7 +8,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.JsonBytes;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.journal.JournalQuery;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.ListPage;
 import io.statehouse.statemachine.view.PageRequest;
@@ -49,7 +49,7 @@ final class TimelineComparison {
      * @param merged the commit of the last merge, or of the fork if there was none
      * @param at the commit as of which both sides are read
      */
-    record Sides(LivingTimeline timeline, @Nullable String agent, CommitTs base, CommitTs merged, CommitTs at) {
+    record Sides(LiveTimeline timeline, @Nullable String agent, CommitTs base, CommitTs merged, CommitTs at) {
         Key parentOf(Key key) {
             return new Agent(
                             timeline.parent().timeline(),

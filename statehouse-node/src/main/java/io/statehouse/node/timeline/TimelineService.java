@@ -19,7 +19,7 @@ import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.SettingCommand;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class TimelineService {
      *
      * @param parentName null for main
      */
-    public record Named(LivingTimeline timeline, @Nullable String parentName) {}
+    public record Named(LiveTimeline timeline, @Nullable String parentName) {}
 
     /**
      * Creates a timeline, idempotently per transaction id. The version in the reply is the timeline's number.
@@ -57,7 +57,7 @@ public final class TimelineService {
         if (at instanceof ReadPoint.Moment.Present) {
             return propose(owned(create, null));
         }
-        return state.look(caller, create.namespace(), ReadPoint.NOW, past -> begin(past, create, at))
+        return state.queryHistory(caller, create.namespace(), ReadPoint.NOW, past -> begin(past, create, at))
                 .thenCompose(begun -> begun.done() != null
                         ? CompletableFuture.completedFuture(begun.done())
                         : propose(owned(create, begun.at())));
@@ -82,7 +82,7 @@ public final class TimelineService {
     private record Begun(@Nullable CommitTs at, Reply.@Nullable Committed done) {}
 
     private Begun begin(PastViews past, CreateTimeline create, ReadPoint.Moment moment) {
-        LivingTimeline made = past.machine().timeline(create.namespace(), create.name());
+        LiveTimeline made = past.machine().timeline(create.namespace(), create.name());
         Reply fate = made == null ? null : past.fate(state.owners().owned(create.txnId(), create.namespace()));
         if (made != null
                 && fate instanceof Reply.Committed committed
@@ -107,7 +107,7 @@ public final class TimelineService {
         if (create.from().parent().equals(TimelineId.MAIN)) {
             return at;
         }
-        LivingTimeline parent = past.machine().timeline(create.from().parent(), create.namespace());
+        LiveTimeline parent = past.machine().timeline(create.from().parent(), create.namespace());
         CommitTs created = parent.created().commitTs();
         if (parent.parent().upTo().isAfter(at)) {
             String ancestor = names(past.machine().timelines(create.namespace()))
@@ -147,7 +147,7 @@ public final class TimelineService {
 
     public CompletableFuture<Named> find(CallContext caller, String namespace, String name) {
         guard.checkNamespace(namespace);
-        return state.look(
+        return state.queryHistory(
                 caller,
                 namespace,
                 ReadPoint.NOW,
@@ -159,8 +159,8 @@ public final class TimelineService {
     /** Lists a namespace's timelines other than main, by name; {@code *} lists those of all namespaces. */
     public CompletableFuture<List<Named>> list(CallContext caller, String namespace) {
         guard.checkNamespace(namespace);
-        return state.look(caller, namespace, ReadPoint.NOW, past -> {
-            List<LivingTimeline> all = namespace.equals(Grant.EVERYWHERE)
+        return state.queryHistory(caller, namespace, ReadPoint.NOW, past -> {
+            List<LiveTimeline> all = namespace.equals(Grant.EVERYWHERE)
                     ? past.machine().timelines()
                     : past.machine().timelines(namespace);
             Map<TimelineId, String> names = names(all);
@@ -168,11 +168,11 @@ public final class TimelineService {
         });
     }
 
-    private static Map<TimelineId, String> names(List<LivingTimeline> all) {
-        return all.stream().collect(Collectors.toMap(LivingTimeline::timeline, LivingTimeline::name));
+    private static Map<TimelineId, String> names(List<LiveTimeline> all) {
+        return all.stream().collect(Collectors.toMap(LiveTimeline::timeline, LiveTimeline::name));
     }
 
-    private static Named named(LivingTimeline timeline, Map<TimelineId, String> names) {
+    private static Named named(LiveTimeline timeline, Map<TimelineId, String> names) {
         return new Named(timeline, names.get(timeline.parent().timeline()));
     }
 }

@@ -105,13 +105,13 @@ class DiskWatchTest {
     @Test
     void spaceIsKeptForADiskThatIsFullAndNotTakenAgainWhenItWasFreed() throws Exception {
         watch.check();
-        assertThat(Ballast.isThere(directory)).as("at the start").isFalse();
+        assertThat(Ballast.exists(directory)).as("at the start").isFalse();
 
         pass(Duration.ofMinutes(1));
-        assertThat(Ballast.isThere(directory)).isTrue();
+        assertThat(Ballast.exists(directory)).isTrue();
 
         Files.delete(directory.resolve(Ballast.NAME));
         pass(Duration.ofMinutes(1));
-        assertThat(Ballast.isThere(directory)).isFalse();
+        assertThat(Ballast.exists(directory)).isFalse();
     }
 }

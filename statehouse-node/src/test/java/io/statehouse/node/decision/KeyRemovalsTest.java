@@ -155,7 +155,7 @@ class KeyRemovalsTest {
         var gone = new CompletableFuture<Void>();
         var hangUp = new CallContext.HangUp() {
             @Override
-            public boolean isSo() {
+            public boolean isCanceled() {
                 return gone.isDone();
             }
 

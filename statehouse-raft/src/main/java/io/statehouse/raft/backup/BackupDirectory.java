@@ -45,7 +45,7 @@ public record BackupDirectory(Path path, SortedMap<String, String> sums, String 
     private static final Pattern ABOUT_LINE = Pattern.compile("([a-z_]{1,40})=([A-Za-z0-9._:-]{1,100})");
 
     /** Reads and verifies the whole backup. The path may be a symbolic link, but links inside it are rejected. */
-    static BackupDirectory prove(Path path, long bytesMax) throws IOException {
+    static BackupDirectory verify(Path path, long bytesMax) throws IOException {
         if (!Files.isDirectory(path)) {
             throw refused(path + " is not a directory");
         }

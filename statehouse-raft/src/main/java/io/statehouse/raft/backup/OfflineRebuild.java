@@ -94,7 +94,7 @@ public final class OfflineRebuild {
     }
 
     private static Outcome compare(RocksStore original, SnapshotDirectory state) throws IOException {
-        Outcome verified = prove(original);
+        Outcome verified = verify(original);
         if (verified.difference() != null) {
             return verified;
         }
@@ -108,7 +108,7 @@ public final class OfflineRebuild {
     }
 
     /** Verifies an idle store against its journal. */
-    static Outcome prove(Store store) {
+    static Outcome verify(Store store) {
         try (Verification verification = Verification.begin(store.snapshot(), CommitTs.ZERO)) {
             while (true) {
                 Verification.Progress progress = verification.next(ROWS_PER_STEP);

@@ -90,7 +90,7 @@ public final class Restore {
         try {
             DiskGuard.requireNodeId(nodeId);
             requireUnused(data);
-            BackupDirectory proven = BackupDirectory.prove(backup, room(data));
+            BackupDirectory proven = BackupDirectory.verify(backup, room(data));
             return new Restore(data, point, erasures).run(proven, nodeId);
         } catch (AccessDeniedException e) {
             throw new StartRefusedException(
@@ -158,12 +158,12 @@ public final class Restore {
         CommitTs at = findPoint(backup, staging);
         erase(staging);
         if (!(point instanceof RestorePoint.End)) {
-            takeBack(staging, at);
+            rollBack(staging, at);
         }
         try (RocksStore store = RocksStore.open(staging)) {
             Cleanups.reopenAll(store);
         }
-        LogPosition unused = SnapshotFetch.prove(state, staging);
+        LogPosition unused = SnapshotFetch.verify(state, staging);
         Applied holds = state.progressOf(staging);
         state.switchTo(staging);
         state.retireAllBut(state.requireCurrent());
@@ -209,10 +209,10 @@ public final class Restore {
         }
     }
 
-    private static void takeBack(Path staging, CommitTs at) {
+    private static void rollBack(Path staging, CommitTs at) {
         try (RocksStore store = RocksStore.open(staging)) {
             rewind(store, at);
-            String wrong = OfflineRebuild.prove(store).difference();
+            String wrong = OfflineRebuild.verify(store).difference();
             if (wrong != null) {
                 throw BackupDirectory.refused("the state at commit_ts " + at + " cannot be restored: " + wrong);
             }

@@ -125,13 +125,13 @@ public final class Salvage {
             log.read(state.applied(), (position, entry) -> apply(state, position, entry));
             LogPosition unused = state.makeDurable();
             state.checkpoint(partial);
-            closeToOthers(partial);
+            restrictToOwner(partial);
             return new Saved(log.nodeId(), last, state.progress().commitTs());
         }
     }
 
     /** Restricts access on a best-effort basis: a network share may reject this and enforce its own permissions. */
-    private static void closeToOthers(Path directory) {
+    private static void restrictToOwner(Path directory) {
         try {
             OwnerOnly.close(directory);
         } catch (IOException ignored) {

@@ -64,7 +64,7 @@ public final class CleanupCoordinator extends PeriodicTask {
     }
 
     /** Starts the cleanup of all erasures that have finished, on all members at once. */
-    public void hurry() {
+    public void cleanAllNow() {
         urgentThrough = lastFinished();
     }
 

@@ -25,10 +25,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterClock implements InstantSource {
     /** The maximum skew from the other clocks at which a clock is still trusted. */
-    static final Duration APART_MAX = Duration.ofSeconds(10);
+    static final Duration SKEW_MAX = Duration.ofSeconds(10);
 
     /** A forward jump is accepted once it has lasted this long. The system property is only for the soak test. */
-    static final Duration JUMP_LASTS = Duration.ofMillis(Long.getLong("statehouse.soak.clockJumpMillis", 300_000));
+    static final Duration JUMP_ACCEPTED_AFTER =
+            Duration.ofMillis(Long.getLong("statehouse.soak.clockJumpMillis", 300_000));
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
     private static final Duration READING_AGE_MAX = Duration.ofSeconds(10);
@@ -46,7 +47,7 @@ public final class ClusterClock implements InstantSource {
     private volatile @Nullable Reading base;
 
     /** Guarded by this. */
-    private boolean isApart;
+    private boolean isSkewed;
 
     /** The value of {@link #sleptMillis} at the last comparison. Guarded by this. */
     private long sleptBeforeMillis;
@@ -57,7 +58,7 @@ public final class ClusterClock implements InstantSource {
     /** The offset of the clocks from this member's agreed time, and when it was first observed. */
     private record Jump(long byMillis, long atNanos) {
         boolean isSame(long otherMillis) {
-            return Math.abs(byMillis - otherMillis) <= APART_MAX.toMillis();
+            return Math.abs(byMillis - otherMillis) <= SKEW_MAX.toMillis();
         }
     }
 
@@ -123,7 +124,7 @@ public final class ClusterClock implements InstantSource {
         Collections.sort(clocks);
         long middle = clocks.get((clocks.size() - 1) / 2);
         warnOnce(mine - middle);
-        base = unlessJumped(isApart ? middle : mine, now);
+        base = unlessJumped(isSkewed ? middle : mine, now);
         agreed.complete(null);
     }
 
@@ -132,7 +133,7 @@ public final class ClusterClock implements InstantSource {
         Reading steady = steady(clocksMillis, now);
         long byMillis = clocksMillis - steady.millisAt(now);
         Jump seen = jump;
-        if (byMillis <= APART_MAX.toMillis()) {
+        if (byMillis <= SKEW_MAX.toMillis()) {
             jump = null;
             return new Reading(clocksMillis, now);
         }
@@ -141,11 +142,11 @@ public final class ClusterClock implements InstantSource {
                     "the clocks of a majority jumped ahead; the jump is ignored unless it persists jump_ms={}"
                             + " lasts_s={}",
                     byMillis,
-                    JUMP_LASTS.toSeconds());
+                    JUMP_ACCEPTED_AFTER.toSeconds());
             jump = new Jump(byMillis, now);
             return steady;
         }
-        if (now - seen.atNanos < JUMP_LASTS.toNanos()) {
+        if (now - seen.atNanos < JUMP_ACCEPTED_AFTER.toNanos()) {
             return steady;
         }
         LOG.warn("accepting a lasting clock jump of a majority jump_ms={}", byMillis);
@@ -170,13 +171,13 @@ public final class ClusterClock implements InstantSource {
     }
 
     private void warnOnce(long aheadMillis) {
-        boolean wasApart = isApart;
-        isApart = Math.abs(aheadMillis) > APART_MAX.toMillis();
-        if (isApart && !wasApart) {
+        boolean wasApart = isSkewed;
+        isSkewed = Math.abs(aheadMillis) > SKEW_MAX.toMillis();
+        if (isSkewed && !wasApart) {
             LOG.warn(
                     "this node's clock differs from the other members' clocks; using their time ahead_ms={}",
                     aheadMillis);
-        } else if (wasApart && !isApart) {
+        } else if (wasApart && !isSkewed) {
             LOG.info("this node's clock agrees with the other members' clocks again");
         }
     }

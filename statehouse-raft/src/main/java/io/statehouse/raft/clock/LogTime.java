@@ -90,7 +90,7 @@ public final class LogTime implements InstantSource {
      */
     public CompletableFuture<Duration> reset(
             Duration ahead, BooleanSupplier hasRest, Function<ResetLogTime, CompletableFuture<Reply>> propose) {
-        if (ahead.compareTo(ClusterClock.APART_MAX) <= 0 && !hasRest.getAsBoolean()) {
+        if (ahead.compareTo(ClusterClock.SKEW_MAX) <= 0 && !hasRest.getAsBoolean()) {
             return CompletableFuture.completedFuture(Duration.ZERO);
         }
         beginReset();

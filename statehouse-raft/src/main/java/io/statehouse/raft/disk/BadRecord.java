@@ -51,7 +51,7 @@ final class BadRecord {
     /** Returns the evidence that this record was corrupted after it was written, or null if a crash explains it. */
     @Nullable
     String damage() {
-        LogRecord behind = intactRecordBehind();
+        LogRecord behind = intactRecordAfter();
         if (behind != null) {
             return "an intact entry " + behind.position().index() + " follows at offset " + behind.start();
         }
@@ -64,7 +64,7 @@ final class BadRecord {
         return isCutShort(length) ? null : "no part of it is missing, and its checksum does not match";
     }
 
-    private @Nullable LogRecord intactRecordBehind() {
+    private @Nullable LogRecord intactRecordAfter() {
         for (int offset = start + 1; offset < zerosFrom; offset++) {
             if (mayBeginEntry(offset)) {
                 LogRecord record = LogRecord.intactAt(file, offset);

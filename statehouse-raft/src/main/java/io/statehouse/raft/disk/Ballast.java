@@ -25,7 +25,7 @@ public final class Ballast {
     private Ballast() {}
 
     /** Returns whether the file exists at its full size. */
-    public static boolean isThere(Path dataDirectory) throws IOException {
+    public static boolean exists(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(NAME);
         return Files.exists(file) && Files.size(file) == BYTES;
     }

@@ -32,7 +32,7 @@ final class ClusterDiscovery {
     }
 
     /** Returns this node's identity as a new incarnation in the other members' cluster. The caller must persist it. */
-    NodeIdentity meet() {
+    NodeIdentity establishIdentity() {
         if (others.isEmpty()) {
             throw new StartRefusedException(
                     ExitCode.BAD_CONFIGURATION,

@@ -43,9 +43,9 @@ final class ClusterFormation {
      * join, and the others have formed a cluster without it or there are no others. In that case no peer relies on it.
      */
     @Nullable
-    NodeIdentity meet(NodeIdentity forming) {
+    NodeIdentity establishIdentity(NodeIdentity forming) {
         if (expected.size() == 1) {
-            return isToJoin(forming) ? null : forming.formedWith(forming.founders());
+            return shouldJoin(forming) ? null : forming.formedWith(forming.founders());
         }
         AtomicReference<NodeIdentity> announced = new AtomicReference<>(forming);
         try (FormingPort port =
@@ -92,12 +92,12 @@ final class ClusterFormation {
     }
 
     /** Returns whether this node is set to join. A node restored from a backup always founds a new cluster. */
-    private boolean isToJoin(NodeIdentity forming) {
+    private boolean shouldJoin(NodeIdentity forming) {
         return options.firstStart() == FirstStart.JOIN && forming.seed() == null;
     }
 
     private boolean mayJoin(NodeIdentity forming, Map<String, IdentityText.Response> responses) {
-        return isToJoin(forming)
+        return shouldJoin(forming)
                 && responses.values().stream()
                         .map(IdentityText.Response::identity)
                         .anyMatch(peer -> peer.state() != NodeIdentity.State.FORMING

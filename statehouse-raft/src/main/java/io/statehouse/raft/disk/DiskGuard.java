@@ -108,7 +108,7 @@ public final class DiskGuard implements AutoCloseable {
                     ExitCode.STORAGE_FAILED,
                     "only " + (free >> 20) + " MiB are free in " + directory + ", and a node needs "
                             + (freeBytesMin >> 20) + " MiB to start; free space or move the directory"
-                            + (Ballast.isThere(directory)
+                            + (Ballast.exists(directory)
                                     ? "; as a stopgap, delete " + directory.resolve(Ballast.NAME)
                                             + ", start the node, and free more space"
                                     : ""));
@@ -169,7 +169,7 @@ public final class DiskGuard implements AutoCloseable {
                             + "; to add it again, start it with an empty data directory and --join");
         }
         if (identity.state() == NodeIdentity.State.FORMING) {
-            NodeIdentity founder = new ClusterFormation(options, probe).meet(identity);
+            NodeIdentity founder = new ClusterFormation(options, probe).establishIdentity(identity);
             identity = founder == null ? begin(options, check, probe) : founder;
             check.write(identity);
             LOG.info(
@@ -200,7 +200,7 @@ public final class DiskGuard implements AutoCloseable {
         return switch (options.firstStart()) {
             case REFUSED -> throw check.refusedEmpty();
             case FOUND -> NodeIdentity.fresh(options.self().id(), IdentityCheck.newIncarnation());
-            case JOIN -> new ClusterDiscovery(options.self(), options.members(), probe).meet();
+            case JOIN -> new ClusterDiscovery(options.self(), options.members(), probe).establishIdentity();
         };
     }
 

@@ -23,7 +23,7 @@ final class IdentityCheck {
                     + " backup.";
 
     /** Names that do not make a directory count as used. A new file system already contains lost+found. */
-    private static final Set<String> MEANS_NOTHING = Set.of(
+    private static final Set<String> IGNORED_NAMES = Set.of(
             DirectoryLock.NAME, FILE + DurableFile.TEMPORARY_SUFFIX, Ballast.NAME, DiskGuard.LOCAL, "lost+found");
 
     private final Path directory;
@@ -70,7 +70,7 @@ final class IdentityCheck {
 
     /** Returns the names in the directory, except those that an unused one may contain. */
     static List<String> namesInUse(Path directory) throws IOException {
-        return unexpectedNames(directory, MEANS_NOTHING);
+        return unexpectedNames(directory, IGNORED_NAMES);
     }
 
     /** Returns the error for an empty directory when the node may neither bootstrap nor join a cluster. */

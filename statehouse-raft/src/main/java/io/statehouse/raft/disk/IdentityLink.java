@@ -52,7 +52,7 @@ final class IdentityLink implements IdentityProbe {
     private final MemberTls tls;
 
     /** The last configuration mismatch logged for each member, or an empty string if there is none. */
-    private final Map<String, String> complaints = new ConcurrentHashMap<>();
+    private final Map<String, String> lastWarnings = new ConcurrentHashMap<>();
 
     /** For each member, the number of consecutive connections that it closed immediately. */
     private final Map<String, Integer> closed = new ConcurrentHashMap<>();
@@ -116,15 +116,15 @@ final class IdentityLink implements IdentityProbe {
     }
 
     /** Logs a connection failure that indicates a configuration mismatch. Ignores members that are not up yet. */
-    private void complain(Member peer, Status status) {
+    private void warnOnce(Member peer, Status status) {
         boolean isClosed = ConnectionFailure.isClosedAtOnce(status);
         int closings = isClosed ? closed.merge(peer.id(), 1, Integer::sum) : 0;
         if (!isClosed) {
             closed.remove(peer.id());
         }
-        boolean isMistake = ConnectionFailure.isMistake(status) || closings >= CLOSINGS_MIN;
-        String complaint = isMistake ? ConnectionFailure.describe(peer, status) : "";
-        if (!complaint.equals(complaints.put(peer.id(), complaint)) && isMistake) {
+        boolean isMisconfigured = ConnectionFailure.isMisconfigured(status) || closings >= CLOSINGS_MIN;
+        String complaint = isMisconfigured ? ConnectionFailure.describe(peer, status) : "";
+        if (!complaint.equals(lastWarnings.put(peer.id(), complaint)) && isMisconfigured) {
             LOG.warn("{}", complaint);
         }
     }
@@ -134,7 +134,7 @@ final class IdentityLink implements IdentityProbe {
         try {
             return call(peer);
         } catch (StatusRuntimeException e) {
-            complain(peer, e.getStatus());
+            warnOnce(peer, e.getStatus());
             return null;
         }
     }
@@ -159,7 +159,7 @@ final class IdentityLink implements IdentityProbe {
             return identity;
         } catch (StatusRuntimeException e) {
             Status status = e.getStatus();
-            if (ConnectionFailure.isMistake(status)) {
+            if (ConnectionFailure.isMisconfigured(status)) {
                 throw new LogException.ChangeRefused(
                         LogException.Reason.MISCONNECTED, ConnectionFailure.describe(newcomer, status));
             }

@@ -57,12 +57,12 @@ final class LogTailCheck {
             requireAdjacent(segment);
             scan = SegmentScan.of(segment, last, this::requireKnownTerm);
             last = scan.last();
-            requireSound(scan, i == segments.size() - 1);
+            requireIntact(scan, i == segments.size() - 1);
         }
-        requireReach();
-        requireAsStopped(scan);
+        requireKnownEntries();
+        requireUnchangedSinceStop(scan);
         if (scan != null) {
-            putRight(scan);
+            repair(scan);
         }
         LogMarks next = marks.withCommitted(durable).running();
         // Ratis deletes an empty segment, and with it the only evidence that the log was purged up to here.
@@ -100,7 +100,7 @@ final class LogTailCheck {
         }
     }
 
-    private void requireSound(SegmentScan scan, boolean isLast) {
+    private void requireIntact(SegmentScan scan, boolean isLast) {
         Problem problem = scan.problem();
         if (problem != null && !(problem.isTorn() && isLast && scan.segment().isOpen())) {
             throw refused(describe(scan, problem));
@@ -129,7 +129,7 @@ final class LogTailCheck {
     }
 
     /** Checks that every entry known to have existed is in the log, or reached the state through a snapshot. */
-    private void requireReach() {
+    private void requireKnownEntries() {
         if (Math.max(last.index(), durable.index()) < marks.committed().index()) {
             throw refused("the log ends at entry " + last.index() + ", but entry "
                     + marks.committed().index() + " was committed");
@@ -141,7 +141,7 @@ final class LogTailCheck {
     }
 
     /** Checks that the log is unchanged since a clean shutdown. */
-    private void requireAsStopped(@Nullable SegmentScan scan) {
+    private void requireUnchangedSinceStop(@Nullable SegmentScan scan) {
         CleanStop stop = marks.stop();
         if (stop == null) {
             return;
@@ -157,7 +157,7 @@ final class LogTailCheck {
         }
     }
 
-    private void putRight(SegmentScan scan) throws IOException {
+    private void repair(SegmentScan scan) throws IOException {
         Problem problem = scan.problem();
         if (problem != null) {
             LOG.warn(

@@ -32,7 +32,7 @@ public final class FeatureLevels extends PeriodicTask {
     private final Consumer<Command> log;
 
     /** The level being raised to. A joining node must support it even if it is not active yet. */
-    private volatile int aimed = FeatureLevel.FIRST;
+    private volatile int targetLevel = FeatureLevel.FIRST;
 
     /** The lowest level that members have reported during this leadership; this member's own level until then. */
     private volatile int known;
@@ -92,7 +92,7 @@ public final class FeatureLevels extends PeriodicTask {
             return;
         }
         // Set before checking for newcomers, so that a node that joins later is checked against the new level.
-        aimed = lowest;
+        targetLevel = lowest;
         if (view.cluster().newcomers().isEmpty()) {
             LOG.info("all members support a higher feature level level={}", lowest);
             log.accept(new RaiseFeatureLevel(lowest));
@@ -123,7 +123,7 @@ public final class FeatureLevels extends PeriodicTask {
 
     /** Throws if a joining node does not support the cluster's feature level. */
     void requireKnownTo(Member newcomer) {
-        int needed = Math.max(aimed, current());
+        int needed = Math.max(targetLevel, current());
         int known = needed == FeatureLevel.FIRST ? needed : knownTo(newcomer);
         if (known < needed) {
             throw new LogException.ChangeRefused(

@@ -125,18 +125,18 @@ public final class LeadershipTransfer {
         var voters = division.getRaftConf().getCurrentPeers().stream()
                 .map(RaftPeer::getId)
                 .toList();
-        var heirs = registry.appenders().values().stream()
+        var contenders = registry.appenders().values().stream()
                 .filter(appender -> voters.contains(appender.getFollowerId()))
                 .filter(appender -> memberId == null
                         ? isResponsive(appender)
                         : Members.name(appender.getFollowerId()).equals(memberId))
-                .map(this::heir)
+                .map(this::contender)
                 .toList();
         // All requests are already in flight, so the waits overlap.
-        return heirs.stream()
-                .max(Comparator.<Heir>comparingLong(heir -> heir.applied.join())
-                        .thenComparingLong(heir -> heir.appender.heldIndex()))
-                .map(Heir::appender)
+        return contenders.stream()
+                .max(Comparator.<Contender>comparingLong(contender -> contender.applied.join())
+                        .thenComparingLong(contender -> contender.appender.heldIndex()))
+                .map(Contender::appender)
                 .orElseThrow(() -> new LogException.Unavailable(
                         memberId == null
                                 ? "no other voter has responded recently"
@@ -149,16 +149,16 @@ public final class LeadershipTransfer {
      *
      * @param applied its last applied log index, or its last stored index if it runs an earlier release
      */
-    private record Heir(BarrierAppender appender, CompletableFuture<Long> applied) {}
+    private record Contender(BarrierAppender appender, CompletableFuture<Long> applied) {}
 
-    private Heir heir(BarrierAppender appender) {
+    private Contender contender(BarrierAppender appender) {
         Member member = Members.member(appender.getFollower().getPeer());
         var applied = link.readApplied(member)
                 .exceptionally(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? appender.heldIndex()
                         : NO_RESPONSE)
                 .completeOnTimeout(NO_RESPONSE, RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        return new Heir(appender, applied);
+        return new Contender(appender, applied);
     }
 
     private boolean isResponsive(BarrierAppender appender) {

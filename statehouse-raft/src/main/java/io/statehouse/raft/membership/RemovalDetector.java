@@ -37,7 +37,7 @@ public final class RemovalDetector extends PeriodicTask {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** The number of maximum election timeouts for which to retry, since the others may be electing a leader. */
-    private static final int SILENCES_MAX = 2;
+    private static final int ELECTION_TIMEOUTS_MAX = 2;
 
     private final RaftOptions options;
     private final RaftServer.Division division;
@@ -123,7 +123,9 @@ public final class RemovalDetector extends PeriodicTask {
     /** Returns true only if a leader confirms the removal, because the cluster may still need this peer. */
     private boolean isRemoved() {
         long deadline = System.nanoTime()
-                + options.electionTimeoutMax().multipliedBy(SILENCES_MAX).toNanos();
+                + options.electionTimeoutMax()
+                        .multipliedBy(ELECTION_TIMEOUTS_MAX)
+                        .toNanos();
         Set<Boolean> responses = send();
         while (responses.isEmpty() && System.nanoTime() - deadline < 0 && ConditionWait.isOver(PAUSE)) {
             responses = send();

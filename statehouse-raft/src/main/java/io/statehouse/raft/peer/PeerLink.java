@@ -156,7 +156,7 @@ public final class PeerLink implements AutoCloseable {
     /** Passes an error response through, and turns a connection failure into an exception that names the member. */
     private Throwable translate(Member member, ManagedChannel channel, Throwable failure) {
         Status status = Status.fromThrowable(failure);
-        if (!ConnectionFailure.isOne(status)) {
+        if (!ConnectionFailure.isConnectionFailure(status)) {
             failures.remove(member.id());
             return failure;
         }
@@ -198,7 +198,7 @@ public final class PeerLink implements AutoCloseable {
         var channel = channels.computeIfAbsent(
                 member,
                 present -> tls.channel(present.raftAddress())
-                        .intercept(PeerMethods.meantFor(present.id()))
+                        .intercept(PeerMethods.addressedTo(present.id()))
                         .maxInboundMessageSize(RaftSettings.MESSAGE_BYTES_MAX)
                         .build());
         if (channel.getState(false) != ConnectivityState.READY) {

@@ -61,7 +61,7 @@ public final class PeerMethods {
     private PeerMethods() {}
 
     /** Returns an interceptor that adds the intended recipient to every call. */
-    static ClientInterceptor meantFor(String memberId) {
+    static ClientInterceptor addressedTo(String memberId) {
         var headers = new Metadata();
         headers.put(MEMBER, memberId);
         return MetadataUtils.newAttachHeadersInterceptor(headers);

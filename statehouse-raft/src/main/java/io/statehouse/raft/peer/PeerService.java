@@ -180,14 +180,14 @@ public final class PeerService implements GrpcServices.Customizer, ServerInterce
         return next.startCall(call, headers);
     }
 
-    private @Nullable Status refusal(@Nullable String service, @Nullable String meantFor) {
+    private @Nullable Status refusal(@Nullable String service, @Nullable String addressedTo) {
         if (service != null && CLOSED.contains(service)) {
             return Status.PERMISSION_DENIED.withDescription("this service is not available over the network");
         }
         String own = Members.name(self.peerId);
-        return meantFor == null || meantFor.equals(own)
+        return addressedTo == null || addressedTo.equals(own)
                 ? null
                 : Status.FAILED_PRECONDITION.withDescription(
-                        "the member at this address is " + own + ", not " + meantFor);
+                        "the member at this address is " + own + ", not " + addressedTo);
     }
 }

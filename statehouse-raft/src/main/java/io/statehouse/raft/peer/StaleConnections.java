@@ -23,7 +23,7 @@ public final class StaleConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleConnections.class);
 
-    private final Predicate<RaftPeerId> isHeard;
+    private final Predicate<RaftPeerId> isResponsive;
     private final Predicate<RaftPeerId> isReached;
     private final Consumer<RaftPeerId> renew;
     private final LongSupplier nanoTime;
@@ -34,15 +34,15 @@ public final class StaleConnections {
     /**
      * Creates a checker, which acts only when {@code check} is called.
      *
-     * @param isHeard tests whether Raft traffic with the peer works
+     * @param isResponsive tests whether Raft traffic with the peer works
      * @param isReached tests whether the peer responds on another connection
      */
     public StaleConnections(
-            Predicate<RaftPeerId> isHeard,
+            Predicate<RaftPeerId> isResponsive,
             Predicate<RaftPeerId> isReached,
             Consumer<RaftPeerId> renew,
             LongSupplier nanoTime) {
-        this.isHeard = isHeard;
+        this.isResponsive = isResponsive;
         this.isReached = isReached;
         this.renew = renew;
         this.nanoTime = nanoTime;
@@ -53,7 +53,7 @@ public final class StaleConnections {
         long now = nanoTime.getAsLong();
         since.keySet().retainAll(others);
         for (RaftPeerId peer : others) {
-            if (isHeard.test(peer) || !isReached.test(peer)) {
+            if (isResponsive.test(peer) || !isReached.test(peer)) {
                 since.put(peer, now);
             } else if (now - since.computeIfAbsent(peer, unknown -> now) > SILENT_MAX.toNanos()) {
                 LOG.warn(

@@ -187,7 +187,7 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Returns why a command would be rejected now, or null if it would be accepted. */
     @Nullable
-    public NotReady obstacle() {
+    public NotReady whyNotReady() {
         if (!queue.isOpen()) {
             return new NotReady(NotReady.Reason.HANDING_OVER, "a leadership change is in progress");
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the log appenders of the current leadership, and passes their followers' replies to the read barrier. */
 public final class AppenderRegistry {
     /** A follower that has not responded for this long no longer holds back log purging. */
-    private static final Duration AWAY_AFTER = Duration.ofSeconds(5);
+    private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(5);
 
     /** The leadership that all appenders belong to. Guarded by this. */
     private @Nullable LeaderState leadership;
@@ -25,7 +25,7 @@ public final class AppenderRegistry {
     /** Whether wakeups from this thread are suppressed because they give appenders nothing to send. */
     private final ThreadLocal<Boolean> isQuiet = ThreadLocal.withInitial(() -> false);
 
-    private final ThreadLocal<Boolean> isReplyOver = ThreadLocal.withInitial(() -> false);
+    private final ThreadLocal<Boolean> isReplyProcessed = ThreadLocal.withInitial(() -> false);
 
     private final Duration silentMax;
 
@@ -75,14 +75,14 @@ public final class AppenderRegistry {
     }
 
     /** Records that a reply has been processed. Ratis next wakes the appender that received it, from this thread. */
-    void replyIsOver() {
-        isReplyOver.set(true);
+    void markReplyProcessed() {
+        isReplyProcessed.set(true);
     }
 
     /** Returns whether the current wakeup only signals the end of a reply, and clears that flag. */
-    boolean takeReplyIsOver() {
-        boolean isOver = isReplyOver.get();
-        isReplyOver.set(false);
+    boolean takeReplyProcessed() {
+        boolean isOver = isReplyProcessed.get();
+        isReplyProcessed.set(false);
         return isOver;
     }
 
@@ -100,7 +100,7 @@ public final class AppenderRegistry {
     public long slowestIndex() {
         return appenders().values().stream()
                 .filter(appender ->
-                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < AWAY_AFTER.toMillis())
+                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < UNRESPONSIVE_AFTER.toMillis())
                 .mapToLong(BarrierAppender::heldIndex)
                 .min()
                 .orElse(Long.MAX_VALUE);

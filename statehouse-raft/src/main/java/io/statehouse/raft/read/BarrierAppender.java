@@ -45,8 +45,8 @@ public final class BarrierAppender extends GrpcLogAppender {
     /** Suppresses wakeups for a follower's commit index, and for the end of a reply if there is nothing to send. */
     @Override
     public void notifyLogAppender() {
-        boolean isReplyOver = registry.takeReplyIsOver();
-        if (!registry.isQuiet() && (!isReplyOver || !isRunning() || shouldSendAppendEntries())) {
+        boolean isReplyProcessed = registry.takeReplyProcessed();
+        if (!registry.isQuiet() && (!isReplyProcessed || !isRunning() || shouldSendAppendEntries())) {
             super.notifyLogAppender();
         }
     }

@@ -38,7 +38,7 @@ final class LeadershipRound {
     /** Guarded by this. */
     private final Set<RaftPeerId> acknowledged = new HashSet<>();
 
-    private volatile Set<RaftPeerId> provenBy = Set.of();
+    private volatile Set<RaftPeerId> confirmingPeers = Set.of();
     private volatile List<BarrierAppender> others = List.of();
 
     private record Sent(LogAppender appender, long firstCall) {}
@@ -47,7 +47,7 @@ final class LeadershipRound {
     LeadershipRound(RaftServer.Division division) {
         this.division = division;
         this.term = division.getInfo().getCurrentTerm();
-        if (!leadsStill()) {
+        if (!isStillLeader()) {
             verifier.completeExceptionally(RatisFailures.notLeading(division));
         }
         // Read after the check: a leader that is not ready may not know what earlier leaders committed.
@@ -101,7 +101,7 @@ final class LeadershipRound {
 
     /** Returns the followers that had responded when leadership was confirmed. */
     Set<RaftPeerId> confirmedBy() {
-        return provenBy;
+        return confirmingPeers;
     }
 
     void send(BarrierAppender appender) {
@@ -132,9 +132,9 @@ final class LeadershipRound {
         if (!hasMajority(configuration.getCurrentPeers()) || !hasMajority(configuration.getPreviousPeers())) {
             return;
         }
-        if (leadsStill()) {
+        if (isStillLeader()) {
             synchronized (this) {
-                provenBy = provenBy.isEmpty() ? Set.copyOf(acknowledged) : provenBy;
+                confirmingPeers = confirmingPeers.isEmpty() ? Set.copyOf(acknowledged) : confirmingPeers;
             }
             verifier.complete(commitIndex);
         } else {
@@ -151,7 +151,7 @@ final class LeadershipRound {
         return peers.isEmpty() || votes * 2 > peers.size();
     }
 
-    private boolean leadsStill() {
+    private boolean isStillLeader() {
         var info = division.getInfo();
         return info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
     }

@@ -15,7 +15,7 @@ record ObservedLeader(LeaderState leader, AppenderRegistry registry, AnnouncedCo
     public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
         registry.onReply(appender, reply);
         leader.onAppendEntriesReply(appender, reply);
-        registry.replyIsOver();
+        registry.markReplyProcessed();
     }
 
     @Override

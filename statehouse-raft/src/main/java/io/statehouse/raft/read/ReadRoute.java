@@ -58,7 +58,7 @@ public final class ReadRoute {
     }
 
     private CompletableFuture<Long> send(long deadline) {
-        return askOnce()
+        return requestOnce()
                 .exceptionallyCompose(failure -> System.nanoTime() - deadline > 0
                         ? CompletableFuture.failedFuture(failure)
                         : pause().thenCompose(paused -> send(deadline)));
@@ -70,7 +70,7 @@ public final class ReadRoute {
                 .completeOnTimeout(null, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private CompletableFuture<Long> askOnce() {
+    private CompletableFuture<Long> requestOnce() {
         @Nullable Member leader = Members.leader(division.get());
         if (leader == null) {
             return CompletableFuture.failedFuture(

@@ -9,8 +9,8 @@ import io.statehouse.raft.HostNames;
 import io.statehouse.raft.Leadership;
 import io.statehouse.raft.Listening;
 import io.statehouse.raft.LogException;
-import io.statehouse.raft.LogFigures;
 import io.statehouse.raft.LogObserver;
+import io.statehouse.raft.LogStatistics;
 import io.statehouse.raft.Member;
 import io.statehouse.raft.MembershipChange;
 import io.statehouse.raft.NotReady;
@@ -80,13 +80,13 @@ public final class RatisLog implements ReplicatedLog {
         warnOfOwnName();
         var guard = DiskGuard.open(options, environment.halt());
         try {
-            startBehind(guard);
+            startGuarded(guard);
         } catch (IOException e) {
             throw new StartRefusedException(ExitCode.STORAGE_FAILED, "Ratis did not start: " + FileProblem.of(e), e);
         }
     }
 
-    private void startBehind(DiskGuard guard) throws IOException {
+    private void startGuarded(DiskGuard guard) throws IOException {
         RunningMember member = null;
         try {
             member = new RunningMember(options, environment, guard);
@@ -207,11 +207,11 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public @Nullable NotReady notReady() {
-        return running().readiness.obstacle();
+        return running().readiness.whyNotReady();
     }
 
     @Override
-    public LogFigures figures() {
+    public LogStatistics statistics() {
         var member = running();
         return RatisStatistics.of(member.division(), member.replica());
     }
@@ -281,7 +281,7 @@ public final class RatisLog implements ReplicatedLog {
 
     private CompletableFuture<Void> changeNow(MembershipChange change) {
         var view = cluster();
-        if (isOwnEnd(change) && view.isReady() && view.voters().size() > 1) {
+        if (removesThisProcess(change) && view.isReady() && view.voters().size() > 1) {
             // Do not transfer leadership for a change that would be rejected anyway.
             running().membership.requirePossible(change);
             // The failure names the new leader, so the caller retries the change there.
@@ -291,7 +291,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     /** Returns whether the change removes this process. It does not if this process is itself the successor. */
-    private boolean isOwnEnd(MembershipChange change) {
+    private boolean removesThisProcess(MembershipChange change) {
         String self = options.self().id();
         return switch (change) {
             case MembershipChange.Add add -> false;
@@ -318,7 +318,7 @@ public final class RatisLog implements ReplicatedLog {
 
     @Override
     public void requestScrub() {
-        running().cleanup.hurry();
+        running().cleanup.cleanAllNow();
     }
 
     @Override

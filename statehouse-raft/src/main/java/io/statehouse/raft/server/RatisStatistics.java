@@ -1,6 +1,6 @@
 package io.statehouse.raft.server;
 
-import io.statehouse.raft.LogFigures;
+import io.statehouse.raft.LogStatistics;
 import io.statehouse.raft.apply.Replica;
 import io.statehouse.statemachine.apply.StateMachine;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class RatisStatistics {
 
     private RatisStatistics() {}
 
-    static LogFigures of(RaftServer.Division division, Replica replica) {
+    static LogStatistics of(RaftServer.Division division, Replica replica) {
         var log = division.getRaftLog();
         var flushes = metrics(
                         division,
@@ -31,18 +31,18 @@ final class RatisStatistics {
                 .map(metrics -> metrics.timer(SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME))
                 .filter(DefaultTimekeeperImpl.class::isInstance)
                 .map(timer -> ((DefaultTimekeeperImpl) timer).getTimer());
-        return new LogFigures(
+        return new LogStatistics(
                 Math.max(0, log.getNextIndex() - log.getStartIndex()),
                 flushes.map(Timer::getCount).orElse(0L),
-                flushes.map(RatisStatistics::spread).orElse(LogFigures.Spread.NONE),
+                flushes.map(RatisStatistics::spread).orElse(LogStatistics.LatencySummary.NONE),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_COUNT_METRIC),
                 elections(division, LeaderElectionMetrics.LEADER_ELECTION_TIMEOUT_COUNT_METRIC),
                 replica.query(StateMachine::storeStatistics));
     }
 
-    private static LogFigures.Spread spread(Timer timer) {
+    private static LogStatistics.LatencySummary spread(Timer timer) {
         var recent = timer.getSnapshot();
-        return new LogFigures.Spread(
+        return new LogStatistics.LatencySummary(
                 recent.getMedian() * SECONDS_PER_NANO,
                 recent.get99thPercentile() * SECONDS_PER_NANO,
                 recent.getMax() * SECONDS_PER_NANO);

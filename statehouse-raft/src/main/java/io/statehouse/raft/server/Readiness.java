@@ -35,15 +35,15 @@ final class Readiness {
 
     /** Returns why this member is not ready, or null if it is. */
     @Nullable
-    NotReady obstacle() {
-        NotReady ofMember = obstacleOfMember();
-        return ofMember == null && division.getInfo().isLeader() ? proposals.obstacle() : ofMember;
+    NotReady whyNotReady() {
+        NotReady ofMember = whyMemberNotReady();
+        return ofMember == null && division.getInfo().isLeader() ? proposals.whyNotReady() : ofMember;
     }
 
     /** Returns why this member is not ready, ignoring the command queue. Explains why the queue is closed. */
-    private @Nullable NotReady obstacleOfMember() {
+    private @Nullable NotReady whyMemberNotReady() {
         if (division.getInfo().isLeader()) {
-            return obstacleOfLeader();
+            return whyLeaderNotReady();
         }
         return division.getInfo().getLeaderId() == null
                 ? new NotReady(NotReady.Reason.NO_LEADER, link.withFailures(LogException.NotLeader.UNKNOWN))
@@ -51,7 +51,7 @@ final class Readiness {
     }
 
     LogException refusal() {
-        NotReady obstacle = obstacleOfMember();
+        NotReady obstacle = whyMemberNotReady();
         if (obstacle == null) {
             return RatisFailures.notLeading(division);
         }
@@ -60,7 +60,7 @@ final class Readiness {
                 : new LogException.Unavailable(obstacle.toString(), null);
     }
 
-    private @Nullable NotReady obstacleOfLeader() {
+    private @Nullable NotReady whyLeaderNotReady() {
         if (!hasMajority(division.getRaftConf().getCurrentPeers())) {
             return new NotReady(
                     NotReady.Reason.NO_MAJORITY,

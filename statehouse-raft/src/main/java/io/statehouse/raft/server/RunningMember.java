@@ -149,9 +149,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
                 guard,
                 halt,
                 new StateFlusher.Raft(division, registry::slowestIndex, sender::oldestIndex));
-        this.timedCommands = new TimedCommands(id, time.logTime(), this, this::proposeUnasked);
+        this.timedCommands = new TimedCommands(id, time.logTime(), this, this::proposeInternal);
         this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
-        this.features = new FeatureLevels(options, link, this, view, this::proposeUnasked);
+        this.features = new FeatureLevels(options, link, this, view, this::proposeInternal);
         this.membership = new Membership(options.tls(), features, division, registry);
         this.connections = new MemberConnections(options, link, division, registry, membership);
         this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
@@ -247,7 +247,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     }
 
     /** Proposes an internal command and ignores the outcome, because a later attempt proposes an equivalent one. */
-    private void proposeUnasked(Command command) {
+    private void proposeInternal(Command command) {
         var unused = propose(PendingCommand.of("", command));
     }
 

@@ -71,8 +71,8 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
                 Thread.ofPlatform().name(self.id() + "-replies").daemon().factory());
         waiters = new AppliedWaiters(state.view().at().value(), repliesThread);
         scopes = new ScopeWaiters(waiters, repliesThread);
-        upkeep = new TimedCommands(self.id(), logTime, this, this::proposeUnasked);
-        cleanup = new MemoryCleanup(self.id(), this, this::proposeUnasked);
+        upkeep = new TimedCommands(self.id(), logTime, this, this::proposeInternal);
+        cleanup = new MemoryCleanup(self.id(), this, this::proposeInternal);
         applyThread = Thread.ofPlatform().name(self.id() + "-apply").daemon().unstarted(this::applyUntilClosed);
     }
 
@@ -88,7 +88,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         upkeep.start();
         cleanup.start();
         // There are no other members whose feature levels need checking.
-        proposeUnasked(new RaiseFeatureLevel(FeatureLevel.LATEST));
+        proposeInternal(new RaiseFeatureLevel(FeatureLevel.LATEST));
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class SoloLog implements ReplicatedLog, TimedCommands.Watched {
         return pending.reply();
     }
 
-    private void proposeUnasked(Command command) {
+    private void proposeInternal(Command command) {
         var unused = propose(command);
     }
 

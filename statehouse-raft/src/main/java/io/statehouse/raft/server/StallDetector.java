@@ -28,7 +28,7 @@ final class StallDetector {
     }
 
     /** Resets the count, because the lack of progress has a known, transient cause. */
-    void excuse() {
+    void reset() {
         checks = 0;
     }
 }

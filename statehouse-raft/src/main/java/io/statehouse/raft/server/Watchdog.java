@@ -93,25 +93,25 @@ final class Watchdog extends PeriodicTask {
         long activity = replica.query(StateMachine::activity);
         if (activity != lastActivity) {
             // An entry from an earlier release may take minutes, and a restart would only repeat it.
-            apply.excuse();
+            apply.reset();
             lastActivity = activity;
         }
         if (replica.isApplyingBulk() && !bulk.isFound(applied, committed)) {
-            apply.excuse();
+            apply.reset();
         }
         if (apply.isFound(applied, committed)) {
             String found = "apply has been stuck at index " + applied + " for " + APPLY_CHECKS_MAX * EVERY.toSeconds()
                     + " seconds while " + committed + " is committed";
-            if (replica.query(StateMachine::storeStatistics).isHoldingWrites()) {
+            if (replica.query(StateMachine::storeStatistics).isWriteStalled()) {
                 // A restart would repeat the compaction that writes are waiting for, so it would never finish.
-                apply.excuse();
+                apply.reset();
                 LOG.warn("{}: writes are stalled until compaction catches up", found);
             } else {
                 halt.now(ExitCode.ZOMBIE, found, null);
             }
         }
         if (!leadsOthers()) {
-            flush.excuse();
+            flush.reset();
         } else if (flush.isFound(log.getFlushIndex(), log.getNextIndex() - 1)) {
             halt.now(
                     ExitCode.STORAGE_FAILED,

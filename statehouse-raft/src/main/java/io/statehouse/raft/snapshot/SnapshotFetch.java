@@ -28,7 +28,7 @@ public final class SnapshotFetch {
     private final LongSupplier freeBytes;
     private final PartialCopy leftovers;
     private final List<FileSum> written = new ArrayList<>();
-    private @Nullable FileInArrival open;
+    private @Nullable IncomingFile open;
 
     SnapshotFetch(Path staging) throws IOException {
         this(staging, () -> staging.toFile().getUsableSpace());
@@ -51,13 +51,13 @@ public final class SnapshotFetch {
         }
     }
 
-    private static final class FileInArrival {
+    private static final class IncomingFile {
         private final String name;
         private final FileChannel out;
         private final MessageDigest sha256;
         private long bytes;
 
-        private FileInArrival(String name, FileChannel out, MessageDigest sha256, long bytes) {
+        private IncomingFile(String name, FileChannel out, MessageDigest sha256, long bytes) {
             this.name = name;
             this.out = out;
             this.sha256 = sha256;
@@ -119,7 +119,7 @@ public final class SnapshotFetch {
             requireRoom();
             // CREATE_NEW: a second file of one name, or pieces out of order, are refused.
             var out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            open = new FileInArrival(piece.file(), out, Checksums.sha256(), 0);
+            open = new IncomingFile(piece.file(), out, Checksums.sha256(), 0);
         } else {
             requireRoom();
         }
@@ -133,7 +133,7 @@ public final class SnapshotFetch {
             throw new IOException("the sender skipped the file " + name + ", which was not offered");
         }
         var out = FileChannel.open(staging.resolve(name), StandardOpenOption.APPEND);
-        open = new FileInArrival(name, out, prefix.sha256(), prefix.sum().bytes());
+        open = new IncomingFile(name, out, prefix.sha256(), prefix.sum().bytes());
     }
 
     private void requireRoom() throws IOException {
@@ -161,7 +161,7 @@ public final class SnapshotFetch {
     }
 
     /** Verifies every block of the copy, fsyncs it, and returns the log position that it holds. */
-    public static LogPosition prove(SnapshotDirectory directory, Path staging) throws IOException {
+    public static LogPosition verify(SnapshotDirectory directory, Path staging) throws IOException {
         RocksStore.verify(staging);
         LogPosition position = directory.positionOf(staging);
         SnapshotDirectory.fsyncAll(staging);

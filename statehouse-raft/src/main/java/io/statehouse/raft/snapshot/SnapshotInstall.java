@@ -69,10 +69,10 @@ public final class SnapshotInstall implements AutoCloseable {
     /** Starts an install without blocking. Ratis retries if the future fails, and uses the log if it yields null. */
     public CompletableFuture<TermIndex> start(Member leader, TermIndex firstInLog) {
         return CompletableFuture.supplyAsync(
-                () -> isWithinReach(firstInLog) ? presentState(firstInLog) : install(leader, firstInLog), thread);
+                () -> canCatchUpFromLog(firstInLog) ? presentState(firstInLog) : install(leader, firstInLog), thread);
     }
 
-    private boolean isWithinReach(TermIndex firstInLog) {
+    private boolean canCatchUpFromLog(TermIndex firstInLog) {
         return firstInLog.getIndex() <= replica.entries().reached() + 1;
     }
 
@@ -138,7 +138,7 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private LogPosition verify(Path incoming) throws IOException {
         try {
-            return SnapshotFetch.prove(directory, incoming);
+            return SnapshotFetch.verify(directory, incoming);
         } catch (StoreFailedException e) {
             directory.removeIncoming();
             throw e;

@@ -38,7 +38,7 @@ public final class LiveCertificates {
     private long checkedNanos;
 
     /** The last problem logged, so that each is logged only once. Guarded by {@code checking}. */
-    private String complaint = "";
+    private String lastWarning = "";
 
     private LiveCertificates(TlsFiles files, LoadedCertificates first) {
         this.files = files;
@@ -54,7 +54,7 @@ public final class LiveCertificates {
     public static LiveCertificates of(TlsFiles files) {
         try {
             var first = new LiveCertificates(files, LoadedCertificates.read(files, 0));
-            files.complaint().ifPresent(complaint -> LOG.warn("{}", complaint));
+            files.validityWarning().ifPresent(lastWarning -> LOG.warn("{}", lastWarning));
             return first;
         } catch (PemException e) {
             throw new StartRefusedException(ExitCode.BAD_CONFIGURATION, "no TLS: " + e.getMessage(), e);
@@ -112,16 +112,16 @@ public final class LiveCertificates {
             LoadedCertificates read = LoadedCertificates.read(files, current.generation() + 1);
             previous = current;
             current = read;
-            complaint = "";
+            lastWarning = "";
             LOG.info("certificates reloaded certificate={} generation={}", files.certificate(), read.generation());
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            complain(FileProblem.of(e));
+            warnOnce(FileProblem.of(e));
         }
     }
 
-    private void complain(String reason) {
-        if (!reason.equals(complaint)) {
-            complaint = reason;
+    private void warnOnce(String reason) {
+        if (!reason.equals(lastWarning)) {
+            lastWarning = reason;
             LOG.warn(
                     "the changed certificates cannot be used; keeping the previous ones certificate={} reason={}",
                     files.certificate(),

@@ -37,7 +37,7 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
     }
 
     /** Returns a warning if the certificate has expired or is not valid yet. */
-    Optional<String> complaint() throws IOException {
+    Optional<String> validityWarning() throws IOException {
         X509Certificate own = Pem.identity(certificate, key).chain().get(0);
         try {
             own.checkValidity();

@@ -95,12 +95,12 @@ class ClusterClockTest {
         ownMillis.addAndGet(YEAR.toMillis());
         agreeWithBothAt(YEAR);
         assertThat(clock.instant()).as("at once").isEqualTo(NOW);
-        pass(ClusterClock.JUMP_LASTS.minusSeconds(1));
-        agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_LASTS).minusSeconds(1));
-        assertThat(clock.instant()).as("soon").isEqualTo(NOW.plus(ClusterClock.JUMP_LASTS.minusSeconds(1)));
+        pass(ClusterClock.JUMP_ACCEPTED_AFTER.minusSeconds(1));
+        agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_ACCEPTED_AFTER).minusSeconds(1));
+        assertThat(clock.instant()).as("soon").isEqualTo(NOW.plus(ClusterClock.JUMP_ACCEPTED_AFTER.minusSeconds(1)));
         pass(Duration.ofSeconds(1));
-        agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_LASTS));
-        assertThat(clock.instant()).as("late").isEqualTo(NOW.plus(YEAR).plus(ClusterClock.JUMP_LASTS));
+        agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_ACCEPTED_AFTER));
+        assertThat(clock.instant()).as("late").isEqualTo(NOW.plus(YEAR).plus(ClusterClock.JUMP_ACCEPTED_AFTER));
     }
 
     @Test
@@ -119,13 +119,13 @@ class ClusterClockTest {
         agreeWithBothAt(Duration.ZERO);
         for (int jumps = 0; jumps < 3; jumps++) {
             ownMillis.addAndGet(YEAR.toMillis());
-            agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_LASTS.multipliedBy(jumps)));
+            agreeWithBothAt(YEAR.plus(ClusterClock.JUMP_ACCEPTED_AFTER.multipliedBy(jumps)));
             ownMillis.addAndGet(-YEAR.toMillis());
-            agreeWithBothAt(ClusterClock.JUMP_LASTS.multipliedBy(jumps));
-            pass(ClusterClock.JUMP_LASTS);
+            agreeWithBothAt(ClusterClock.JUMP_ACCEPTED_AFTER.multipliedBy(jumps));
+            pass(ClusterClock.JUMP_ACCEPTED_AFTER);
         }
 
-        assertThat(clock.instant()).isEqualTo(NOW.plus(ClusterClock.JUMP_LASTS.multipliedBy(3)));
+        assertThat(clock.instant()).isEqualTo(NOW.plus(ClusterClock.JUMP_ACCEPTED_AFTER.multipliedBy(3)));
     }
 
     @Test
@@ -176,7 +176,7 @@ class ClusterClockTest {
             var reply = (Reply.Committed) cluster.commit(LogCommands.put("txn-2", "key", "2"));
 
             assertThat(Instant.ofEpochMilli(reply.wallMillis()))
-                    .isBefore(Instant.now().plus(ClusterClock.APART_MAX));
+                    .isBefore(Instant.now().plus(ClusterClock.SKEW_MAX));
         }
     }
 

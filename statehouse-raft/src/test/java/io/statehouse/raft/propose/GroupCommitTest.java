@@ -63,11 +63,11 @@ class GroupCommitTest {
 
     @Test
     void whyACommandWouldBeRefusedHasAName() {
-        assertThat(proposals.obstacle()).isNull();
+        assertThat(proposals.whyNotReady()).isNull();
 
         proposals.stop();
 
-        assertThat(proposals.obstacle()).extracting(NotReady::reason).isEqualTo(NotReady.Reason.HANDING_OVER);
+        assertThat(proposals.whyNotReady()).extracting(NotReady::reason).isEqualTo(NotReady.Reason.HANDING_OVER);
     }
 
     @Test

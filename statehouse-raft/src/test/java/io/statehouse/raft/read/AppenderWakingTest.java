@@ -48,7 +48,7 @@ class AppenderWakingTest {
             ConditionWait.until(
                     System.nanoTime() + PATIENCE.toNanos(),
                     () -> !isWoken(appender, () -> {
-                        registry.replyIsOver();
+                        registry.markReplyProcessed();
                         appender.notifyLogAppender();
                     }),
                     () -> new LogException.Unavailable("woken by the end of every reply", null));

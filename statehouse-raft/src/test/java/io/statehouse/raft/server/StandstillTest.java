@@ -20,7 +20,7 @@ class StandstillTest {
         assertThat(standstill.isFound(5, 6)).isFalse();
         assertThat(standstill.isFound(5, 6)).isTrue();
 
-        standstill.excuse();
+        standstill.reset();
 
         assertThat(standstill.isFound(5, 6)).isFalse();
         assertThat(standstill.isFound(5, 6)).isTrue();

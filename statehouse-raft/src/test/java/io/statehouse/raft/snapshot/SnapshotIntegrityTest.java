@@ -59,7 +59,7 @@ public class SnapshotIntegrityTest {
         replica.checkpoint(copy);
         var sent = names(copy);
 
-        assertThat(SnapshotFetch.prove(directory, copy)).isEqualTo(new LogPosition(1, PUT_COUNT - 1));
+        assertThat(SnapshotFetch.verify(directory, copy)).isEqualTo(new LogPosition(1, PUT_COUNT - 1));
         assertThat(sent).noneMatch(name -> name.startsWith("LOG"));
         assertThat(halts).isEmpty();
     }
@@ -70,7 +70,7 @@ public class SnapshotIntegrityTest {
         replica.checkpoint(copy);
         changeOneByte(detached(copy));
 
-        assertThatThrownBy(() -> SnapshotFetch.prove(directory, copy)).isInstanceOf(StoreFailedException.class);
+        assertThatThrownBy(() -> SnapshotFetch.verify(directory, copy)).isInstanceOf(StoreFailedException.class);
     }
 
     @Test

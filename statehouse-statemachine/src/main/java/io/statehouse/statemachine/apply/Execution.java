@@ -64,7 +64,7 @@ import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Fingerprint;
 import io.statehouse.statemachine.state.KeptReply;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
@@ -153,7 +153,7 @@ final class Execution {
         for (Command command : commands) {
             replies.add(execute(command));
             applied = applied.with(ledger.sweep(
-                    applied.forgetting(), applied.commitTs(), applied.logWallMillis(), budget.sweep(), unit));
+                    applied.ledgerSweep(), applied.commitTs(), applied.logWallMillis(), budget.sweep(), unit));
         }
         return replies;
     }
@@ -323,7 +323,7 @@ final class Execution {
     }
 
     private Reply replyTo(ClientCommand command) {
-        Reply unusable = rules.firstBroken(command.txnId());
+        Reply unusable = rules.firstViolation(command.txnId());
         if (unusable != null) {
             return unusable;
         }
@@ -346,9 +346,9 @@ final class Execution {
         if (command instanceof CommitTransaction commit) {
             parts.decided(commit, unit);
         }
-        boolean isForGood = reply instanceof Reply.Aborted && applied.featureLevel() >= FeatureLevel.ABORTED_FOR_GOOD;
+        boolean isForGood = reply instanceof Reply.Aborted && applied.featureLevel() >= FeatureLevel.PERMANENT_ABORTS;
         KeptReply kept = new KeptReply(requested, applied.logWallMillis(), reply, isForGood);
-        applied = applied.with(ledger.keep(command.txnId(), kept, applied.forgetting(), unit));
+        applied = applied.with(ledger.keep(command.txnId(), kept, applied.ledgerSweep(), unit));
         return reply;
     }
 
@@ -369,7 +369,7 @@ final class Execution {
     }
 
     private Reply set(SettingCommand setting) {
-        Reply broken = rules.firstBroken(setting);
+        Reply broken = rules.firstViolation(setting);
         if (broken != null) {
             return broken;
         }
@@ -393,7 +393,7 @@ final class Execution {
 
     private Reply create(CreateTimeline create, CommitPoint point) {
         TimelineChanges.Outcome outcome = new TimelineChanges(point, unit).create(create);
-        LivingTimeline made = outcome.commit() == null ? null : Timelines.find(unit, create.namespace(), create.name());
+        LiveTimeline made = outcome.commit() == null ? null : Timelines.find(unit, create.namespace(), create.name());
         if (made != null && applied.featureLevel() >= FeatureLevel.INHERITED_EXPIRY) {
             InheritedDeadlines.schedule(made, applied.commitTs(), unit);
         }
@@ -416,7 +416,7 @@ final class Execution {
     }
 
     private Decision withParts(Decision decision) {
-        Key lacking = parts.firstLacking(decision.events(), unit);
+        Key lacking = parts.firstWithMissingPart(decision.events(), unit);
         return lacking == null ? decision : Decision.refused(new Reply.PartsMissing(lacking));
     }
 
@@ -424,7 +424,7 @@ final class Execution {
         if (applied.quotas() == 0 || decision.events().isEmpty()) {
             return decision;
         }
-        Reply passed = Quotas.firstPassed(decision.events(), unit);
+        Reply passed = Quotas.firstExceeded(decision.events(), unit);
         return passed == null ? decision : Decision.refused(passed);
     }
 

@@ -43,12 +43,12 @@ import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.KeptReply;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Usage;
 import io.statehouse.statemachine.storage.Scrub;
 import io.statehouse.statemachine.storage.Store;
-import io.statehouse.statemachine.storage.StoreFigures;
+import io.statehouse.statemachine.storage.StoreStatistics;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import io.statehouse.statemachine.timeline.TimelineChanges;
@@ -230,7 +230,7 @@ public final class StateMachine implements AutoCloseable {
         if (!(command instanceof ClientCommand asked)) {
             return new Reply.Done();
         }
-        Reply unusable = rules.firstBroken(command.txnId());
+        Reply unusable = rules.firstViolation(command.txnId());
         if (unusable != null) {
             return unusable;
         }
@@ -299,7 +299,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns the reply stored under a transaction id, or null if there is none. */
     public @Nullable Reply fate(TxnId txnId) {
-        if (rules.firstBroken(txnId) != null) {
+        if (rules.firstViolation(txnId) != null) {
             return null;
         }
         KeptReply kept = memory.ledger().fate(txnId, applied.logWallMillis(), store);
@@ -340,13 +340,13 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns the timeline with this name, or null if the namespace has none. Main is never returned. */
-    public @Nullable LivingTimeline timeline(String namespace, String name) {
+    public @Nullable LiveTimeline timeline(String namespace, String name) {
         return Timelines.find(store, namespace, name);
     }
 
     /** Returns a timeline other than main. Throws {@link NoTimelineException} if the namespace does not have it. */
-    public LivingTimeline timeline(TimelineId timeline, String namespace) {
-        LivingTimeline found = Timelines.find(store, timeline);
+    public LiveTimeline timeline(TimelineId timeline, String namespace) {
+        LiveTimeline found = Timelines.find(store, timeline);
         if (found == null || !found.namespace().equals(namespace)) {
             throw new NoTimelineException(timeline, namespace);
         }
@@ -354,7 +354,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns all timelines except main, in creation order. */
-    public List<LivingTimeline> timelines() {
+    public List<LiveTimeline> timelines() {
         return Timelines.all(store);
     }
 
@@ -364,7 +364,7 @@ public final class StateMachine implements AutoCloseable {
     }
 
     /** Returns a namespace's timelines except main, ordered by name. */
-    public List<LivingTimeline> timelines(String namespace) {
+    public List<LiveTimeline> timelines(String namespace) {
         return Timelines.all(store, namespace);
     }
 
@@ -426,8 +426,8 @@ public final class StateMachine implements AutoCloseable {
         store.requireHealthy();
     }
 
-    public StoreFigures storeStatistics() {
-        return store.figures();
+    public StoreStatistics storeStatistics() {
+        return store.statistics();
     }
 
     /** Flushes everything applied so far and returns the position that will survive a crash. Blocks. */

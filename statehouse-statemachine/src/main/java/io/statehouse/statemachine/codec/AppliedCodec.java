@@ -76,7 +76,7 @@ public final class AppliedCodec {
     }
 
     public static byte[] encode(Applied applied) {
-        Applied.Forgetting forgetting = applied.forgetting();
+        Applied.LedgerSweep ledgerSweep = applied.ledgerSweep();
         return AppliedRow.newBuilder()
                 .setFormat(FORMAT)
                 .setTerm(applied.position().term())
@@ -86,9 +86,9 @@ public final class AppliedCodec {
                 .setLogWallMs(applied.logWallMillis())
                 .setChainHash(ByteString.copyFrom(applied.chainHash()))
                 .setDigest(ByteString.copyFrom(applied.digest().toBytes()))
-                .setRefusals(forgetting.refusals())
-                .setRefusalsSwept(forgetting.refusalsSwept())
-                .setCommitsSwept(forgetting.commitsSwept().value())
+                .setRefusals(ledgerSweep.refusals())
+                .setRefusalsSwept(ledgerSweep.refusalsSwept())
+                .setCommitsSwept(ledgerSweep.commitsSwept().value())
                 .setIndexesNow(INDEXES)
                 .setIndexesComplete(true)
                 .setKeyIndexComplete(true)
@@ -140,7 +140,7 @@ public final class AppliedCodec {
                 new CommitHashes(
                         row.getChainHash().toByteArray(),
                         StateDigest.ofBytes(row.getDigest().toByteArray())),
-                new Applied.Forgetting(row.getRefusals(), row.getRefusalsSwept(), new CommitTs(row.getCommitsSwept())),
+                new Applied.LedgerSweep(row.getRefusals(), row.getRefusalsSwept(), new CommitTs(row.getCommitsSwept())),
                 new Applied.Trimming(row.getRetainedNamespaces(), toDigest(row.getTrimmed())),
                 Math.max(FeatureLevel.FIRST, row.getFeatureLevel()),
                 row.getQuotas());

@@ -1,7 +1,7 @@
 package io.statehouse.statemachine.codec;
 
 import io.statehouse.statemachine.CommitTs;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.storage.KeyRange;
 import java.nio.ByteBuffer;
 
@@ -11,7 +11,7 @@ public final class DeferredErasureCodec {
 
     private DeferredErasureCodec() {}
 
-    public static byte[] key(CommitTs at, MadeVersion version) {
+    public static byte[] key(CommitTs at, CreatedVersion version) {
         return KeyCodec.concat(
                 KeyCodec.ofListed(PREFIX, at), KeyCodec.ofKey(version.key()), KeyCodec.ofNumber(version.version()));
     }
@@ -32,8 +32,8 @@ public final class DeferredErasureCodec {
         return new CommitTs(ByteBuffer.wrap(key).getLong(PREFIX.length));
     }
 
-    public static MadeVersion versionOf(byte[] key) {
-        return new MadeVersion(
+    public static CreatedVersion versionOf(byte[] key) {
+        return new CreatedVersion(
                 KeyCodec.keyAt(key, PREFIX.length + Long.BYTES),
                 ByteBuffer.wrap(key).getLong(key.length - Long.BYTES));
     }

@@ -57,7 +57,7 @@ public final class ErasureCodec {
     }
 
     public static KeyRange receiptsAfter(long number) {
-        return KeyRange.ofPrefix(RECEIPT).startingBehind(receiptKey(number));
+        return KeyRange.ofPrefix(RECEIPT).startingAfter(receiptKey(number));
     }
 
     public static byte[] runningKey(long number) {

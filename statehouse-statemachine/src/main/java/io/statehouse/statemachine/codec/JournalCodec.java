@@ -14,9 +14,9 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitTransaction;
 import io.statehouse.statemachine.command.RecordedRead;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.event.EventSeal;
 import io.statehouse.statemachine.event.KeyEvent;
-import io.statehouse.statemachine.event.MadeVersion;
 import io.statehouse.statemachine.event.Voucher;
 import io.statehouse.statemachine.state.CommitHashes;
 import io.statehouse.statemachine.storage.Rows;
@@ -126,21 +126,21 @@ public final class JournalCodec {
     }
 
     /** Returns the versions that a commit created, without their values. */
-    public static List<MadeVersion> decodeVersions(byte[] bytes) {
+    public static List<CreatedVersion> decodeVersions(byte[] bytes) {
         return event(row(bytes)).getOperationsList().stream()
                 .map(JournalCodec::toVersion)
                 .toList();
     }
 
-    private static MadeVersion toVersion(CommittedOperation operation) {
-        return new MadeVersion(Stored.toKey(operation.getKey()), operation.getVersion());
+    private static CreatedVersion toVersion(CommittedOperation operation) {
+        return new CreatedVersion(Stored.toKey(operation.getKey()), operation.getVersion());
     }
 
     /**
      * Returns the row with the values of some versions removed. The salt is needed to verify the remaining values, so
      * it is removed only with the last one.
      */
-    public static byte[] erase(byte[] bytes, Set<MadeVersion> gone) {
+    public static byte[] erase(byte[] bytes, Set<CreatedVersion> gone) {
         JournalRow row = row(bytes);
         JournalRow.Builder left = row.toBuilder().clearErased();
         Set<Integer> erased = Set.copyOf(row.getErasedList());

@@ -15,7 +15,7 @@ public final class JournalValues {
     /** Indicates that the value is stored in the version row. */
     public static final int NONE = 0;
 
-    private static final int READ_IN_VAIN_BYTES_MAX = 4 << 10;
+    private static final int WASTED_READ_BYTES_MAX = 4 << 10;
 
     /**
      * The approximate journal overhead of an event or read, excluding names and value. Most of it is the commitment.
@@ -52,8 +52,8 @@ public final class JournalValues {
         long rest = bytes - own;
         boolean isInJournal = switch (home) {
             case VERSIONS -> false;
-            case JOURNAL -> rest <= Math.max(own, READ_IN_VAIN_BYTES_MAX);
-            case JOURNAL_WITH_PAIRS -> rest <= own + READ_IN_VAIN_BYTES_MAX;
+            case JOURNAL -> rest <= Math.max(own, WASTED_READ_BYTES_MAX);
+            case JOURNAL_WITH_PAIRS -> rest <= own + WASTED_READ_BYTES_MAX;
         };
         return isInJournal ? number : NONE;
     }

@@ -14,7 +14,7 @@ import java.util.Arrays;
  */
 public final class PartCodec {
     /** An unused timeline number that sorts after all real ones. */
-    private static final int BEHIND_TIMELINES = -1;
+    private static final int AFTER_TIMELINES = -1;
 
     private static final byte CONTENT = 1;
     private static final byte UPLOAD = 2;
@@ -22,7 +22,7 @@ public final class PartCodec {
     private static final byte RELEASED = 4;
 
     /** Greater than the first byte of any version row key. */
-    private static final byte BEHIND_VERSIONS = (byte) 0xFF;
+    private static final byte AFTER_VERSIONS = (byte) 0xFF;
 
     private static final int KIND_BYTES = Integer.BYTES + 1;
 
@@ -60,16 +60,13 @@ public final class PartCodec {
         }
 
         /** Returns a key after all uses of this part and before those of the next. */
-        public byte[] behindUses() {
-            return KeyCodec.concat(row(USE), new byte[] {BEHIND_VERSIONS});
+        public byte[] afterUses() {
+            return KeyCodec.concat(row(USE), new byte[] {AFTER_VERSIONS});
         }
     }
 
     private static byte[] of(byte kind) {
-        return ByteBuffer.allocate(KIND_BYTES)
-                .putInt(BEHIND_TIMELINES)
-                .put(kind)
-                .array();
+        return ByteBuffer.allocate(KIND_BYTES).putInt(AFTER_TIMELINES).put(kind).array();
     }
 
     public static KeyRange allContents() {

@@ -8,7 +8,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Lineage;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
 import java.nio.ByteBuffer;
@@ -92,7 +92,7 @@ public final class TimelineCodec {
         return forks(parent).startingAt(KeyCodec.ofListed(KeyCodec.concat(BY_FORK, parent), from));
     }
 
-    public static byte[] forkKey(LivingTimeline child) {
+    public static byte[] forkKey(LiveTimeline child) {
         return forkKey(child.parent(), child.namespace(), child.timeline());
     }
 
@@ -128,7 +128,7 @@ public final class TimelineCodec {
         return KeyRange.ofPrefix(BY_END);
     }
 
-    public static byte[] endKey(LivingTimeline ending) {
+    public static byte[] endKey(LiveTimeline ending) {
         byte[] newestFirst = ByteBuffer.allocate(Integer.BYTES)
                 .putInt(~ending.timeline().id())
                 .array();
@@ -174,7 +174,7 @@ public final class TimelineCodec {
         return new Count(row.getLast(), row.getLiving());
     }
 
-    public static byte[] encode(LivingTimeline timeline) {
+    public static byte[] encode(LiveTimeline timeline) {
         TimelineRow.Builder row = TimelineRow.newBuilder()
                 .setNamespace(timeline.namespace())
                 .setName(timeline.name())
@@ -190,9 +190,9 @@ public final class TimelineCodec {
         return row.build().toByteArray();
     }
 
-    public static LivingTimeline decode(TimelineId timeline, byte[] bytes) {
+    public static LiveTimeline decode(TimelineId timeline, byte[] bytes) {
         TimelineRow row = Stored.parse(TimelineRow.parser(), bytes, "a timeline");
-        return new LivingTimeline(
+        return new LiveTimeline(
                 timeline,
                 row.getNamespace(),
                 row.getName(),

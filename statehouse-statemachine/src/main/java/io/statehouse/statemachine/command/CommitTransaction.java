@@ -27,7 +27,7 @@ public record CommitTransaction(
     public static final String NO_NAMESPACE = "\0";
 
     /** A wildcard that matches the id owners of all read-only transactions. */
-    public static final String LOOKING_ANYWHERE = lookingAt(Grant.EVERYWHERE);
+    public static final String ANY_READ_ONLY_OWNER = readOnlyOwner(Grant.EVERYWHERE);
 
     public CommitTransaction {
         operations = List.copyOf(operations);
@@ -82,7 +82,7 @@ public record CommitTransaction(
      * Returns the id owner for read-only transactions whose first key is in a namespace. It differs from the namespace
      * itself because the caller may have only read access there.
      */
-    public static String lookingAt(String namespace) {
+    public static String readOnlyOwner(String namespace) {
         return NO_NAMESPACE + namespace;
     }
 
@@ -95,11 +95,11 @@ public record CommitTransaction(
             return operations.getFirst().key().agent().namespace();
         }
         if (!conditions.isEmpty()) {
-            return lookingAt(conditions.getFirst().key().agent().namespace());
+            return readOnlyOwner(conditions.getFirst().key().agent().namespace());
         }
         return readSet.isEmpty()
                 ? NO_NAMESPACE
-                : lookingAt(readSet.getFirst().key().agent().namespace());
+                : readOnlyOwner(readSet.getFirst().key().agent().namespace());
     }
 
     /**

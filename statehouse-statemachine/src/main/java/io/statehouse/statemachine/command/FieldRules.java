@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Validates the fields of a request and records the refusal for the first rule that is violated. */
 public final class FieldRules {
     private final Limits limits;
-    private @Nullable Reply broken;
+    private @Nullable Reply violation;
 
     public FieldRules(Limits limits) {
         this.limits = limits;
@@ -17,21 +17,21 @@ public final class FieldRules {
     }
 
     /** Returns the refusal for the first violated rule, or null if there is none. */
-    public @Nullable Reply broken() {
-        return broken;
+    public @Nullable Reply violation() {
+        return violation;
     }
 
     /** Requires a condition to hold. The reason, such as "is empty", appears in the refusal. */
     public void require(boolean holds, String field, String reason) {
-        if (broken == null && !holds) {
-            broken = new Reply.Invalid(field, reason);
+        if (violation == null && !holds) {
+            violation = new Reply.Invalid(field, reason);
         }
     }
 
     /** Requires a number not to exceed the named limit. */
     public void atMost(String limit, long max, long actual) {
-        if (broken == null && actual > max) {
-            broken = new Reply.LimitExceeded(limit, max, actual);
+        if (violation == null && actual > max) {
+            violation = new Reply.LimitExceeded(limit, max, actual);
         }
     }
 

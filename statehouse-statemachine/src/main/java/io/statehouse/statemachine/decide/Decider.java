@@ -30,7 +30,7 @@ public final class Decider {
     }
 
     public Decision decide(CommitTransaction commit, CommitPoint point, KeyHeads heads) {
-        Reply broken = rules.firstBroken(commit, heads);
+        Reply broken = rules.firstViolation(commit, heads);
         if (broken != null) {
             return Decision.refused(broken);
         }
@@ -43,16 +43,17 @@ public final class Decider {
 
     private static @Nullable Reply firstConflict(List<CommitCondition> conditions, CommitPoint point, KeyHeads heads) {
         for (int index = 0; index < conditions.size(); index++) {
-            KeyHeads.Change inTheWay = inTheWay(conditions.get(index), point.wallMillis(), heads);
-            if (inTheWay != null) {
-                return new Reply.Conflict(inTheWay.key(), index, inTheWay.version(), inTheWay.commitTs());
+            KeyHeads.Change conflicting = conflictingChange(conditions.get(index), point.wallMillis(), heads);
+            if (conflicting != null) {
+                return new Reply.Conflict(conflicting.key(), index, conflicting.version(), conflicting.commitTs());
             }
         }
         return null;
     }
 
     /** Returns the version that violates a condition, or null if the condition holds. */
-    private static KeyHeads.@Nullable Change inTheWay(CommitCondition condition, long wallMillis, KeyHeads heads) {
+    private static KeyHeads.@Nullable Change conflictingChange(
+            CommitCondition condition, long wallMillis, KeyHeads heads) {
         return switch (condition) {
             case CommitCondition.VersionEquals wanted -> {
                 KeyHead head = heads.headOf(wanted.key());

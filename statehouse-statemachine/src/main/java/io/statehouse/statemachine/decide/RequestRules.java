@@ -30,28 +30,28 @@ public final class RequestRules {
     }
 
     /** Returns the refusal for an invalid id, or null if it is valid. No reply can be stored under an invalid id. */
-    public @Nullable Reply firstBroken(TxnId id) {
+    public @Nullable Reply firstViolation(TxnId id) {
         FieldRules rules = new FieldRules(limits);
         rules.id("txn_id", id.value());
-        return rules.broken();
+        return rules.violation();
     }
 
     /** Returns the refusal for the first rule that a setting violates, or null if it is valid. */
-    public @Nullable Reply firstBroken(SettingCommand setting) {
+    public @Nullable Reply firstViolation(SettingCommand setting) {
         FieldRules rules = new FieldRules(limits);
         setting.check(rules);
-        return rules.broken();
+        return rules.violation();
     }
 
     /** Validates a large value's reference without reading its parts. Returns the refusal, or null if it is valid. */
-    public @Nullable Reply broken(LargeValue value) {
+    public @Nullable Reply violation(LargeValue value) {
         FieldRules rules = new FieldRules(limits);
         check(value, rules);
-        return rules.broken();
+        return rules.violation();
     }
 
     /** Returns the refusal for the first rule that a transaction violates, or null if it is valid. */
-    public @Nullable Reply firstBroken(CommitTransaction commit, KnownTimelines timelines) {
+    public @Nullable Reply firstViolation(CommitTransaction commit, KnownTimelines timelines) {
         FieldRules rules = new FieldRules(limits);
         Limits most = commit.limits(limits);
         rules.atMost(
@@ -61,15 +61,15 @@ public final class RequestRules {
         rules.atMost("conditionsMax", most.conditionsMax(), commit.conditions().size());
         rules.atMost("readSetMax", most.readSetMax(), commit.readSet().size());
         rules.origin(commit.origin());
-        if (rules.broken() != null) {
-            return rules.broken();
+        if (rules.violation() != null) {
+            return rules.violation();
         }
         long bytes = 0;
         long largeBytes = 0;
         for (KeyOperation operation : commit.operations()) {
             check(operation, timelines, rules);
-            if (rules.broken() != null) {
-                return rules.broken();
+            if (rules.violation() != null) {
+                return rules.violation();
             }
             LargeValue large = operation.largeValue();
             largeBytes += large == null ? 0 : large.bytes();
@@ -87,7 +87,7 @@ public final class RequestRules {
         for (RecordedRead read : commit.readSet()) {
             check(read.key(), timelines, rules);
         }
-        return rules.broken();
+        return rules.violation();
     }
 
     private void check(KeyOperation operation, KnownTimelines timelines, FieldRules rules) {
@@ -135,7 +135,7 @@ public final class RequestRules {
 
     private static void check(Agent agent, KnownTimelines timelines, FieldRules rules) {
         TimelineId timeline = agent.timeline();
-        if (!timeline.equals(TimelineId.MAIN) && !timelines.isThere(timeline, agent.namespace())) {
+        if (!timeline.equals(TimelineId.MAIN) && !timelines.exists(timeline, agent.namespace())) {
             rules.require(false, "timeline", "there is no timeline " + timeline.id());
         }
         rules.id("namespace", agent.namespace());

@@ -167,7 +167,7 @@ final class ErasureStep {
         if (event instanceof KeyEvent.EntryPut put) {
             Key key = put.key();
             budget.bytes().spend(put.value().isInParts() ? put.value().weight() : 0);
-            if (context.heads().isThere(key.agent().timeline(), scope.namespace())
+            if (context.heads().exists(key.agent().timeline(), scope.namespace())
                     && context.heads().headOf(key).version() == put.version()) {
                 deletes.add(new KeyEvent.EntryDeleted(key, put.version() + 1));
             }

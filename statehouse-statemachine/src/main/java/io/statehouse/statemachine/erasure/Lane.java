@@ -54,7 +54,7 @@ record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
             return commits;
         }
         // Retention and the deletion of a timeline remove version rows, and leave the events.
-        boolean hasAllVersions = Timelines.isThere(rows, agent.timeline(), agent.namespace())
+        boolean hasAllVersions = Timelines.exists(rows, agent.timeline(), agent.namespace())
                 && Floors.find(rows, agent.timeline(), agent.namespace())
                         .floor()
                         .equals(CommitTs.ZERO);

@@ -75,7 +75,7 @@ final class VersionRows {
         byte[] listed = KeyCodec.ofListed(row, at);
         unit.delete(Table.AGENT_EVENTS, listed);
         try (Cursor later =
-                unit.ascending(Table.AGENT_EVENTS, KeyRange.ofPrefix(row).startingBehind(listed))) {
+                unit.ascending(Table.AGENT_EVENTS, KeyRange.ofPrefix(row).startingAfter(listed))) {
             if (later.advance()) {
                 unit.put(
                         Table.AGENTS,

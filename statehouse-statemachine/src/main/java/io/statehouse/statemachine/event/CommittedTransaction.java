@@ -44,7 +44,7 @@ public record CommittedTransaction(
         boolean isReadOnly = owner.startsWith(CommitTransaction.NO_NAMESPACE);
         return owner.equals(asking)
                 || owner.equals(CommitTransaction.NO_NAMESPACE)
-                || (isReadOnly && asking.equals(CommitTransaction.LOOKING_ANYWHERE));
+                || (isReadOnly && asking.equals(CommitTransaction.ANY_READ_ONLY_OWNER));
     }
 
     /** Returns the default id owner, which is the namespace of the first event. */

@@ -50,7 +50,7 @@ final class NewIds {
     /** Returns true if the id certainly has no reply. False means unknown. */
     boolean isNew(byte[] id) {
         int mark = mark(id);
-        return isTimed(id) && isBehind(id, lastUnmarked) && !young.marks.get(mark) && !old.marks.get(mark);
+        return isTimed(id) && sortsAfter(id, lastUnmarked) && !young.marks.get(mark) && !old.marks.get(mark);
     }
 
     /** Records that an id has a reply. */
@@ -72,12 +72,12 @@ final class NewIds {
         return id.length > 0 && id[0] == FIRST_DIGIT;
     }
 
-    private static boolean isBehind(byte[] id, byte @Nullable [] other) {
+    private static boolean sortsAfter(byte[] id, byte @Nullable [] other) {
         return other == null || Arrays.compareUnsigned(id, other) > 0;
     }
 
     private static byte @Nullable [] later(byte @Nullable [] one, byte @Nullable [] other) {
-        return one == null || (other != null && isBehind(other, one)) ? other : one;
+        return one == null || (other != null && sortsAfter(other, one)) ? other : one;
     }
 
     private static int mark(byte[] id) {

@@ -15,7 +15,7 @@ import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.command.ResolveTransaction;
 import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.state.Applied;
-import io.statehouse.statemachine.state.Applied.Forgetting;
+import io.statehouse.statemachine.state.Applied.LedgerSweep;
 import io.statehouse.statemachine.state.Fingerprint;
 import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.storage.Cursor;
@@ -37,7 +37,7 @@ public final class ReplyLedger {
     private static final int SWEPT_PER_COMMAND = 2;
 
     /** An id whose timestamp is within this distance of log time counts as just created. */
-    private static final long JUST_MADE_MAX_MILLIS = 10_000;
+    private static final long FRESH_ID_MAX_MILLIS = 10_000;
 
     private final long retentionMillis;
     private final NewIds newIds;
@@ -127,7 +127,7 @@ public final class ReplyLedger {
     }
 
     private static boolean isForAllReadOnly(TxnId id) {
-        return id.owner().equals(CommitTransaction.LOOKING_ANYWHERE);
+        return id.owner().equals(CommitTransaction.ANY_READ_ONLY_OWNER);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class ReplyLedger {
             return findOwned(KeyCodec.ofTxn(id.ownedBy(CommitTransaction.NO_NAMESPACE)), logWallMillis, rows);
         }
         return id.owner().startsWith(CommitTransaction.NO_NAMESPACE)
-                ? find(id.ownedBy(CommitTransaction.LOOKING_ANYWHERE), logWallMillis, rows)
+                ? find(id.ownedBy(CommitTransaction.ANY_READ_ONLY_OWNER), logWallMillis, rows)
                 : null;
     }
 
@@ -169,17 +169,17 @@ public final class ReplyLedger {
     }
 
     /** Stores a reply under a new id. */
-    public Forgetting keep(TxnId id, KeptReply kept, Forgetting forgetting, WriteUnit unit) {
+    public LedgerSweep keep(TxnId id, KeptReply kept, LedgerSweep ledgerSweep, WriteUnit unit) {
         byte[] key = KeyCodec.ofTxn(id);
         unit.put(Table.LEDGER, key, LedgerCodec.encode(kept));
         newIds.add(KeyCodec.ofTxn(id.common()));
         if (kept.reply() instanceof Reply.Committed) {
             // Commits are swept in journal order, so they need no row in the refusal queue.
-            return forgetting;
+            return ledgerSweep;
         }
-        long number = forgetting.refusals() + 1;
+        long number = ledgerSweep.refusals() + 1;
         unit.put(Table.REFUSALS, KeyCodec.ofNumber(number), KeyCodec.ofRefusal(kept.keptWallMillis(), key));
-        return new Forgetting(number, forgetting.refusalsSwept(), forgetting.commitsSwept());
+        return new LedgerSweep(number, ledgerSweep.refusalsSwept(), ledgerSweep.commitsSwept());
     }
 
     /**
@@ -187,24 +187,25 @@ public final class ReplyLedger {
      *
      * @param bytes limits the journal rows that are read to find the ids of commits
      */
-    public Forgetting sweep(Forgetting before, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
-        Forgetting forgetting = before;
+    public LedgerSweep sweep(LedgerSweep before, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
+        LedgerSweep ledgerSweep = before;
         for (int swept = 0; swept < SWEPT_PER_COMMAND; swept++) {
-            forgetting = sweepRefusal(sweepCommit(forgetting, latest, logWallMillis, bytes, unit), logWallMillis, unit);
+            ledgerSweep =
+                    sweepRefusal(sweepCommit(ledgerSweep, latest, logWallMillis, bytes, unit), logWallMillis, unit);
         }
-        return forgetting;
+        return ledgerSweep;
     }
 
-    private Forgetting sweepCommit(
-            Forgetting forgetting, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
-        if (!bytes.hasRoom() || !latest.isAfter(forgetting.commitsSwept()) || !isDue(nextCommitDue, logWallMillis)) {
-            return forgetting;
+    private LedgerSweep sweepCommit(
+            LedgerSweep ledgerSweep, CommitTs latest, long logWallMillis, Allowance bytes, WriteUnit unit) {
+        if (!bytes.hasRoom() || !latest.isAfter(ledgerSweep.commitsSwept()) || !isDue(nextCommitDue, logWallMillis)) {
+            return ledgerSweep;
         }
-        CommitTs at = forgetting.commitsSwept().next();
+        CommitTs at = ledgerSweep.commitsSwept().next();
         byte[] row = require(unit.get(Table.JOURNAL, KeyCodec.ofNumber(at.value())), "commit " + at);
         nextCommitDue = JournalCodec.decodeWallMillis(row);
         if (!isDue(nextCommitDue, logWallMillis)) {
-            return forgetting;
+            return ledgerSweep;
         }
         nextCommitDue = Long.MIN_VALUE;
         // Charge only here: whether a row that is not due gets read depends on this replica's cache.
@@ -213,24 +214,24 @@ public final class ReplyLedger {
         if (!deleteIfForgotten(KeyCodec.ofTxn(id.common()), logWallMillis, unit)) {
             boolean unused = deleteIfForgotten(KeyCodec.ofTxn(id), logWallMillis, unit);
         }
-        return new Forgetting(forgetting.refusals(), forgetting.refusalsSwept(), at);
+        return new LedgerSweep(ledgerSweep.refusals(), ledgerSweep.refusalsSwept(), at);
     }
 
-    private Forgetting sweepRefusal(Forgetting forgetting, long logWallMillis, WriteUnit unit) {
-        if (forgetting.refusals() == forgetting.refusalsSwept() || !isDue(nextRefusalDue, logWallMillis)) {
-            return forgetting;
+    private LedgerSweep sweepRefusal(LedgerSweep ledgerSweep, long logWallMillis, WriteUnit unit) {
+        if (ledgerSweep.refusals() == ledgerSweep.refusalsSwept() || !isDue(nextRefusalDue, logWallMillis)) {
+            return ledgerSweep;
         }
-        long number = forgetting.refusalsSwept() + 1;
+        long number = ledgerSweep.refusalsSwept() + 1;
         byte[] order = KeyCodec.ofNumber(number);
         byte[] refusal = require(unit.get(Table.REFUSALS, order), "refusal " + number);
         nextRefusalDue = KeyCodec.number(refusal);
         if (!isDue(nextRefusalDue, logWallMillis)) {
-            return forgetting;
+            return ledgerSweep;
         }
         nextRefusalDue = Long.MIN_VALUE;
         boolean unused = deleteIfForgotten(KeyCodec.txnOfRefusal(refusal), logWallMillis, unit);
         unit.delete(Table.REFUSALS, order);
-        return new Forgetting(forgetting.refusals(), number, forgetting.commitsSwept());
+        return new LedgerSweep(ledgerSweep.refusals(), number, ledgerSweep.commitsSwept());
     }
 
     /** Deletes an id's row if it has expired. An expired id may have been reused, in which case the newer row stays. */
@@ -261,8 +262,8 @@ public final class ReplyLedger {
         if (now.featureLevel() < FeatureLevel.IDS_OF_ANY_TIME) {
             return madeAt < oldestAccepted ? new Reply.IdExpired(madeAt, oldestAccepted) : null;
         }
-        boolean isJustMade = Math.abs(madeAt - now.logWallMillis()) <= JUST_MADE_MAX_MILLIS;
-        boolean isBeforeReset = madeAt <= resetMillis + JUST_MADE_MAX_MILLIS;
+        boolean isJustMade = Math.abs(madeAt - now.logWallMillis()) <= FRESH_ID_MAX_MILLIS;
+        boolean isBeforeReset = madeAt <= resetMillis + FRESH_ID_MAX_MILLIS;
         Reply first = isJustMade && !isBeforeReset ? null : CommitRecall.recall(command, rows);
         if (first == null) {
             return null;

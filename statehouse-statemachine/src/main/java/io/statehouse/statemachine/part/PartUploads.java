@@ -92,7 +92,7 @@ public final class PartUploads {
      * @param quotaBytes the namespace's byte quota; 0 = none
      */
     public Reply store(StorePart part, long logWallMillis, long quotaBytes, WriteUnit unit) {
-        Reply broken = firstBroken(part);
+        Reply broken = firstViolation(part);
         if (broken != null) {
             return broken;
         }
@@ -103,7 +103,7 @@ public final class PartUploads {
         Begun begun = uploads.get(upload);
         String caller = begun == null ? part.caller() : begun.caller();
         Waiting known = waiting.get(place);
-        Reply full = known != null && known.upload().equals(upload) ? null : firstPassed(upload, caller, quotaBytes);
+        Reply full = known != null && known.upload().equals(upload) ? null : firstExceeded(upload, caller, quotaBytes);
         if (full != null) {
             return full;
         }
@@ -118,7 +118,7 @@ public final class PartUploads {
     }
 
     /** Returns the limit that one more part of the upload would exceed; null if it fits. */
-    private @Nullable Reply firstPassed(Upload upload, String caller, long quotaBytes) {
+    private @Nullable Reply firstExceeded(Upload upload, String caller, long quotaBytes) {
         int more = Math.max(upload.parts(), partsOf(upload) + 1) - roomOf(upload);
         int inNamespace = takenInNamespace.getOrDefault(upload.namespace(), 0) + more;
         int own = Math.max(inNamespace, takenByCaller.getOrDefault(caller, 0) + more);
@@ -164,7 +164,7 @@ public final class PartUploads {
         return new Waiting(upload, StandardCharsets.UTF_8.decode(bytes).toString(), until);
     }
 
-    private @Nullable Reply firstBroken(StorePart part) {
+    private @Nullable Reply firstViolation(StorePart part) {
         FieldRules rules = new FieldRules(limits);
         rules.id("namespace", part.namespace());
         rules.require(part.content().length > 0, "content", "is empty");
@@ -174,11 +174,11 @@ public final class PartUploads {
                 "upload_parts",
                 "is not 0 to " + limits.uploadedPartsMax());
         rules.atMost("partBytes", limits.partBytes(), part.content().length);
-        return rules.broken();
+        return rules.violation();
     }
 
     /** Returns the first key of a proposed commit whose value has a missing part; null if all parts are present. */
-    public @Nullable Key firstLacking(List<KeyEvent> events, Rows rows) {
+    public @Nullable Key firstWithMissingPart(List<KeyEvent> events, Rows rows) {
         for (KeyEvent event : events) {
             for (Place place : Parts.of(event)) {
                 if (!waiting.containsKey(place) && !Parts.isUsed(place, rows)) {

@@ -134,7 +134,7 @@ public final class Parts {
     }
 
     /** Deletes the unused parts of a rolled-back commit. Its versions and use rows must already be deleted. */
-    public static void takeBack(CommittedTransaction commit, WriteUnit unit) {
+    public static void rollBack(CommittedTransaction commit, WriteUnit unit) {
         Set<Place> places = new LinkedHashSet<>();
         commit.events().forEach(event -> places.addAll(of(event)));
         dropUnused(places, unit);

@@ -70,8 +70,8 @@ final class DerivedRows {
                 CommitTs floor =
                         Floors.find(rows, agent.timeline(), agent.namespace()).floor();
                 // A deleted timeline retains no history.
-                boolean isThere = Timelines.isThere(rows, agent.timeline(), agent.namespace());
-                if (isThere && !floor.isAfter(commit.commitTs())) {
+                boolean exists = Timelines.exists(rows, agent.timeline(), agent.namespace());
+                if (exists && !floor.isAfter(commit.commitTs())) {
                     return "a version is erased although the namespace retains history since commit " + floor;
                 }
             }

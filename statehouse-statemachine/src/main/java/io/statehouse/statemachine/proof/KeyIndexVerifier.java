@@ -54,7 +54,7 @@ final class KeyIndexVerifier {
                     return mismatch;
                 }
             }
-            heads = rest.startingBehind(cursor.key());
+            heads = rest.startingAfter(cursor.key());
         }
         return null;
     }
@@ -85,7 +85,7 @@ final class KeyIndexVerifier {
                     return new Mismatch(target, "the key index has a row that belongs to no key");
                 }
             }
-            index = rest.startingBehind(cursor.key());
+            index = rest.startingAfter(cursor.key());
         }
         return null;
     }

@@ -46,8 +46,8 @@ final class PartVerifier {
                                     + (content == null ? "missing" : "inconsistent with its hash"));
                 }
                 bytes += content.length;
-                rest = rest.startingAt(place.behindUses());
-                cursor.seek(place.behindUses());
+                rest = rest.startingAt(place.afterUses());
+                cursor.seek(place.afterUses());
             }
         }
         return null;

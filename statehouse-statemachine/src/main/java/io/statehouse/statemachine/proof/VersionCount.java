@@ -45,7 +45,7 @@ public final class VersionCount {
                 }
                 pass(new Row(cursor.key(), cursor.value()));
             }
-            rest = rest.startingBehind(cursor.key());
+            rest = rest.startingAfter(cursor.key());
         }
     }
 

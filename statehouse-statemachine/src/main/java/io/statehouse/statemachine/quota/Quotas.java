@@ -129,7 +129,7 @@ public final class Quotas {
     }
 
     /** Returns the first quota that committing these events would exceed; null if there is none. */
-    public static @Nullable Reply firstPassed(List<KeyEvent> events, Rows rows) {
+    public static @Nullable Reply firstExceeded(List<KeyEvent> events, Rows rows) {
         for (Map.Entry<Space, Change> one : changes(events, rows).entrySet()) {
             Usage usage = one.getValue().before;
             Quota quota = usage.quota();
@@ -137,17 +137,17 @@ public final class Quotas {
             long bytes = usage.bytes() + one.getValue().bytes;
             long agents = usage.agents() + one.getValue().agents;
             // A namespace that is already over its quota may still shrink.
-            if (isPassed(usage, quota.bytesMax(), usage.bytes(), bytes)) {
+            if (isExceeded(usage, quota.bytesMax(), usage.bytes(), bytes)) {
                 return new Reply.LimitExceeded(Limits.BYTES_QUOTA, quota.bytesMax(), bytes, namespace);
             }
-            if (isPassed(usage, quota.agentsMax(), usage.agents(), agents)) {
+            if (isExceeded(usage, quota.agentsMax(), usage.agents(), agents)) {
                 return new Reply.LimitExceeded(Limits.AGENTS_QUOTA, quota.agentsMax(), agents, namespace);
             }
         }
         return null;
     }
 
-    private static boolean isPassed(Usage usage, long max, long before, long after) {
+    private static boolean isExceeded(Usage usage, long max, long before, long after) {
         return usage.isCounted() && max > 0 && after > max && after > before;
     }
 
@@ -261,7 +261,7 @@ public final class Quotas {
     private static Counted countOn(byte[] namespace, Usage before, int keysMax, Allowance bytes, Rows rows) {
         KeyRange keys = KeyRange.ofPrefix(namespace);
         byte[] last = before.countedTo();
-        KeyRange rest = last.length == 0 ? keys : keys.startingBehind(last);
+        KeyRange rest = last.length == 0 ? keys : keys.startingAfter(last);
         Usage usage = before;
         int read = 0;
         try (Cursor cursor = rows.ascending(Table.KEYS, rest)) {

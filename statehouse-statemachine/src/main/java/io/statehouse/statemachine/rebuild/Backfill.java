@@ -93,7 +93,7 @@ public final class Backfill {
 
     /** Writes the rows of an index for all commits after the last indexed one. */
     private static void complete(TableWalk walk, CommitTs last, BiConsumer<byte[], WriteUnit> index) {
-        KeyRange later = KeyRange.all().startingBehind(KeyCodec.ofNumber(last.value()));
+        KeyRange later = KeyRange.all().startingAfter(KeyCodec.ofNumber(last.value()));
         walk.forEach(Table.JOURNAL, later, (row, unit) -> index.accept(row.value(), unit));
     }
 

@@ -161,16 +161,16 @@ public final class Rebuild {
     private boolean isSame(Table table, KeyRange range) {
         try (Cursor one = original.ascending(table, range);
                 Cursor other = made.ascending(table, range)) {
-            boolean isThere = one.advance();
-            while (isThere && other.advance()) {
+            boolean exists = one.advance();
+            while (exists && other.advance()) {
                 byte[] was = WholeRows.valueOf(table, new Row(one.key(), one.value()), original);
                 byte[] is = WholeRows.valueOf(table, new Row(other.key(), other.value()), made);
                 if (!Arrays.equals(one.key(), other.key()) || !Arrays.equals(was, is)) {
                     return false;
                 }
-                isThere = one.advance();
+                exists = one.advance();
             }
-            return !isThere && !other.advance();
+            return !exists && !other.advance();
         }
     }
 

@@ -94,7 +94,7 @@ public final class Rewind {
             throw new StoreFailedException("the row of commit " + to + " cannot be read");
         }
         Rewind rewind = new Rewind(store, new CommitPoint(to, record.commit().wallMillis()));
-        rewind.takeBackRetention();
+        rewind.rollBackRetention();
         return rewind.run(now, record);
     }
 
@@ -102,7 +102,7 @@ public final class Rewind {
      * Rewinds retention progress, so that the policies, which are kept, process the commits again. Runs first because
      * it rejects a commit below a floor, where rows are missing.
      */
-    private void takeBackRetention() {
+    private void rollBackRetention() {
         try (WriteUnit unit = new WriteUnit(store)) {
             for (Row row : store.all(Table.RETENTION, KeyRange.all())) {
                 Retained retained = RetentionCodec.decode(row.value());
@@ -110,26 +110,26 @@ public final class Rewind {
                     throw new IllegalArgumentException("a namespace retains history only since commit "
                             + retained.floor() + ", so commit " + point.commitTs() + " can no longer be restored");
                 }
-                unit.put(Table.RETENTION, row.key(), RetentionCodec.encode(takenBack(row.key(), retained)));
+                unit.put(Table.RETENTION, row.key(), RetentionCodec.encode(rolledBack(row.key(), retained)));
             }
             store.write(unit);
         }
-        store.all(Table.RETENTION, KeyRange.all()).forEach(row -> takeBackHolds(row.key()));
+        store.all(Table.RETENTION, KeyRange.all()).forEach(row -> rollBackHolds(row.key()));
     }
 
     /** A hold of one pass replaces that of the other, so both start again when holds may be lost. */
-    private Retained takenBack(byte[] namespace, Retained retained) {
+    private Retained rolledBack(byte[] namespace, Retained retained) {
         boolean isRestarted = (isBeyond(retained.cut()) || isBeyond(retained.seen()))
                 && store.first(Table.META, HoldCodec.of(namespace)) != null;
         return new Retained(
                 retained.policy(),
                 retained.floor(),
-                takenBack(retained.cut(), isRestarted),
-                takenBack(retained.seen(), isRestarted),
+                rolledBack(retained.cut(), isRestarted),
+                rolledBack(retained.seen(), isRestarted),
                 false);
     }
 
-    private Retained.Mark takenBack(Retained.Mark mark, boolean isRestarted) {
+    private Retained.Mark rolledBack(Retained.Mark mark, boolean isRestarted) {
         return isRestarted || isBeyond(mark) ? Retained.Mark.START : new Retained.Mark(mark.at(), mark.commits(), 0, 0);
     }
 
@@ -139,7 +139,7 @@ public final class Rewind {
     }
 
     /** Deletes the holds caused by undone commits. Their versions are no longer due and may be the newest again. */
-    private void takeBackHolds(byte[] namespace) {
+    private void rollBackHolds(byte[] namespace) {
         new TableWalk(store, store, ROWS_PER_UNIT).forEach(Table.META, HoldCodec.of(namespace), (row, unit) -> {
             if (HoldCodec.decode(namespace, row).cause().isAfter(point.commitTs())) {
                 unit.delete(Table.META, row.key());
@@ -148,14 +148,16 @@ public final class Rewind {
     }
 
     private Applied run(Applied now, JournalRecord last) {
-        takeBackCommits();
-        takeBackReplies();
-        long refusals = Math.max(lastRefusal(), now.forgetting().refusalsSwept());
-        CommitTs swept = now.forgetting().commitsSwept();
-        Applied.Forgetting forgetting = new Applied.Forgetting(
-                refusals, now.forgetting().refusalsSwept(), swept.isAfter(point.commitTs()) ? point.commitTs() : swept);
+        rollBackCommits();
+        rollBackReplies();
+        long refusals = Math.max(lastRefusal(), now.ledgerSweep().refusalsSwept());
+        CommitTs swept = now.ledgerSweep().commitsSwept();
+        Applied.LedgerSweep ledgerSweep = new Applied.LedgerSweep(
+                refusals,
+                now.ledgerSweep().refusalsSwept(),
+                swept.isAfter(point.commitTs()) ? point.commitTs() : swept);
         Applied rewound =
-                now.takenBackTo(point, last.chainHash(), last.digest()).with(forgetting);
+                now.rolledBackTo(point, last.chainHash(), last.digest()).with(ledgerSweep);
         if (hasErased || now.featureLevel() >= FeatureLevel.ERASURE) {
             // Recomputes the trimmed digest: removed commits contributed to it through nonces or erased versions.
             StateDigest trimmed = last.digest().minus(sumOfVersions());
@@ -163,7 +165,7 @@ public final class Rewind {
         }
         rewound = vouchers.append(rewound);
         try (WriteUnit unit = new WriteUnit(store)) {
-            TimelineChanges.takeBack(point.commitTs(), unit);
+            TimelineChanges.rollBack(point.commitTs(), unit);
             Timelines.all(unit).stream()
                     .filter(timeline -> withInheritedExpiry.contains(timeline.timeline()))
                     .forEach(timeline -> InheritedDeadlines.schedule(timeline, point.commitTs(), unit));
@@ -179,7 +181,7 @@ public final class Rewind {
         return rewound;
     }
 
-    private void takeBackCommits() {
+    private void rollBackCommits() {
         byte[] first = KeyCodec.ofNumber(point.commitTs().value() + 1);
         byte @Nullable [] end = null;
         int commits;
@@ -191,7 +193,7 @@ public final class Rewind {
                     end = cursor.key();
                     JournalRecord record = JournalRecord.of(new CommitTs(KeyCodec.number(end)), store);
                     vouchers.collect(record);
-                    takeBack(record.commit(), unit);
+                    rollBack(record.commit(), unit);
                     unit.delete(Table.JOURNAL, end);
                 }
                 store.write(unit);
@@ -199,7 +201,7 @@ public final class Rewind {
         } while (commits == COMMITS_PER_UNIT);
     }
 
-    private void takeBack(CommittedTransaction commit, WriteUnit unit) {
+    private void rollBack(CommittedTransaction commit, WriteUnit unit) {
         commit.events().forEach(event -> KeyIndexer.remove(KeyCodec.ofKey(event.key()), unit));
         try (WriteUnit leftBehind = new WriteUnit(store)) {
             Projector.project(commit, leftBehind, StateDigest.EMPTY, ValueHome.VERSIONS);
@@ -207,9 +209,9 @@ public final class Rewind {
             new KeyExpirations().keep(commit, leftBehind);
             unit.deleteRowsOf(leftBehind);
         }
-        Parts.takeBack(commit, unit);
+        Parts.rollBack(commit, unit);
         for (KeyEvent event : commit.events()) {
-            takeBackNames(event.key(), commit.commitTs(), unit);
+            rollBackNames(event.key(), commit.commitTs(), unit);
             keepHead(KeyCodec.ofKey(event.key()), unit);
         }
         for (KeyEvent event : commit.events()) {
@@ -225,13 +227,13 @@ public final class Rewind {
     }
 
     /** Deletes the name rows that a commit created. Projecting it again omits them, because they already exist. */
-    private void takeBackNames(Key key, CommitTs at, WriteUnit unit) {
-        takeBackIfSince(Table.KEYS, KeyCodec.ofKey(key), at, unit);
-        takeBackIfSince(Table.AGENTS, KeyCodec.ofAgent(key.agent()), at, unit);
-        takeBackIfSince(Table.NAMESPACES, KeyCodec.ofNamespace(key.agent()), at, unit);
+    private void rollBackNames(Key key, CommitTs at, WriteUnit unit) {
+        rollBackIfSince(Table.KEYS, KeyCodec.ofKey(key), at, unit);
+        rollBackIfSince(Table.AGENTS, KeyCodec.ofAgent(key.agent()), at, unit);
+        rollBackIfSince(Table.NAMESPACES, KeyCodec.ofNamespace(key.agent()), at, unit);
     }
 
-    private void takeBackIfSince(Table table, byte[] name, CommitTs at, WriteUnit unit) {
+    private void rollBackIfSince(Table table, byte[] name, CommitTs at, WriteUnit unit) {
         byte[] since = store.get(table, name);
         if (since != null && KeyCodec.number(since) == at.value()) {
             unit.delete(table, name);
@@ -256,7 +258,7 @@ public final class Rewind {
         }
     }
 
-    private void takeBackReplies() {
+    private void rollBackReplies() {
         TableWalk walk = new TableWalk(store, store, ROWS_PER_UNIT);
         walk.forEach(Table.LEDGER, KeyRange.all(), (row, unit) -> {
             if (isLater(LedgerCodec.decode(row.value()))) {
@@ -269,7 +271,7 @@ public final class Rewind {
             // order them because log time may have been set back.
             walk.forEach(Table.REFUSALS, KeyRange.between(first, null), (row, unit) -> {
                 unit.delete(Table.REFUSALS, row.key());
-                takeBackRefusal(KeyCodec.txnOfRefusal(row.value()), unit);
+                rollBackRefusal(KeyCodec.txnOfRefusal(row.value()), unit);
             });
         }
     }
@@ -292,7 +294,7 @@ public final class Rewind {
     }
 
     /** Deletes a refusal from the ledger, unless its id was reused for a commit that stays. */
-    private void takeBackRefusal(byte[] id, WriteUnit unit) {
+    private void rollBackRefusal(byte[] id, WriteUnit unit) {
         byte[] row = store.get(Table.LEDGER, id);
         if (row != null && !(LedgerCodec.decode(row).reply() instanceof Reply.Committed)) {
             unit.delete(Table.LEDGER, id);

@@ -28,7 +28,7 @@ record TableWalk(Rows from, Store to, int rowsPerUnit) {
                     }
                 }
                 if (isMore) {
-                    rest = range.startingBehind(cursor.key());
+                    rest = range.startingAfter(cursor.key());
                 }
                 to.write(unit);
             }

@@ -7,7 +7,7 @@ import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.project.KeyIndexer;
 import io.statehouse.statemachine.state.Applied.Trimming;
 import io.statehouse.statemachine.storage.Cursor;
@@ -103,7 +103,7 @@ public final class DeletedTimelines {
     private void erase(CommitTs at, TimelineId timeline) {
         byte[] row = JournalCodec.rowOf(at, unit);
         bytes.spend(row.length);
-        for (MadeVersion made : JournalCodec.decodeVersions(row)) {
+        for (CreatedVersion made : JournalCodec.decodeVersions(row)) {
             if (made.key().agent().timeline().equals(timeline)) {
                 operations.spend(1);
                 boolean unused = erasure.eraseOlder(made.key(), at.next());

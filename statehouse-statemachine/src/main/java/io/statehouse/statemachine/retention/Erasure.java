@@ -6,7 +6,7 @@ import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.StateDigest;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.part.Parts;
 import io.statehouse.statemachine.state.Applied.Trimming;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -24,7 +24,7 @@ public final class Erasure {
     private final JournalRewrites rewrites;
     private final Trimming before;
     private final long nowMillis;
-    private final TreeMap<CommitTs, Set<MadeVersion>> gone = new TreeMap<>();
+    private final TreeMap<CommitTs, Set<CreatedVersion>> gone = new TreeMap<>();
     private StateDigest trimmed;
 
     public Erasure(Trimming before, long logWallMillis, WriteUnit unit, JournalRewrites rewrites) {
@@ -56,7 +56,7 @@ public final class Erasure {
         EntryCodec.Sum sum = EntryCodec.add(trimmed, version, unit);
         trimmed = sum.digest();
         gone.computeIfAbsent(KeyCodec.commitTsOfVersion(version.key()), made -> new LinkedHashSet<>())
-                .add(new MadeVersion(key, KeyCodec.versionOfVersion(version.key())));
+                .add(new CreatedVersion(key, KeyCodec.versionOfVersion(version.key())));
         JsonBytes value = sum.value();
         if (value == null) {
             return 0;

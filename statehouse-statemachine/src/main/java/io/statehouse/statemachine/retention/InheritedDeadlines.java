@@ -7,9 +7,9 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.state.KeyHeads;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
@@ -46,7 +46,7 @@ public final class InheritedDeadlines {
     }
 
     /** Schedules a scan of the parent's commits after the fork point, through {@code last}. */
-    public static void schedule(LivingTimeline timeline, CommitTs last, WriteUnit unit) {
+    public static void schedule(LiveTimeline timeline, CommitTs last, WriteUnit unit) {
         if (last.isAfter(timeline.parent().upTo())) {
             save(timeline.timeline(), timeline.parent().upTo(), last, unit);
         }
@@ -62,7 +62,7 @@ public final class InheritedDeadlines {
         Row row = unit.first(Table.META, TimelineCodec.deadlineScans());
         while (row != null && hasRoom()) {
             keys++;
-            LivingTimeline timeline = Timelines.find(unit, TimelineCodec.timelineOf(row.key()));
+            LiveTimeline timeline = Timelines.find(unit, TimelineCodec.timelineOf(row.key()));
             ByteBuffer range = ByteBuffer.wrap(row.value());
             CommitTs scanned = new CommitTs(range.getLong());
             CommitTs last = new CommitTs(range.getLong());
@@ -81,7 +81,7 @@ public final class InheritedDeadlines {
     }
 
     /** Returns the last commit read, or null if the scan is complete. */
-    private @Nullable CommitTs scan(LivingTimeline timeline, CommitTs scanned, CommitTs last) {
+    private @Nullable CommitTs scan(LiveTimeline timeline, CommitTs scanned, CommitTs last) {
         byte[] parent = KeyCodec.ofNamespace(timeline.parent().timeline(), timeline.namespace());
         KeyRange rest =
                 KeyRange.between(KeyCodec.ofListed(parent, scanned.next()), KeyCodec.ofListed(parent, last.next()));
@@ -98,10 +98,10 @@ public final class InheritedDeadlines {
         return reached;
     }
 
-    private void scan(CommitTs commit, LivingTimeline timeline) {
+    private void scan(CommitTs commit, LiveTimeline timeline) {
         byte[] row = JournalCodec.rowOf(commit, unit);
         bytes += row.length;
-        for (MadeVersion made : JournalCodec.decodeVersions(row)) {
+        for (CreatedVersion made : JournalCodec.decodeVersions(row)) {
             keys++;
             Agent agent = made.key().agent();
             if (agent.timeline().equals(timeline.parent().timeline())

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.DeferredErasureCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
@@ -33,7 +33,7 @@ public final class JournalRewrites implements Rows {
     private final Rows store;
     private final CommitTs lastStored;
     private final Set<CommitTs> inUnit = new HashSet<>();
-    private final Map<CommitTs, Set<MadeVersion>> deferred = new HashMap<>();
+    private final Map<CommitTs, Set<CreatedVersion>> deferred = new HashMap<>();
     private long inUnitBytes;
 
     /**
@@ -61,7 +61,7 @@ public final class JournalRewrites implements Rows {
         while (next != null) {
             CommitTs at = DeferredErasureCodec.commitOf(next.key());
             try (WriteUnit unit = new WriteUnit(rows)) {
-                Set<MadeVersion> versions = new HashSet<>();
+                Set<CreatedVersion> versions = new HashSet<>();
                 for (Row row : rows.all(Table.META, DeferredErasureCodec.of(at))) {
                     versions.add(DeferredErasureCodec.versionOf(row.key()));
                     unit.delete(Table.META, row.key());
@@ -84,7 +84,7 @@ public final class JournalRewrites implements Rows {
     }
 
     /** Removes the values of some versions of a commit. */
-    void erase(CommitTs at, Set<MadeVersion> versions, WriteUnit unit) {
+    void erase(CommitTs at, Set<CreatedVersion> versions, WriteUnit unit) {
         if (inUnitBytes < IN_UNIT_BYTES_MAX || inUnit.contains(at) || at.isAfter(lastStored)) {
             byte[] left = JournalCodec.erase(JournalCodec.rowOf(at, unit), versions);
             unit.put(Table.JOURNAL, keyOf(at), left);
@@ -101,7 +101,7 @@ public final class JournalRewrites implements Rows {
         if (row == null || table != Table.JOURNAL || deferred.isEmpty()) {
             return row;
         }
-        Set<MadeVersion> versions = deferred.get(new CommitTs(KeyCodec.number(key)));
+        Set<CreatedVersion> versions = deferred.get(new CommitTs(KeyCodec.number(key)));
         return versions == null ? row : JournalCodec.erase(row, versions);
     }
 

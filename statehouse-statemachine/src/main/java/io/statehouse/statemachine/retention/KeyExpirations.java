@@ -9,7 +9,7 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.Applied;
 import io.statehouse.statemachine.state.KeyHeads;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
@@ -57,7 +57,7 @@ public final class KeyExpirations {
     /** Removes the next due rows and returns, in order, the keys whose value still has that deadline. */
     public List<Key> takeDue(Applied applied, int rowsMax, Allowance bytes, KeyHeads heads, WriteUnit unit) {
         List<Key> due = new ArrayList<>();
-        Map<String, List<LivingTimeline>> timelines = new HashMap<>();
+        Map<String, List<LiveTimeline>> timelines = new HashMap<>();
         Allowance checks = Allowance.of(TIMELINE_CHECKS_MAX);
         for (byte[] row : nextDue(applied.logWallMillis(), rowsMax, bytes, unit)) {
             long expiresMillis = KeyCodec.number(row);
@@ -68,7 +68,7 @@ public final class KeyExpirations {
             unit.delete(Table.DEADLINES, row);
             Key key = KeyCodec.keyOfDeadline(row);
             // A deleted timeline leaves its deadlines behind.
-            if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
+            if (!heads.exists(key.agent().timeline(), key.agent().namespace())) {
                 continue;
             }
             if (heads.headOf(key).expiresMillis() == expiresMillis) {
@@ -76,7 +76,7 @@ public final class KeyExpirations {
             }
             if (applied.featureLevel() >= FeatureLevel.INHERITED_EXPIRY) {
                 var others = timelines.computeIfAbsent(key.agent().namespace(), name -> Timelines.all(unit, name));
-                passOn(key, expiresMillis, others, heads, unit);
+                scheduleOnDescendants(key, expiresMillis, others, heads, unit);
                 checks.spend(others.size());
                 bytes.spend(others.size() * (BYTES_PER_KEY + row.length));
             }
@@ -85,9 +85,10 @@ public final class KeyExpirations {
     }
 
     /** Schedules a deadline on the descendants that still see its value, even if the ancestor has overwritten it. */
-    private void passOn(Key key, long expiresMillis, List<LivingTimeline> timelines, KeyHeads heads, WriteUnit unit) {
+    private void scheduleOnDescendants(
+            Key key, long expiresMillis, List<LiveTimeline> timelines, KeyHeads heads, WriteUnit unit) {
         Agent agent = key.agent();
-        for (LivingTimeline timeline : timelines) {
+        for (LiveTimeline timeline : timelines) {
             if (timeline.ancestors().stream().anyMatch(span -> span.timeline().equals(agent.timeline()))) {
                 Key inherited = new Agent(timeline.timeline(), agent.namespace(), agent.id()).key(key.name());
                 if (heads.headOf(inherited).expiresMillis() == expiresMillis) {

@@ -5,7 +5,7 @@ import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.RetentionCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Retained.Mark;
@@ -80,7 +80,7 @@ final class LegacyRetentionStep {
 
     /** For each key of a commit, erases the versions that it superseded or that exceed the number to keep. */
     private void eraseFor(byte[] namespace, Pass pass, CommitTs at, Steps steps) {
-        for (MadeVersion made : NamespaceCommits.versions(namespace, JournalCodec.rowOf(at, unit))) {
+        for (CreatedVersion made : NamespaceCommits.versions(namespace, JournalCodec.rowOf(at, unit))) {
             steps.operations++;
             long keepVersions = steps.now.policy().keepVersions();
             CommitTs oldest = pass == Pass.CUT ? at : NamespaceCommits.oldestKept(made, keepVersions, at, unit);

@@ -3,7 +3,7 @@ package io.statehouse.statemachine.retention;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.storage.KeyRange;
 import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
@@ -23,7 +23,7 @@ final class NamespaceCommits {
     }
 
     /** Returns the versions that a journal row made in the namespace; the commit may have written to others too. */
-    static List<MadeVersion> versions(byte[] namespace, byte[] journalRow) {
+    static List<CreatedVersion> versions(byte[] namespace, byte[] journalRow) {
         return JournalCodec.decodeVersions(journalRow).stream()
                 .filter(made ->
                         Arrays.equals(namespace, KeyCodec.ofNamespace(made.key().agent())))
@@ -31,7 +31,7 @@ final class NamespaceCommits {
     }
 
     /** Returns the commit that made the oldest version to keep as of {@code made}; null if the key has no older ones. */
-    static @Nullable CommitTs oldestKept(MadeVersion made, long keepVersions, CommitTs at, Rows rows) {
+    static @Nullable CommitTs oldestKept(CreatedVersion made, long keepVersions, CommitTs at, Rows rows) {
         long oldest = made.version() - keepVersions + 1;
         if (oldest <= 1) {
             return null;

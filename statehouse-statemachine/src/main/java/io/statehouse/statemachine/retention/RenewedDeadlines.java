@@ -95,7 +95,7 @@ public final class RenewedDeadlines {
     /** Returns the last deadline scanned; null if the scan is complete. */
     private byte @Nullable [] walk(byte[] place) {
         byte[] last = place;
-        try (Cursor cursor = rows.ascending(Table.DEADLINES, KeyRange.all().startingBehind(place))) {
+        try (Cursor cursor = rows.ascending(Table.DEADLINES, KeyRange.all().startingAfter(place))) {
             for (int scanned = 0; scanned < ROWS_MAX && bytes < BYTES_MAX; scanned++) {
                 if (!cursor.advance()) {
                     return null;
@@ -109,7 +109,7 @@ public final class RenewedDeadlines {
 
     /** Renews a key if it still has this deadline and was written while log time was ahead. */
     private void scan(Key key, long expiresMillis) {
-        if (!heads.isThere(key.agent().timeline(), key.agent().namespace())) {
+        if (!heads.exists(key.agent().timeline(), key.agent().namespace())) {
             return;
         }
         if (rows.get(Table.HEADS, KeyCodec.ofKey(key)) == null) {

@@ -7,7 +7,7 @@ import io.statehouse.statemachine.codec.HoldCodec;
 import io.statehouse.statemachine.codec.HoldCodec.Hold;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.journal.LogTimeResets;
 import io.statehouse.statemachine.state.Retained;
 import io.statehouse.statemachine.state.Retained.Mark;
@@ -102,7 +102,7 @@ final class RetentionStep {
             return false;
         }
         boolean erases = pass == Pass.CUT || retained.policy().keepVersions() > 0;
-        List<MadeVersion> versions = erases ? NamespaceCommits.versions(namespace, row) : List.of();
+        List<CreatedVersion> versions = erases ? NamespaceCommits.versions(namespace, row) : List.of();
         for (int index = mark.nextOperations(); index < versions.size(); index++) {
             if (!budget.canOperate() || !eraseFor(pass, versions.get(index), at, budget)) {
                 retained = retained.with(pass, mark.before(wallMillis).within(index));
@@ -116,7 +116,7 @@ final class RetentionStep {
     }
 
     /** Erases the versions that a new one superseded or put over the limit; returns false if the budget ran out. */
-    private boolean eraseFor(Pass pass, MadeVersion made, CommitTs at, RetentionBudget budget) {
+    private boolean eraseFor(Pass pass, CreatedVersion made, CommitTs at, RetentionBudget budget) {
         long keepVersions = pass == Pass.CUT ? 1 : retained.policy().keepVersions();
         if (made.version() <= keepVersions) {
             return true;
@@ -147,7 +147,7 @@ final class RetentionStep {
             if (!budget.canOperate()) {
                 return false;
             }
-            row = unit.first(Table.META, holds.startingBehind(row.key()));
+            row = unit.first(Table.META, holds.startingAfter(row.key()));
         }
         return true;
     }
@@ -158,7 +158,7 @@ final class RetentionStep {
      * @return false if the budget ended first
      */
     private boolean erase(Hold due, @Nullable Row newest, KeyRange range, RetentionBudget budget) {
-        for (Row row = newest; row != null; row = first(range.startingBehind(row.key()))) {
+        for (Row row = newest; row != null; row = first(range.startingAfter(row.key()))) {
             CommitTs made = KeyCodec.commitTsOfVersion(row.key());
             CommitTs fork = forks.firstIn(made, due.cause());
             if (fork != null) {

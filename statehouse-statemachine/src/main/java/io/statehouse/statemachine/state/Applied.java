@@ -12,7 +12,7 @@ import io.statehouse.statemachine.StateDigest;
  * @param point the last commit
  * @param logWallMillis log time: the largest proposed wall time so far
  * @param hashes the hash chain over all events and the digest over all version rows ever written
- * @param forgetting the progress of the ledger sweep
+ * @param ledgerSweep the progress of the ledger sweep
  * @param trimming the totals of what retention has removed
  * @param featureLevel determines which commands the log may contain
  * @param quotas the number of namespaces that have or had a quota
@@ -22,7 +22,7 @@ public record Applied(
         CommitPoint point,
         long logWallMillis,
         CommitHashes hashes,
-        Forgetting forgetting,
+        LedgerSweep ledgerSweep,
         Trimming trimming,
         int featureLevel,
         long quotas) {
@@ -32,7 +32,7 @@ public record Applied(
             new CommitPoint(CommitTs.ZERO, 0),
             0,
             new CommitHashes(new byte[Sha256.BYTES], StateDigest.EMPTY),
-            Forgetting.NOTHING,
+            LedgerSweep.NOTHING,
             Trimming.NOTHING,
             FeatureLevel.FIRST,
             0);
@@ -55,12 +55,12 @@ public record Applied(
     }
 
     public Applied at(LogPosition later) {
-        return new Applied(later, point, logWallMillis, hashes, forgetting, trimming, featureLevel, quotas);
+        return new Applied(later, point, logWallMillis, hashes, ledgerSweep, trimming, featureLevel, quotas);
     }
 
     /** Sets log time. This is the only way to move it backward, as an operator's reset does. */
     public Applied withLogTimeReset(long logTimeMillis) {
-        return new Applied(position, point, logTimeMillis, hashes, forgetting, trimming, featureLevel, quotas);
+        return new Applied(position, point, logTimeMillis, hashes, ledgerSweep, trimming, featureLevel, quotas);
     }
 
     /** Advances log time. It never decreases, even if a new leader's clock is behind. */
@@ -70,20 +70,20 @@ public record Applied(
 
     public Applied committed(CommitPoint next, byte[] chainHash, StateDigest digest) {
         CommitHashes now = new CommitHashes(chainHash, digest);
-        return new Applied(position, next, logWallMillis, now, forgetting, trimming, featureLevel, quotas);
+        return new Applied(position, next, logWallMillis, now, ledgerSweep, trimming, featureLevel, quotas);
     }
 
     /** Makes an earlier commit the last one and resets log time to that commit's. The log position is unchanged. */
-    public Applied takenBackTo(CommitPoint earlier, byte[] chainHash, StateDigest digest) {
+    public Applied rolledBackTo(CommitPoint earlier, byte[] chainHash, StateDigest digest) {
         return committed(earlier, chainHash, digest).withLogTimeReset(earlier.wallMillis());
     }
 
-    public Applied with(Forgetting later) {
+    public Applied with(LedgerSweep later) {
         return new Applied(position, point, logWallMillis, hashes, later, trimming, featureLevel, quotas);
     }
 
     public Applied with(Trimming later) {
-        return new Applied(position, point, logWallMillis, hashes, forgetting, later, featureLevel, quotas);
+        return new Applied(position, point, logWallMillis, hashes, ledgerSweep, later, featureLevel, quotas);
     }
 
     /** Adds to the part of the digest that no version row accounts for. */
@@ -94,11 +94,11 @@ public record Applied(
     /** Raises the feature level; it never decreases. */
     public Applied withFeatureLevel(int level) {
         int higher = Math.max(featureLevel, level);
-        return new Applied(position, point, logWallMillis, hashes, forgetting, trimming, higher, quotas);
+        return new Applied(position, point, logWallMillis, hashes, ledgerSweep, trimming, higher, quotas);
     }
 
     public Applied withQuotas(long namespaces) {
-        return new Applied(position, point, logWallMillis, hashes, forgetting, trimming, featureLevel, namespaces);
+        return new Applied(position, point, logWallMillis, hashes, ledgerSweep, trimming, featureLevel, namespaces);
     }
 
     /**
@@ -108,8 +108,8 @@ public record Applied(
      * @param refusalsSwept the number of those that the sweep has processed
      * @param commitsSwept the last commit whose reply the sweep has processed
      */
-    public record Forgetting(long refusals, long refusalsSwept, CommitTs commitsSwept) {
-        public static final Forgetting NOTHING = new Forgetting(0, 0, CommitTs.ZERO);
+    public record LedgerSweep(long refusals, long refusalsSwept, CommitTs commitsSwept) {
+        public static final LedgerSweep NOTHING = new LedgerSweep(0, 0, CommitTs.ZERO);
     }
 
     /**

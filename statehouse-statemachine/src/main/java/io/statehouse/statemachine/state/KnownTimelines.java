@@ -6,5 +6,5 @@ import io.statehouse.statemachine.TimelineId;
 @FunctionalInterface
 public interface KnownTimelines {
     /** Returns whether the namespace has the timeline. */
-    boolean isThere(TimelineId timeline, String namespace);
+    boolean exists(TimelineId timeline, String namespace);
 }

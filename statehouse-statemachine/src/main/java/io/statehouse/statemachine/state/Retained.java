@@ -76,7 +76,7 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
 
     /** Returns whether a pass may process its next commit now, given that commit's wall time. */
     public boolean takes(Pass pass, long wallMillis, long nowMillis) {
-        return pass == Pass.LOOK ? looksAt(wallMillis, nowMillis) : letsGo(wallMillis, nowMillis);
+        return pass == Pass.LOOK ? mayCount(wallMillis, nowMillis) : allowsRemoval(wallMillis, nowMillis);
     }
 
     /** Raises the floor; it never decreases. */
@@ -85,14 +85,14 @@ public record Retained(RetentionLimits policy, CommitTs floor, Mark cut, Mark se
     }
 
     /** Returns whether a commit with the given wall time may be counted now. */
-    private boolean looksAt(long wallMillis, long nowMillis) {
+    private boolean mayCount(long wallMillis, long nowMillis) {
         return policy.isCounting()
                 && (wallMillis <= nowMillis - Limits.RETENTION_GRACE.toMillis()
                         || isOfLaterTime(wallMillis, nowMillis));
     }
 
     /** Returns whether the policy allows the cut to pass the next commit, given that commit's wall time. */
-    private boolean letsGo(long wallMillis, long nowMillis) {
+    private boolean allowsRemoval(long wallMillis, long nowMillis) {
         long ageMillis = Math.max(policy.maxAgeMillis(), Limits.RETENTION_GRACE.toMillis());
         return isOverCount()
                 || (policy.maxAgeMillis() > 0

@@ -34,7 +34,7 @@ public final class KeyRange {
     }
 
     /** Returns the part of this range strictly after a key. */
-    public KeyRange startingBehind(byte[] key) {
+    public KeyRange startingAfter(byte[] key) {
         return startingAt(Arrays.copyOf(key, key.length + 1));
     }
 

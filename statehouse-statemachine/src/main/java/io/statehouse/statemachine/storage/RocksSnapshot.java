@@ -25,7 +25,7 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
     private boolean isClosed;
 
     /** The unverified files among those that were live when file verification began; null until then. */
-    private @Nullable Deque<String> unprovenFiles;
+    private @Nullable Deque<String> unverifiedFiles;
 
     RocksSnapshot(RocksDB database, Map<Table, ColumnFamilyHandle> tables, Consumer<RocksSnapshot> onClose) {
         this.database = database;
@@ -55,10 +55,10 @@ final class RocksSnapshot implements io.statehouse.statemachine.storage.Snapshot
     @Override
     public boolean verifyNextFile() {
         requireOpen();
-        if (unprovenFiles == null) {
-            unprovenFiles = new ArrayDeque<>(liveFiles());
+        if (unverifiedFiles == null) {
+            unverifiedFiles = new ArrayDeque<>(liveFiles());
         }
-        String file = unprovenFiles.poll();
+        String file = unverifiedFiles.poll();
         if (file == null) {
             return false;
         }

@@ -10,8 +10,8 @@ import org.rocksdb.RocksDBException;
 record RocksStatistics(RocksDB database, Map<Table, ColumnFamilyHandle> tables) {
     private static final String LIVE_FILE_BYTES = "rocksdb.live-sst-files-size";
 
-    StoreFigures read() throws RocksDBException {
-        return new StoreFigures(
+    StoreStatistics read() throws RocksDBException {
+        return new StoreStatistics(
                 sum("rocksdb.estimate-num-keys"),
                 sum("rocksdb.total-sst-files-size"),
                 sum("rocksdb.estimate-live-data-size"),

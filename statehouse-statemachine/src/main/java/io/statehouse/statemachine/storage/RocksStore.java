@@ -230,7 +230,7 @@ public final class RocksStore implements Store {
     }
 
     @Override
-    public StoreFigures figures() {
+    public StoreStatistics statistics() {
         try {
             return new RocksStatistics(database(), tables).read();
         } catch (RocksDBException e) {

@@ -23,8 +23,8 @@ public interface Store extends Rows, AutoCloseable {
     void requireHealthy();
 
     /** Returns the store's metrics. It is meant to be called infrequently. */
-    default StoreFigures figures() {
-        return StoreFigures.NONE;
+    default StoreStatistics statistics() {
+        return StoreStatistics.NONE;
     }
 
     /**

@@ -15,7 +15,7 @@ import io.statehouse.statemachine.event.CommittedTransaction;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.state.CommitPoint;
 import io.statehouse.statemachine.state.Lineage;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
@@ -78,18 +78,18 @@ public final class TimelineChanges {
         }
         List<Lineage.Span> ancestors = new ArrayList<>();
         ancestors.add(origin(create.from().parent(), at));
-        LivingTimeline origin = Timelines.find(unit, ancestors.getFirst().timeline());
+        LiveTimeline origin = Timelines.find(unit, ancestors.getFirst().timeline());
         if (origin != null) {
             ancestors.addAll(origin.ancestors());
         }
         TimelineCodec.Count count = count(unit);
-        Reply passed = firstPassed(create.namespace(), ancestors.size(), count);
+        Reply passed = firstExceeded(create.namespace(), ancestors.size(), count);
         if (passed != null) {
             return Outcome.refused(passed);
         }
         TimelineId number = new TimelineId(count.last() + 1);
         long end = create.ttlMillis() == 0 ? 0 : point.wallMillis() + create.ttlMillis();
-        LivingTimeline made = new LivingTimeline(
+        LiveTimeline made = new LiveTimeline(
                 number,
                 create.namespace(),
                 create.name(),
@@ -108,7 +108,7 @@ public final class TimelineChanges {
     private @Nullable Outcome refusalOf(CreateTimeline create, CommitTs at, CommitTs last) {
         String namespace = create.namespace();
         TimelineId requested = create.from().parent();
-        if (!Timelines.isThere(unit, requested, namespace)) {
+        if (!Timelines.exists(unit, requested, namespace)) {
             return Outcome.invalid("timeline", "there is no timeline " + requested.id());
         }
         if (at.isAfter(last)) {
@@ -128,7 +128,7 @@ public final class TimelineChanges {
      */
     private Lineage.Span origin(TimelineId requested, CommitTs at) {
         Lineage.Span origin = new Lineage.Span(requested, at);
-        LivingTimeline there = Timelines.find(unit, requested);
+        LiveTimeline there = Timelines.find(unit, requested);
         while (there != null && there.created().commitTs().isAfter(origin.upTo())) {
             origin = there.parent().asOf(at);
             there = Timelines.find(unit, origin.timeline());
@@ -136,7 +136,7 @@ public final class TimelineChanges {
         return origin;
     }
 
-    private @Nullable Reply firstPassed(String namespace, int depth, TimelineCodec.Count count) {
+    private @Nullable Reply firstExceeded(String namespace, int depth, TimelineCodec.Count count) {
         if (depth > Limits.TIMELINE_DEPTH_MAX) {
             return new Reply.LimitExceeded("timelineDepthMax", Limits.TIMELINE_DEPTH_MAX, depth);
         }
@@ -150,7 +150,7 @@ public final class TimelineChanges {
     }
 
     /** Caps a timeline's expiry at its parent's, because a timeline with children cannot be deleted. */
-    private static long earlierEnd(long own, @Nullable LivingTimeline parent) {
+    private static long earlierEnd(long own, @Nullable LiveTimeline parent) {
         long parents = parent == null ? 0 : parent.endsMillis();
         return own == 0 || parents == 0 ? Math.max(own, parents) : Math.min(own, parents);
     }
@@ -159,7 +159,7 @@ public final class TimelineChanges {
      * Inherits the flag from the requested parent, even if that is newer than the fork point and so not an ancestor.
      */
     private boolean isWithoutEffects(CreateTimeline create) {
-        LivingTimeline requested = Timelines.find(unit, create.from().parent());
+        LiveTimeline requested = Timelines.find(unit, create.from().parent());
         return create.isWithoutEffects() || (requested != null && requested.isWithoutEffects());
     }
 
@@ -169,7 +169,7 @@ public final class TimelineChanges {
     }
 
     /** A fork below its parent's floor is made through a timeline that still reads that past, and inherits its floor. */
-    private CommitTs inheritedFloor(CreateTimeline create, LivingTimeline made) {
+    private CommitTs inheritedFloor(CreateTimeline create, LiveTimeline made) {
         CommitTs floor =
                 Floors.find(unit, made.parent().timeline(), made.namespace()).floor();
         return floor.isAfter(made.parent().upTo())
@@ -177,7 +177,7 @@ public final class TimelineChanges {
                 : CommitTs.ZERO;
     }
 
-    private void put(LivingTimeline made, CommitTs floor) {
+    private void put(LiveTimeline made, CommitTs floor) {
         byte[] number = KeyCodec.ofTimeline(made.timeline());
         unit.put(Table.META, TimelineCodec.key(made.timeline()), TimelineCodec.encode(made));
         unit.put(Table.META, TimelineCodec.nameKey(made.namespace(), made.name()), number);
@@ -189,7 +189,7 @@ public final class TimelineChanges {
 
     /** Deletes a timeline unless it has children. */
     public Outcome delete(DeleteTimeline delete) {
-        LivingTimeline found = Timelines.find(unit, delete.timeline());
+        LiveTimeline found = Timelines.find(unit, delete.timeline());
         if (found == null || !found.namespace().equals(delete.namespace())) {
             return Outcome.invalid(
                     "timeline", "there is no timeline " + delete.timeline().id());
@@ -203,7 +203,7 @@ public final class TimelineChanges {
                 commit(delete.txnId(), found, "delete", delete.origin()));
     }
 
-    private boolean hasChildren(LivingTimeline parent) {
+    private boolean hasChildren(LiveTimeline parent) {
         byte[] namespace = KeyCodec.ofNamespace(parent.timeline(), parent.namespace());
         return unit.first(Table.META, TimelineCodec.forks(namespace)) != null;
     }
@@ -214,7 +214,7 @@ public final class TimelineChanges {
         if (next == null || TimelineCodec.endOf(next.key()) > point.wallMillis()) {
             return null;
         }
-        LivingTimeline ended = Objects.requireNonNull(Timelines.find(unit, TimelineCodec.timelineOfEnd(next.key())));
+        LiveTimeline ended = Objects.requireNonNull(Timelines.find(unit, TimelineCodec.timelineOfEnd(next.key())));
         remove(ended, unit);
         TxnId id = new TxnId("timeline-end-" + point.commitTs());
         return commit(id, ended, "end", CommitOrigin.NONE);
@@ -233,7 +233,7 @@ public final class TimelineChanges {
     public static void bringEndsForward(long toMillis, WriteUnit unit) {
         Map<TimelineId, Long> before = new HashMap<>();
         // Parents come before their children.
-        for (LivingTimeline living : Timelines.all(unit)) {
+        for (LiveTimeline living : Timelines.all(unit)) {
             if (living.endsMillis() != 0) {
                 before.put(living.timeline(), living.endsMillis());
                 TimelineId parent = living.parent().timeline();
@@ -242,7 +242,7 @@ public final class TimelineChanges {
                 long createdMillis = Math.min(created.wallMillis(), toMillis);
                 long own = isWithParent ? 0 : living.endsMillis() - created.wallMillis() + createdMillis;
                 unit.delete(Table.META, TimelineCodec.endKey(living));
-                LivingTimeline earlier = new LivingTimeline(
+                LiveTimeline earlier = new LiveTimeline(
                         living.timeline(),
                         living.namespace(),
                         living.name(),
@@ -257,13 +257,13 @@ public final class TimelineChanges {
     }
 
     /** Deletes the rows of a timeline, so that lookups no longer find it. Its data is deleted later. */
-    private static void remove(LivingTimeline gone, WriteUnit unit) {
+    private static void remove(LiveTimeline gone, WriteUnit unit) {
         forget(gone, unit);
         var deleted = new TimelineCodec.Deleted(gone.timeline(), gone.namespace(), CommitTs.ZERO);
         unit.put(Table.META, TimelineCodec.deletedKey(gone.timeline()), TimelineCodec.encode(deleted));
     }
 
-    private static void forget(LivingTimeline gone, WriteUnit unit) {
+    private static void forget(LiveTimeline gone, WriteUnit unit) {
         unit.delete(Table.META, TimelineCodec.key(gone.timeline()));
         unit.delete(Table.META, TimelineCodec.nameKey(gone.namespace(), gone.name()));
         unit.delete(Table.META, TimelineCodec.forkKey(gone));
@@ -277,7 +277,7 @@ public final class TimelineChanges {
     }
 
     /** Schedules the erasure of the versions that retention held for the timeline. */
-    private static void releaseHolds(LivingTimeline gone, WriteUnit unit) {
+    private static void releaseHolds(LiveTimeline gone, WriteUnit unit) {
         byte[] parent = KeyCodec.ofNamespace(gone.parent().timeline(), gone.namespace());
         CommitTs fork = gone.parent().upTo();
         if (unit.first(Table.META, HoldCodec.of(parent, fork)) != null) {
@@ -290,7 +290,7 @@ public final class TimelineChanges {
     }
 
     /** Removes the timelines created after a commit. Their commits must already be rolled back. */
-    public static void takeBack(CommitTs to, WriteUnit unit) {
+    public static void rollBack(CommitTs to, WriteUnit unit) {
         Timelines.all(unit).stream()
                 .filter(timeline -> timeline.created().commitTs().isAfter(to))
                 .forEach(timeline -> forget(timeline, unit));
@@ -301,7 +301,7 @@ public final class TimelineChanges {
      *
      * @param what the action, used as the suffix of the label name
      */
-    private CommittedTransaction commit(TxnId id, LivingTimeline timeline, String what, CommitOrigin origin) {
+    private CommittedTransaction commit(TxnId id, LiveTimeline timeline, String what, CommitOrigin origin) {
         List<CommitOrigin.Label> labels = new ArrayList<>(origin.labels());
         labels.add(new CommitOrigin.Label(LABEL + what, words(timeline)));
         return new CommittedTransaction(
@@ -314,7 +314,7 @@ public final class TimelineChanges {
                 timeline.namespace());
     }
 
-    private static String words(LivingTimeline timeline) {
+    private static String words(LiveTimeline timeline) {
         Lineage.Span parent = timeline.parent();
         return timeline.timeline().id() + " " + timeline.name() + " from "
                 + parent.timeline().id() + " at " + parent.upTo()

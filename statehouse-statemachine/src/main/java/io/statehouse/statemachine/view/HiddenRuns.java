@@ -39,7 +39,7 @@ public final class HiddenRuns {
     private record Run(byte[] last, CommitTs since) {}
 
     /**
-     * Wraps the names of an ancestor. The result gives {@link LineNames#NEVER} for hidden keys, and leaves known runs of them out.
+     * Wraps the names of an ancestor. The result gives {@link LineageNames#NEVER} for hidden keys, and leaves known runs of them out.
      *
      * @param at the commit that is read; not before the end of the ancestor's span
      */
@@ -133,7 +133,7 @@ public final class HiddenRuns {
 
         @Override
         public byte[] value() {
-            return start == null ? names.value() : KeyCodec.ofNumber(LineNames.NEVER);
+            return start == null ? names.value() : KeyCodec.ofNumber(LineageNames.NEVER);
         }
 
         @Override

@@ -7,7 +7,7 @@ import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec;
 import io.statehouse.statemachine.codec.KeyIndexCodec.Bucket;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.state.Lineage;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The keys of an agent on one timeline that may hold a value as of a commit, read from the key index.
  *
  * <p>It looks like a cursor on {@link Table#KEYS}. It returns every key that held a value then, and some that did not: the caller
- * checks the versions. Index rows that it had to pass over have the value {@link LineNames#NEVER}, so the caller can bound its work.
+ * checks the versions. Index rows that it had to pass over have the value {@link LineageNames#NEVER}, so the caller can bound its work.
  */
 final class IndexedNames implements Cursor {
     private static final int FIRST_CHUNK_ROWS = 16;
@@ -81,7 +81,7 @@ final class IndexedNames implements Cursor {
         Function<KeyRange, Cursor> opening =
                 rows -> isDescending ? store.descending(Table.META, rows) : store.ascending(Table.META, rows);
         Source source = new Source(store, opening, isDescending, true);
-        return LineNames.merge(
+        return LineageNames.merge(
                 lineage,
                 span -> {
                     Cursor names = open(source, agent, span.asOf(at), range);
@@ -95,12 +95,12 @@ final class IndexedNames implements Cursor {
     /** Opens a range of an agent's current keys, inherited ones included, for the apply thread. */
     static Cursor pending(Rows rows, Agent agent, Lineage lineage, KeyRange range) {
         Source source = new Source(rows, some -> rows.ascending(Table.META, some), false, false);
-        return LineNames.merge(lineage, span -> open(source, agent, span, range), false);
+        return LineageNames.merge(lineage, span -> open(source, agent, span, range), false);
     }
 
     private static Cursor open(Source source, Agent agent, Lineage.Span span, KeyRange range) {
         Agent there = new Agent(span.timeline(), agent.namespace(), agent.id());
-        return new IndexedNames(source, there, LineNames.on(span.timeline(), range), span.upTo());
+        return new IndexedNames(source, there, LineageNames.on(span.timeline(), range), span.upTo());
     }
 
     @Override
@@ -163,7 +163,7 @@ final class IndexedNames implements Cursor {
         }
         return source.isDescending
                 ? KeyRange.between(keys.from(), chunk.lastKey())
-                : keys.startingBehind(chunk.lastKey());
+                : keys.startingAfter(chunk.lastKey());
     }
 
     private void add(byte[] place, KeyRange keys) {
@@ -177,7 +177,8 @@ final class IndexedNames implements Cursor {
         try (Cursor cursor = source.opening.apply(rows)) {
             for (int read = 0; read < chunkRows && cursor.advance(); read++) {
                 byte[] value = cursor.value();
-                long since = KeyIndexCodec.isDeletedBy(value, at) ? LineNames.NEVER : KeyIndexCodec.firstCommit(value);
+                long since =
+                        KeyIndexCodec.isDeletedBy(value, at) ? LineageNames.NEVER : KeyIndexCodec.firstCommit(value);
                 chunk.merge(move(cursor.key(), place, agentRow), since, Math::min);
             }
         }
@@ -222,7 +223,7 @@ final class IndexedNames implements Cursor {
     }
 
     private void addWritten(CommitTs commit, KeyRange keys) {
-        for (MadeVersion made : JournalCodec.decodeVersions(JournalCodec.rowOf(commit, source.rows))) {
+        for (CreatedVersion made : JournalCodec.decodeVersions(JournalCodec.rowOf(commit, source.rows))) {
             byte[] key = KeyCodec.ofKey(made.key());
             if (made.key().agent().equals(agent) && keys.holds(key)) {
                 chunk.put(key, CommitTs.ZERO.value());

@@ -81,16 +81,16 @@ public final class KeyVersions implements AutoCloseable {
      * the length of the history.
      */
     public @Nullable Row ofVersion(byte[] key, long version) {
-        if (version < 1 || !newestUpTo(key, at) || version > standingVersion()) {
+        if (version < 1 || !newestUpTo(key, at) || version > currentVersion()) {
             return null;
         }
         // Invariant: the version's commit is in (low, high].
         long low = 0;
-        long high = standingCommit();
+        long high = currentCommit();
         while (low + 1 < high) {
             long middle = low + (high - low) / 2;
-            if (newestUpTo(key, new CommitTs(middle)) && standingVersion() >= version) {
-                high = standingCommit();
+            if (newestUpTo(key, new CommitTs(middle)) && currentVersion() >= version) {
+                high = currentCommit();
             } else {
                 low = middle;
             }
@@ -102,7 +102,7 @@ public final class KeyVersions implements AutoCloseable {
     @Nullable
     Row newestUpToVersion(byte[] key, long version) {
         boolean isCurrent = newestUpTo(key, at);
-        return isCurrent && standingVersion() > version ? ofVersion(key, version) : isCurrent ? row() : null;
+        return isCurrent && currentVersion() > version ? ofVersion(key, version) : isCurrent ? row() : null;
     }
 
     /** Returns the version before the one at the cursor; null if there is none. */
@@ -121,7 +121,7 @@ public final class KeyVersions implements AutoCloseable {
     /** A commit may contain many versions of a key. Their rows are ordered, so one seek finds the requested one. */
     private boolean withinCommit(byte[] key, CommitTs commitTs, long version) {
         cursor().seek(KeyCodec.ofVersion(key, commitTs, version));
-        return cursor().advance() && isOf(key) && standingVersion() == version;
+        return cursor().advance() && isOf(key) && currentVersion() == version;
     }
 
     private boolean newestUpTo(byte[] key, CommitTs upTo) {
@@ -142,11 +142,11 @@ public final class KeyVersions implements AutoCloseable {
         return opened;
     }
 
-    private long standingVersion() {
+    private long currentVersion() {
         return KeyCodec.versionOfVersion(cursor().key());
     }
 
-    private long standingCommit() {
+    private long currentCommit() {
         return KeyCodec.commitTsOfVersion(cursor().key()).value();
     }
 

@@ -4,7 +4,7 @@ import io.statehouse.statemachine.Agent;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
-import io.statehouse.statemachine.event.MadeVersion;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.state.Lineage;
 import io.statehouse.statemachine.state.StoredEntry;
@@ -84,7 +84,7 @@ final class NewestEntries {
         Place after = request.after() == null ? null : Place.of(request.after());
         CommitTs from = after == null || after.commitTs().isAfter(at) ? at : after.commitTs();
         Page page = new Page(agent, lineage, request, after);
-        try (LineVersions versions = new LineVersions(store, lineage, at)) {
+        try (LineageVersions versions = new LineageVersions(store, lineage, at)) {
             for (Lineage.Span span : lineage.spans()) {
                 page.add(span.asOf(from), versions);
             }
@@ -122,7 +122,7 @@ final class NewestEntries {
         }
 
         /** Adds the entries from one of the agent's timelines, newest commit first. */
-        void add(Lineage.Span span, LineVersions versions) {
+        void add(Lineage.Span span, LineageVersions versions) {
             Agent there = new Agent(span.timeline(), agent.namespace(), agent.id());
             byte[] listed = KeyCodec.ofAgent(there);
             KeyRange range = KeyRange.between(
@@ -137,7 +137,7 @@ final class NewestEntries {
         }
 
         /** Continues before the commit that was read last, if the live keys are known. */
-        void addLiveCommits(LineVersions versions) {
+        void addLiveCommits(LineageVersions versions) {
             Iterator<CommitTs> commits = liveCommits == null
                     ? Collections.emptyIterator()
                     : liveCommits.headSet(reading, false).descendingIterator();
@@ -147,7 +147,7 @@ final class NewestEntries {
             }
         }
 
-        private void tryIndex(LineVersions versions) {
+        private void tryIndex(LineageVersions versions) {
             long wasted = (long) passed + commitsRead - found.size();
             if (liveCommits == null && !isFull && wasted >= nextIndexTry) {
                 nextIndexTry = INDEX_TRY_FACTOR * wasted;
@@ -156,7 +156,7 @@ final class NewestEntries {
         }
 
         /** Returns the commits that last wrote the live keys; null if the index has more than {@code keysMax} keys. */
-        private @Nullable NavigableSet<CommitTs> findLiveCommits(int keysMax, LineVersions versions) {
+        private @Nullable NavigableSet<CommitTs> findLiveCommits(int keysMax, LineageVersions versions) {
             NavigableSet<CommitTs> commits = new TreeSet<>();
             KeyRange range = KeyRange.ofPrefix(KeyCodec.ofPrefix(KeyCodec.ofAgent(agent), request.prefix()));
             try (Cursor names = IndexedNames.asOf(at, store, hidden, agent, lineage, range, false)) {
@@ -173,20 +173,20 @@ final class NewestEntries {
             return commits;
         }
 
-        private void add(CommitTs commitTs, Agent there, LineVersions versions) {
+        private void add(CommitTs commitTs, Agent there, LineageVersions versions) {
             byte[] row = JournalCodec.rowOf(commitTs, store);
             rowsBytes += row.length;
             commitsRead++;
             reading = commitTs;
             boolean isBehind = after == null || !after.commitTs().equals(commitTs);
             Set<String> names = new HashSet<>();
-            for (MadeVersion made : JournalCodec.decodeVersions(row).reversed()) {
+            for (CreatedVersion made : JournalCodec.decodeVersions(row).reversed()) {
                 String name = made.key().name();
-                boolean isMeant = made.key().agent().equals(there)
+                boolean isInScope = made.key().agent().equals(there)
                         && !made.key().isPlaceholder()
                         && name.startsWith(request.prefix());
                 // Only a key's last version within a commit can be its newest.
-                if (isMeant && names.add(name)) {
+                if (isInScope && names.add(name)) {
                     if (isBehind) {
                         add(made, commitTs, versions);
                         if (isFull) {
@@ -211,10 +211,10 @@ final class NewestEntries {
             return found.size() >= request.itemsMax()
                     || bytes > request.bytesMax()
                     || (request.itemsMax() != PageRequest.ALL
-                            && (passed >= StateView.NAMES_PASSED_MAX || rowsBytes > ROWS_BYTES_MAX));
+                            && (passed >= StateView.NAMES_SKIPPED_MAX || rowsBytes > ROWS_BYTES_MAX));
         }
 
-        private void add(MadeVersion made, CommitTs commitTs, LineVersions versions) {
+        private void add(CreatedVersion made, CommitTs commitTs, LineageVersions versions) {
             isFull = isBegun && isEnough();
             if (isFull) {
                 return;

@@ -13,8 +13,8 @@ import io.statehouse.statemachine.codec.HeadCodec;
 import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
+import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.event.KeyEvent;
-import io.statehouse.statemachine.event.MadeVersion;
 import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.state.KeyHeads;
 import io.statehouse.statemachine.state.Lineage;
@@ -96,8 +96,8 @@ public final class PendingHeads implements KeyHeads {
     }
 
     @Override
-    public boolean isThere(TimelineId timeline, String namespace) {
-        return Timelines.isThere(rows, timeline, namespace);
+    public boolean exists(TimelineId timeline, String namespace) {
+        return Timelines.exists(rows, timeline, namespace);
     }
 
     /**
@@ -114,10 +114,10 @@ public final class PendingHeads implements KeyHeads {
         boolean isIndexed = featureLevel >= FeatureLevel.LIVE_PREFIX_DELETES;
         try (Cursor cursor = isIndexed
                 ? IndexedNames.pending(rows, agent, lineage(agent), range)
-                : LineNames.ascending(rows, Table.KEYS, range, lineage(agent))) {
+                : LineageNames.ascending(rows, Table.KEYS, range, lineage(agent))) {
             while (keys.size() + passed / Limits.TIMELINE_DEPTH_MAX < probesMax && cursor.advance()) {
                 Key key = agent.key(KeyCodec.lastText(cursor.key(), parent.length));
-                if (KeyCodec.number(cursor.value()) == LineNames.NEVER
+                if (KeyCodec.number(cursor.value()) == LineageNames.NEVER
                         || (isIndexed && !headOf(key).hasValue())) {
                     passed++;
                 } else {
@@ -135,7 +135,7 @@ public final class PendingHeads implements KeyHeads {
             Row first = span.upTo().isAfter(commitTs) ? firstListedAfter(commitTs, there) : null;
             CommitTs at = first == null ? null : KeyCodec.commitTsOfListed(first.key());
             if (at != null && !at.isAfter(span.upTo())) {
-                MadeVersion made = firstMade(at, there);
+                CreatedVersion made = firstMade(at, there);
                 return new Change(agent.key(made.key().name()), made.version(), at);
             }
         }
@@ -148,10 +148,10 @@ public final class PendingHeads implements KeyHeads {
         return rows.first(Table.AGENT_EVENTS, KeyRange.ofPrefix(listed).startingAt(behind));
     }
 
-    private MadeVersion firstMade(CommitTs at, Agent agent) {
+    private CreatedVersion firstMade(CommitTs at, Agent agent) {
         byte[] row = rows.get(Table.JOURNAL, KeyCodec.ofNumber(at.value()));
         if (row != null) {
-            for (MadeVersion made : JournalCodec.decodeVersions(row)) {
+            for (CreatedVersion made : JournalCodec.decodeVersions(row)) {
                 if (made.key().agent().equals(agent)) {
                     return made;
                 }
@@ -184,8 +184,8 @@ public final class PendingHeads implements KeyHeads {
     }
 
     private KeyHead inherited(byte[] row, Lineage lineage) {
-        try (LineVersions versions =
-                new LineVersions(rows, lineage, lineage.spans().getFirst().upTo())) {
+        try (LineageVersions versions =
+                new LineageVersions(rows, lineage, lineage.spans().getFirst().upTo())) {
             KeyHead head = versions.newestHead(row);
             return head == null ? KeyHead.NEVER : head;
         }

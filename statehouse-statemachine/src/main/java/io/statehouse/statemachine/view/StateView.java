@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateView {
     /** A page ends after skipping this many names without a value, to bound the cost of a read. */
-    static final int NAMES_PASSED_MAX = 10_000;
+    static final int NAMES_SKIPPED_MAX = 10_000;
 
     private static final long NOT_READ = Long.MIN_VALUE;
 
@@ -86,8 +86,8 @@ public final class StateView {
         return Timelines.lineage(store, agent.timeline(), agent.namespace());
     }
 
-    private LineVersions versions(Agent agent) {
-        return new LineVersions(store, lineage(agent), at);
+    private LineageVersions versions(Agent agent) {
+        return new LineageVersions(store, lineage(agent), at);
     }
 
     /** Returns the entry, or a tombstone if it has expired as of this view. */
@@ -101,7 +101,7 @@ public final class StateView {
 
     /** Returns the key's entry, which may be a tombstone; null if the key was never written. */
     public @Nullable StoredEntry find(Key key) {
-        try (LineVersions versions = versions(key.agent())) {
+        try (LineageVersions versions = versions(key.agent())) {
             StoredEntry newest = versions.newest(KeyCodec.ofKey(key));
             requireKept(key.agent());
             return newest == null ? null : shown(newest);
@@ -114,7 +114,7 @@ public final class StateView {
      */
     public @Nullable StoredEntry findVersion(Key key, long version) {
         Agent agent = key.agent();
-        try (LineVersions versions = versions(agent)) {
+        try (LineageVersions versions = versions(agent)) {
             Row row = versions.ofVersion(KeyCodec.ofKey(key), version);
             StoredEntry entry = row == null ? null : EntryCodec.decode(row, store);
             requireKept(agent);
@@ -128,17 +128,17 @@ public final class StateView {
 
     /** Returns whether a version was removed by retention or deleted with its timeline. */
     public boolean isErased(Key key, long version) {
-        if (!Timelines.isThere(store, key.agent().timeline(), key.agent().namespace())) {
+        if (!Timelines.exists(store, key.agent().timeline(), key.agent().namespace())) {
             return true;
         }
-        try (LineVersions versions = versions(key.agent())) {
+        try (LineageVersions versions = versions(key.agent())) {
             return versions.ofVersion(KeyCodec.ofKey(key), version) == null && isBelowNewest(key, version);
         }
     }
 
     /** Versions are consecutive from 1, so any version below the newest must have existed. */
     private boolean isBelowNewest(Key key, long version) {
-        try (LineVersions versions = versions(key.agent())) {
+        try (LineageVersions versions = versions(key.agent())) {
             KeyHead newest = versions.newestHead(KeyCodec.ofKey(key));
             return version >= 1 && newest != null && newest.version() > version;
         }
@@ -155,7 +155,7 @@ public final class StateView {
      */
     public List<StoredEntry> versions(Key key, long newest, int itemsMax, long bytesMax) {
         List<StoredEntry> found = new ArrayList<>();
-        try (LineVersions versions = versions(key.agent())) {
+        try (LineageVersions versions = versions(key.agent())) {
             long bytes = 0;
             Row row = versions.newestUpToVersion(KeyCodec.ofKey(key), newest);
             while (row != null && found.size() < itemsMax && bytes <= bytesMax && continues(found, row)) {
@@ -189,7 +189,7 @@ public final class StateView {
     }
 
     private ListPage<NamedEntry> scanByName(Agent agent, Lineage lineage, PageRequest request) {
-        try (LineVersions versions = new LineVersions(store, lineage, at)) {
+        try (LineageVersions versions = new LineageVersions(store, lineage, at)) {
             return pageOfKeys(agent, lineage, request, (name, key) -> {
                 StoredEntry newest = versions.newest(key);
                 StoredEntry entry = newest == null ? null : shown(newest);
@@ -202,7 +202,7 @@ public final class StateView {
 
     /** Lists the names of the agent's keys that have a value, in byte order. */
     public ListPage<String> keys(Agent agent, PageRequest request) {
-        try (LineVersions versions = versions(agent)) {
+        try (LineageVersions versions = versions(agent)) {
             ListPage<String> page = pageOfKeys(agent, lineage(agent), request, (name, key) -> {
                 KeyHead newest = versions.newestHead(key);
                 return newest == null || !showsValue(newest) ? null : new Sized<>(name, 0);
@@ -246,8 +246,8 @@ public final class StateView {
     private <T> ListPage<T> page(Table table, byte[] parent, Lineage lineage, PageRequest request, ItemOf<T> items) {
         KeyRange range = range(parent, request);
         Cursor names = isDescending(request)
-                ? LineNames.descending(store, table, range, lineage)
-                : LineNames.ascending(store, table, range, lineage);
+                ? LineageNames.descending(store, table, range, lineage)
+                : LineageNames.ascending(store, table, range, lineage);
         return page(names, parent, request, items);
     }
 
@@ -259,8 +259,8 @@ public final class StateView {
         int passed = 0;
         try (names) {
             while (names.advance()) {
-                boolean isTired = request.itemsMax() != PageRequest.ALL && passed >= NAMES_PASSED_MAX;
-                if (found.size() >= request.itemsMax() || bytes > request.bytesMax() || isTired) {
+                boolean hasReachedSkipLimit = request.itemsMax() != PageRequest.ALL && passed >= NAMES_SKIPPED_MAX;
+                if (found.size() >= request.itemsMax() || bytes > request.bytesMax() || hasReachedSkipLimit) {
                     return new ListPage<>(found, last);
                 }
                 byte[] key = names.key();
@@ -292,6 +292,6 @@ public final class StateView {
         if (isDescending(request)) {
             return all.isBeyond(last) ? all : KeyRange.between(all.from(), last);
         }
-        return all.startingBehind(last);
+        return all.startingAfter(last);
     }
 }

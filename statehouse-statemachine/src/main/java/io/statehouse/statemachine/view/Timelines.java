@@ -5,7 +5,7 @@ import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.codec.TimelineCodec;
 import io.statehouse.statemachine.state.Lineage;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
@@ -18,13 +18,13 @@ public final class Timelines {
     private Timelines() {}
 
     /** Returns the timeline with a number; null if it never existed or was deleted. */
-    public static @Nullable LivingTimeline find(Rows rows, TimelineId timeline) {
+    public static @Nullable LiveTimeline find(Rows rows, TimelineId timeline) {
         byte[] row = rows.get(Table.META, TimelineCodec.key(timeline));
         return row == null ? null : TimelineCodec.decode(timeline, row);
     }
 
     /** Returns the namespace's timeline with a name; null if there is none. */
-    public static @Nullable LivingTimeline find(Rows rows, String namespace, String name) {
+    public static @Nullable LiveTimeline find(Rows rows, String namespace, String name) {
         byte[] number = rows.get(Table.META, TimelineCodec.nameKey(namespace, name));
         return number == null ? null : find(rows, KeyCodec.timelineOf(number));
     }
@@ -36,11 +36,11 @@ public final class Timelines {
     }
 
     /** Returns whether the namespace has the timeline. */
-    public static boolean isThere(Rows rows, TimelineId timeline, String namespace) {
+    public static boolean exists(Rows rows, TimelineId timeline, String namespace) {
         if (timeline.equals(TimelineId.MAIN)) {
             return true;
         }
-        LivingTimeline found = find(rows, timeline);
+        LiveTimeline found = find(rows, timeline);
         return found != null && found.namespace().equals(namespace);
     }
 
@@ -49,7 +49,7 @@ public final class Timelines {
         if (timeline.equals(TimelineId.MAIN)) {
             return Lineage.MAIN;
         }
-        LivingTimeline found = find(rows, timeline);
+        LiveTimeline found = find(rows, timeline);
         if (found == null || !found.namespace().equals(namespace)) {
             throw new NoTimelineException(timeline, namespace);
         }
@@ -61,23 +61,23 @@ public final class Timelines {
      * timeline may be deleted concurrently.
      */
     static void require(Rows rows, TimelineId timeline, String namespace) {
-        if (!isThere(rows, timeline, namespace)) {
+        if (!exists(rows, timeline, namespace)) {
             throw new NoTimelineException(timeline, namespace);
         }
     }
 
     /** Returns the timelines of all namespaces in creation order. */
-    public static List<LivingTimeline> all(Rows rows) {
+    public static List<LiveTimeline> all(Rows rows) {
         return rows.all(Table.META, TimelineCodec.living()).stream()
                 .map(row -> TimelineCodec.decode(TimelineCodec.timelineOf(row.key()), row.value()))
                 .toList();
     }
 
     /** Returns the timelines of a namespace in name order. */
-    public static List<LivingTimeline> all(Rows rows, String namespace) {
-        List<LivingTimeline> all = new ArrayList<>();
+    public static List<LiveTimeline> all(Rows rows, String namespace) {
+        List<LiveTimeline> all = new ArrayList<>();
         for (Row name : rows.all(Table.META, TimelineCodec.names(namespace))) {
-            LivingTimeline found = find(rows, KeyCodec.timelineOf(name.value()));
+            LiveTimeline found = find(rows, KeyCodec.timelineOf(name.value()));
             // The timeline may have been deleted concurrently.
             if (found != null) {
                 all.add(found);

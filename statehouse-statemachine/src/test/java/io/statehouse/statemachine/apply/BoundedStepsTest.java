@@ -205,10 +205,10 @@ class BoundedStepsTest {
         commands.now += 2 * Limits.DEFAULT.txnIdRetention().toMillis();
 
         commands.executeTogether(Collections.nCopies(BATCHES, new ExpireDue()));
-        assertThat(state.progress().forgetting().commitsSwept().value()).isEqualTo(9);
+        assertThat(state.progress().ledgerSweep().commitsSwept().value()).isEqualTo(9);
 
         commands.executeTogether(Collections.nCopies(BATCHES, new ExpireDue()));
-        assertThat(state.progress().forgetting().commitsSwept().value()).isEqualTo(BATCHES);
+        assertThat(state.progress().ledgerSweep().commitsSwept().value()).isEqualTo(BATCHES);
     }
 
     private void load() {

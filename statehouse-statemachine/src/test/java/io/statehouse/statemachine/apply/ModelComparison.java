@@ -118,8 +118,8 @@ public final class ModelComparison {
         }
     }
 
-    private boolean isThere(Agent agent) {
-        return model.timelines.isThere(agent.timeline(), agent.namespace());
+    private boolean exists(Agent agent) {
+        return model.timelines.exists(agent.timeline(), agent.namespace());
     }
 
     private CommitTs floor(Agent agent) {
@@ -224,7 +224,7 @@ public final class ModelComparison {
             commit.events().forEach(event -> last.put(event.key(), event));
         }
         last.forEach((key, event) -> {
-            if (!isThere(key.agent()) || isCompacted(key.agent(), view.at())) {
+            if (!exists(key.agent()) || isCompacted(key.agent(), view.at())) {
                 return;
             }
             StoredEntry entry = Objects.requireNonNull(view.find(key));
@@ -311,7 +311,7 @@ public final class ModelComparison {
             List<KeyEvent> events = new ArrayList<>(commit.events());
             for (KeyEvent event : found.get(index).events()) {
                 boolean mayBeErased = event instanceof KeyEvent.EntryErased
-                        && (!isThere(event.key().agent())
+                        && (!exists(event.key().agent())
                                 || isCompacted(event.key().agent(), commit.commitTs()));
                 if (mayBeErased) {
                     events.replaceAll(known ->

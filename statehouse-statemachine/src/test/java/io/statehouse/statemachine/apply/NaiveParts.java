@@ -47,7 +47,7 @@ final class NaiveParts {
     }
 
     @Nullable
-    Reply firstLacking(List<KeyEvent> events) {
+    Reply firstWithMissingPart(List<KeyEvent> events) {
         for (KeyEvent event : events) {
             for (PartId part : partsOf(event)) {
                 if (!waiting.containsKey(part) && !used.contains(part)) {

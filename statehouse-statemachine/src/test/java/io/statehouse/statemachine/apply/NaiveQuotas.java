@@ -56,7 +56,7 @@ final class NaiveQuotas {
 
     /** @param created the commits that made the timelines: what was written before them counts where it was written */
     @Nullable
-    Reply firstPassed(
+    Reply firstExceeded(
             List<KeyEvent> events, Map<Key, List<StoredEntry>> before, Function<TimelineId, CommitTs> created) {
         List<Space> spaces = events.stream()
                 .map(event -> Space.of(event.key().agent()))

@@ -75,7 +75,7 @@ final class NaiveReplies {
         if (reply instanceof Reply.PartsMissing) {
             return reply;
         }
-        boolean isForGood = reply instanceof Reply.Aborted && level >= FeatureLevel.ABORTED_FOR_GOOD;
+        boolean isForGood = reply instanceof Reply.Aborted && level >= FeatureLevel.PERMANENT_ABORTS;
         kept.put(command.txnId(), new Kept(asked, isForGood ? Long.MAX_VALUE : logMillis, reply));
         if (reply instanceof Reply.Committed) {
             committed.put(command.txnId(), new Kept(asked, logMillis, reply));

@@ -142,7 +142,7 @@ public final class NaiveState {
         if (command instanceof SystemCommand) {
             return new Reply.Done();
         }
-        Reply unusable = new RequestRules(limits).firstBroken(command.txnId());
+        Reply unusable = new RequestRules(limits).firstViolation(command.txnId());
         if (unusable != null) {
             return unusable;
         }
@@ -200,7 +200,7 @@ public final class NaiveState {
     }
 
     private <C extends SettingCommand> Reply valid(C command, Function<C, Reply> setting) {
-        Reply broken = new RequestRules(limits).firstBroken(command);
+        Reply broken = new RequestRules(limits).firstViolation(command);
         return broken == null ? setting.apply(command) : broken;
     }
 
@@ -217,7 +217,7 @@ public final class NaiveState {
     }
 
     private Reply decide(CommitTransaction commit) {
-        Reply broken = new RequestRules(limits).firstBroken(commit, timelines::isThere);
+        Reply broken = new RequestRules(limits).firstViolation(commit, timelines::exists);
         if (broken != null) {
             return broken;
         }
@@ -355,8 +355,8 @@ public final class NaiveState {
         }
         List<KeyEvent> events =
                 making.made().stream().map(NaiveMaking.Made::event).toList();
-        Reply passed = quotas.firstPassed(events, histories, timelines::created);
-        passed = passed == null ? parts.firstLacking(events) : passed;
+        Reply passed = quotas.firstExceeded(events, histories, timelines::created);
+        passed = passed == null ? parts.firstWithMissingPart(events) : passed;
         if (passed != null) {
             return passed;
         }

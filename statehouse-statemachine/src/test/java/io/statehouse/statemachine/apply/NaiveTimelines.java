@@ -56,7 +56,7 @@ final class NaiveTimelines {
         this.floors = floors;
     }
 
-    boolean isThere(TimelineId timeline, String namespace) {
+    boolean exists(TimelineId timeline, String namespace) {
         Made made = living.get(timeline);
         return timeline.equals(TimelineId.MAIN) || (made != null && made.namespace.equals(namespace));
     }
@@ -97,7 +97,7 @@ final class NaiveTimelines {
         CommitTs last = new CommitTs(point.commitTs().value() - 1);
         CommitTs at = create.from().at();
         CommitTs fork = at == null ? last : at;
-        if (!isThere(parent, namespace)) {
+        if (!exists(parent, namespace)) {
             return invalid("timeline", "there is no timeline " + parent.id());
         }
         if (fork.isAfter(last)) {
@@ -165,7 +165,7 @@ final class NaiveTimelines {
 
     Change delete(DeleteTimeline delete, CommitPoint point) {
         TimelineId timeline = delete.timeline();
-        if (!isThere(timeline, delete.namespace())) {
+        if (!exists(timeline, delete.namespace())) {
             return invalid("timeline", "there is no timeline " + timeline.id());
         }
         if (living.values().stream().anyMatch(made -> made.parent.equals(timeline))) {

@@ -25,7 +25,7 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.proof.Verification.Verdict;
 import io.statehouse.statemachine.rebuild.Rebuild;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.storage.TreeStore;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ class RetentionPropertiesTest {
             finish(wallMillis, model, state);
             new ModelComparison(model, state, random).compareAll(source.ids());
             assertIntact(state);
-            for (LivingTimeline timeline : state.timelines().reversed()) {
+            for (LiveTimeline timeline : state.timelines().reversed()) {
                 assertThat(state.retention(timeline.timeline(), timeline.namespace())
                                 .floor())
                         .isLessThanOrEqualTo(timeline.ancestors().getLast().upTo());

@@ -23,7 +23,7 @@ import io.statehouse.statemachine.command.SetRetention;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.rebuild.Rebuild;
 import io.statehouse.statemachine.rebuild.Rewind;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
@@ -208,8 +208,8 @@ class TimelineTest {
                 CommitOrigin.NONE));
         TimelineId child = fork("child", number(made), null);
         assertThat(Objects.requireNonNull(state.timeline("lab", "child")))
-                .returns(commands.now + 5_000, LivingTimeline::endsMillis)
-                .returns(true, LivingTimeline::isWithoutEffects);
+                .returns(commands.now + 5_000, LiveTimeline::endsMillis)
+                .returns(true, LiveTimeline::isWithoutEffects);
 
         commands.now += 4_999;
         assertThat(state.isRetentionDue(commands.now)).isFalse();
@@ -236,7 +236,7 @@ class TimelineTest {
         fork("now", tried, null);
         fork("earlier", tried, new CommitTs(1));
 
-        assertThat(state.timelines("lab")).hasSize(3).allMatch(LivingTimeline::isWithoutEffects);
+        assertThat(state.timelines("lab")).hasSize(3).allMatch(LiveTimeline::isWithoutEffects);
         assertThat(Objects.requireNonNull(state.timeline("lab", "earlier"))
                         .parent()
                         .timeline())
@@ -341,7 +341,7 @@ class TimelineTest {
         Rewind.run(store, then);
         StateMachine rewound = StateMachine.open(store, Limits.DEFAULT);
 
-        assertThat(rewound.timelines("lab")).extracting(LivingTimeline::name).containsExactly("kept");
+        assertThat(rewound.timelines("lab")).extracting(LiveTimeline::name).containsExactly("kept");
         assertThat(Objects.requireNonNull(rewound.view().find(on(kept, TASK))).value())
                 .isEqualTo(CoreCommands.json("second"));
         try (Verification verification = rewound.verify(CommitTs.ZERO)) {

@@ -190,9 +190,9 @@ class DeciderTest {
         assertThat(invalid(new Agent("n", "").key("k"))).isEqualTo("agent_id");
         assertThat(invalid(new Agent("n", "a").key(""))).isEqualTo("key");
         assertThat(invalid(new Agent(new TimelineId(1), "n", "a").key("k"))).isEqualTo("timeline");
-        assertThat(new RequestRules(LIMITS).firstBroken(new TxnId("")))
+        assertThat(new RequestRules(LIMITS).firstViolation(new TxnId("")))
                 .isEqualTo(new Reply.Invalid("txn_id", "is empty"));
-        assertThat(new RequestRules(LIMITS).firstBroken(new TxnId("123456789")))
+        assertThat(new RequestRules(LIMITS).firstViolation(new TxnId("123456789")))
                 .isEqualTo(new Reply.LimitExceeded("idBytesMax", 8, 9));
     }
 
@@ -205,7 +205,7 @@ class DeciderTest {
             }
 
             @Override
-            public boolean isThere(TimelineId timeline, String namespace) {
+            public boolean exists(TimelineId timeline, String namespace) {
                 return timeline.equals(TimelineId.MAIN);
             }
 

@@ -185,7 +185,7 @@ class OwnedIdsTest {
                 .isEqualTo(new Reply.Committed(new CommitTs(1), START, List.of(), true));
 
         execute(START, owned(reading("t2", "theirs", 0)));
-        execute(START, new ResolveTransaction(new TxnId("t3", CommitTransaction.lookingAt("theirs"))));
+        execute(START, new ResolveTransaction(new TxnId("t3", CommitTransaction.readOnlyOwner("theirs"))));
 
         assertThat(execute(START, owned(reading("t2", "ours", 1)))).isInstanceOf(Reply.Committed.class);
         assertThat(execute(START, owned(reading("t3", "ours", 0)))).isInstanceOf(Reply.Committed.class);
@@ -204,12 +204,12 @@ class OwnedIdsTest {
 
     @Test
     void whoReadsAllNamespacesFindsAndEndsWhatOnlyReads() {
-        TxnId everywhere = new TxnId(ID, CommitTransaction.LOOKING_ANYWHERE);
-        execute(START, new ResolveTransaction(new TxnId(ID, CommitTransaction.lookingAt("a"))));
+        TxnId everywhere = new TxnId(ID, CommitTransaction.ANY_READ_ONLY_OWNER);
+        execute(START, new ResolveTransaction(new TxnId(ID, CommitTransaction.readOnlyOwner("a"))));
         execute(START, owned(reading(ID, "ours", 0)));
         assertThat(execute(START, new ResolveTransaction(everywhere))).isInstanceOf(Reply.Committed.class);
 
-        execute(START, new ResolveTransaction(new TxnId("t2", CommitTransaction.lookingAt("a"))));
+        execute(START, new ResolveTransaction(new TxnId("t2", CommitTransaction.readOnlyOwner("a"))));
         assertThat(execute(START, new ResolveTransaction(new TxnId("t2", everywhere.owner()))))
                 .isEqualTo(new Reply.Aborted());
         assertThat(execute(START, owned(reading("t2", "ours", 0)))).isEqualTo(new Reply.Aborted());

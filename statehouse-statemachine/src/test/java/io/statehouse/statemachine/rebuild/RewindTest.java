@@ -133,8 +133,8 @@ class RewindTest {
         Applied applied = Rewind.run(store, state.progress().commitTs());
 
         assertThat(rowsOf(Table.REFUSALS, store)).isEmpty();
-        assertThat(applied.forgetting().refusals())
-                .isEqualTo(applied.forgetting().refusalsSwept());
+        assertThat(applied.ledgerSweep().refusals())
+                .isEqualTo(applied.ledgerSweep().refusalsSwept());
         StateMachine rewound = StateMachine.open(store, RandomLog.LIMITS);
         assertThat(execute(rewound, start + 1, Stream.of(put("before")))).hasOnlyElementsOfType(Reply.Committed.class);
         execute(rewound, start + 1, IntStream.range(0, 40).mapToObj(id -> resolve("again" + id)));

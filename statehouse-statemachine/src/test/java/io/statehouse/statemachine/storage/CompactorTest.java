@@ -55,15 +55,16 @@ class CompactorTest {
             write(unit -> unit.put(Table.JOURNAL, key(row), SMALL));
             store.flush();
         }
-        while (store.figures().levelZeroFiles() >= 8) {
+        while (store.statistics().levelZeroFiles() >= 8) {
             Thread.onSpinWait();
         }
         reopen();
-        assertThat(store.figures().files()).isEqualTo(flushes);
+        assertThat(store.statistics().files()).isEqualTo(flushes);
 
         store.compactor().runRound();
 
-        assertThat(store.figures().files() - store.figures().levelZeroFiles()).isEqualTo(1);
+        assertThat(store.statistics().files() - store.statistics().levelZeroFiles())
+                .isEqualTo(1);
         assertThat(store.all(Table.JOURNAL, KeyRange.all())).hasSize(flushes);
     }
 
@@ -76,7 +77,7 @@ class CompactorTest {
 
         runRounds();
 
-        assertThat(store.figures().fileBytes()).isLessThan(MIB);
+        assertThat(store.statistics().fileBytes()).isLessThan(MIB);
         assertThat(store.get(table, key(100))).isEqualTo(SMALL);
     }
 
@@ -90,7 +91,7 @@ class CompactorTest {
 
         runRounds();
 
-        assertThat(store.figures().fileBytes()).isLessThan(MIB);
+        assertThat(store.statistics().fileBytes()).isLessThan(MIB);
     }
 
     @Test
@@ -101,7 +102,7 @@ class CompactorTest {
 
         runRounds();
 
-        assertThat(store.figures().files()).isZero();
+        assertThat(store.statistics().files()).isZero();
     }
 
     @Test
@@ -113,7 +114,7 @@ class CompactorTest {
 
         runRounds();
 
-        assertThat(store.figures().files()).isEqualTo(2);
+        assertThat(store.statistics().files()).isEqualTo(2);
     }
 
     @Test
@@ -122,13 +123,13 @@ class CompactorTest {
         eraseLargeRows(Table.VERSIONS);
         freeBytes = () -> Compactor.FREE_BYTES_MIN - 1;
         runRounds();
-        assertThat(store.figures().fileBytes()).isGreaterThan(LARGE_ROWS * MIB);
-        assertThat(store.figures().compactionRoomBytes()).isGreaterThan(LARGE_ROWS * MIB);
+        assertThat(store.statistics().fileBytes()).isGreaterThan(LARGE_ROWS * MIB);
+        assertThat(store.statistics().compactionRoomBytes()).isGreaterThan(LARGE_ROWS * MIB);
 
         freeBytes = () -> Compactor.FREE_BYTES_MIN + MIB;
         runRounds();
 
-        assertThat(store.figures().fileBytes()).isLessThan(MIB);
+        assertThat(store.statistics().fileBytes()).isLessThan(MIB);
     }
 
     @Test
@@ -144,12 +145,12 @@ class CompactorTest {
         runRounds();
 
         assertThat(checks).hasPositiveValue();
-        assertThat(store.figures().fileBytes()).isGreaterThan(LARGE_ROWS * MIB);
+        assertThat(store.statistics().fileBytes()).isGreaterThan(LARGE_ROWS * MIB);
         store.requireHealthy();
 
         freeBytes = () -> 3 * Compactor.FREE_BYTES_MIN;
         runRounds();
-        assertThat(store.figures().fileBytes()).isLessThan(MIB);
+        assertThat(store.statistics().fileBytes()).isLessThan(MIB);
     }
 
     @Test
@@ -163,7 +164,7 @@ class CompactorTest {
 
         runRounds();
 
-        assertThat(store.figures().fileBytes()).isLessThan(MIB);
+        assertThat(store.statistics().fileBytes()).isLessThan(MIB);
     }
 
     /** Without a write-ahead log, flushing one table alone would leave the log position behind its rows after a crash. */

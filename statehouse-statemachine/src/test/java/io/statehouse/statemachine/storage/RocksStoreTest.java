@@ -106,9 +106,9 @@ class RocksStoreTest {
     void figuresTellWhatIsInMemoryAndWhatIsOnTheDisk() {
         try (RocksStore store = RocksStore.open(directory)) {
             write(store, 1);
-            StoreFigures before = store.figures();
+            StoreStatistics before = store.statistics();
             store.flush();
-            StoreFigures after = store.figures();
+            StoreStatistics after = store.statistics();
 
             assertThat(before.rowsEstimate()).isEqualTo(Table.values().length);
             assertThat(before.memtableBytes()).isPositive();
@@ -116,11 +116,11 @@ class RocksStoreTest {
             assertThat(after.fileBytes()).isPositive();
             assertThat(after.levelZeroFiles()).isEqualTo(Table.values().length);
             assertThat(after.isWriteStopped()).isFalse();
-            assertThat(after.isHoldingWrites()).isFalse();
+            assertThat(after.isWriteStalled()).isFalse();
             assertThat(after.snapshotsOpen()).isZero();
             try (Snapshot held = store.snapshot()) {
                 assertThat(held).isNotNull();
-                assertThat(store.figures().snapshotsOpen()).isEqualTo(1);
+                assertThat(store.statistics().snapshotsOpen()).isEqualTo(1);
             }
         }
     }
@@ -209,7 +209,7 @@ class RocksStoreTest {
             write(store, 1);
             store.flush();
         }
-        while (store.figures().levelZeroFiles() > 0) {
+        while (store.statistics().levelZeroFiles() > 0) {
             Thread.onSpinWait();
         }
     }

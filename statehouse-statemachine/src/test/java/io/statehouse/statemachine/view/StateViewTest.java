@@ -122,7 +122,7 @@ class StateViewTest {
 
     @Test
     void pageOfLaterKeysEndsAndSaysWhereToContinue() {
-        int keys = StateView.NAMES_PASSED_MAX + 5;
+        int keys = StateView.NAMES_SKIPPED_MAX + 5;
         List<KeyEvent> later = new ArrayList<>();
         for (int key = 0; key < keys; key++) {
             later.add(new KeyEvent.EntryPut(ADA.key(String.format(Locale.ROOT, "%06d", key)), 1, json(1)));

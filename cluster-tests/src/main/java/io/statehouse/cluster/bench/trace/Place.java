@@ -56,7 +56,7 @@ public enum Place {
     APPLY("io.statehouse.raft.server.RatisStateMachine", "applyTransaction", "applies the entry", ProcessRole.LEADER),
     APPLIED("io.statehouse.raft.propose.GroupCommit", "applied", "has applied the entry", ProcessRole.LEADER),
     ANSWER("io.statehouse.raft.propose.BatchInFlight", "respond", "hands out the replies", ProcessRole.LEADER),
-    RESPOND("io.statehouse.node.grpc.stream.CallStream", "sendWhatIsThere", "sends the answer", ProcessRole.LEADER),
+    RESPOND("io.statehouse.node.grpc.stream.CallStream", "sendPending", "sends the answer", ProcessRole.LEADER),
     CLIENT_READ("io.statehouse.client.MultiplexedStream", "onNext", "has read the answer", ProcessRole.CLIENT),
     ANSWERED("io.statehouse.cluster.bench.trace.LoneCaller", "answered", "the caller goes on", ProcessRole.CLIENT);
 

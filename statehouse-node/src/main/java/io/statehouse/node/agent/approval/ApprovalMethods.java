@@ -110,7 +110,7 @@ public final class ApprovalMethods {
         String id = request.text("id");
         StoredApproval known = StoredApproval.find(view, call.namespace(), id);
         if (known != null && !known.digest().equals(request.text("digest"))) {
-            throw MethodCall.broken("approval " + id + " was requested for another action or other arguments");
+            throw MethodCall.ruleBroken("approval " + id + " was requested for another action or other arguments");
         }
         if (known != null) {
             return MethodCall.answer(new RequestedApproval(describe(known), null));
@@ -258,7 +258,7 @@ public final class ApprovalMethods {
         StoredApproval approval = call.read(view -> require(call, view, id));
         while (approval.status() == StoredApproval.Status.PENDING && System.nanoTime() - end < 0) {
             call.awaitRemoval(StoredApproval.openKey(call.namespace(), id), end);
-            approval = call.look(ReadPoint.HERE, view -> require(call, view, id));
+            approval = call.query(ReadPoint.HERE, view -> require(call, view, id));
         }
         return describe(approval);
     }

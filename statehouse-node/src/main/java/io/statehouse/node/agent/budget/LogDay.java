@@ -68,7 +68,7 @@ record LogDay(String name, List<CommitCondition> conditions) {
     /** Writes the key for the current day. The first of its two commits only serves to learn the log time. */
     static void begin(MethodCall call) {
         long version =
-                call.look(ReadPoint.NOW, view -> find(call, view) != null ? BEGUN : Keys.version(view, key(call)));
+                call.query(ReadPoint.NOW, view -> find(call, view) != null ? BEGUN : Keys.version(view, key(call)));
         if (version == BEGUN) {
             return;
         }

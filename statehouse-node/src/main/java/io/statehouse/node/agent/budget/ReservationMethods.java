@@ -58,9 +58,9 @@ public final class ReservationMethods {
      *
      * @param budgets the budgets that would apply, whether or not they are set
      */
-    private record Wanted(
+    private record ValidatedRequest(
             String id, List<Budget> budgets, UnitAmounts spend, long ttlMillis, DocumentBuilder document) {
-        static Wanted of(MethodCall call, Reserve request) {
+        static ValidatedRequest of(MethodCall call, Reserve request) {
             long ttl = Defaults.ttl(request.ttlMs(), TTL_DEFAULT);
             UnitAmounts spend = UnitAmounts.of(request.amounts()).orElse(UnitAmounts.ONE_CALL);
             String id = call.newId();
@@ -74,14 +74,14 @@ public final class ReservationMethods {
                     .with("reserved", spend.toNode())
                     .with("ttl_ms", ttl);
             UsageSums.requireShort(document);
-            return new Wanted(id, Budget.candidates(request), spend, ttl, document);
+            return new ValidatedRequest(id, Budget.candidates(request), spend, ttl, document);
         }
     }
 
     private ChangedReservation reserve(MethodCall call, Reserve request) {
-        Wanted wanted = Wanted.of(call, request);
+        ValidatedRequest wanted = ValidatedRequest.of(call, request);
         Recording recording = Recording.of(call, request.record());
-        List<String> bounding = call.look(
+        List<String> bounding = call.query(
                 ReadPoint.HERE,
                 view -> wanted.budgets.stream()
                         .filter(budget -> Keys.hasValue(view, Account.limitsKey(call, budget)))
@@ -91,7 +91,7 @@ public final class ReservationMethods {
                 bounding, call.endOfWait(LeaseContract.DURATION_MAX_MS), () -> reserve(call, wanted, recording));
     }
 
-    private static ChangedReservation reserve(MethodCall call, Wanted wanted, Recording recording) {
+    private static ChangedReservation reserve(MethodCall call, ValidatedRequest wanted, Recording recording) {
         for (int day = 0; day < DAYS_MAX; day++) {
             Optional<ChangedReservation> reserved = recording.commit(
                     view -> decide(call, wanted, recording, view),
@@ -106,7 +106,7 @@ public final class ReservationMethods {
 
     /** Decides on a reservation; the result is empty if the current day must be started first. */
     private static Decisions.Step<Optional<ChangedReservation>> decide(
-            MethodCall call, Wanted wanted, Recording recording, StateView view) {
+            MethodCall call, ValidatedRequest wanted, Recording recording, StateView view) {
         LogDay day = LogDay.find(call, view);
         if (day == null) {
             return MethodCall.answer(Optional.empty());
@@ -195,7 +195,7 @@ public final class ReservationMethods {
         Reservation reservation = Reservation.require(call, view, id);
         ReservationStatus status = Reservation.status(reservation.document());
         if (status != ReservationStatus.RESERVED) {
-            throw MethodCall.broken("reservation " + id + " was " + status.word() + " already");
+            throw MethodCall.ruleBroken("reservation " + id + " was " + status.word() + " already");
         }
         return reservation;
     }

@@ -77,7 +77,7 @@ public final class LeaseMethods {
      *
      * @param isTakeOver whether to fence the current holders instead of waiting for them
      */
-    private record Wanted(List<String> resources, String holder, long ttlMillis, boolean isTakeOver) {
+    private record ValidatedRequest(List<String> resources, String holder, long ttlMillis, boolean isTakeOver) {
         DocumentBuilder holding() {
             return DocumentBuilder.empty().with("holder", holder);
         }
@@ -98,7 +98,7 @@ public final class LeaseMethods {
         if (resources.size() > RESOURCES_MAX) {
             throw Refusals.limitExceeded("leaseResourcesMax", RESOURCES_MAX, resources.size());
         }
-        Wanted wanted = new Wanted(
+        ValidatedRequest wanted = new ValidatedRequest(
                 resources,
                 request.holder(),
                 Defaults.ttl(request.ttlMs(), TTL_DEFAULT),
@@ -113,17 +113,18 @@ public final class LeaseMethods {
      *
      * @param places the caller's places in their queues; empty if it is not queued
      */
-    private static LeaseGrant take(MethodCall call, Wanted wanted, List<Key> places) {
+    private static LeaseGrant take(MethodCall call, ValidatedRequest wanted, List<Key> places) {
         return taken(call, wanted, view -> decide(call, wanted, places, view));
     }
 
     /** Returns the grant that was committed under the call's id, or else runs the decision. */
     private static LeaseGrant taken(
-            MethodCall call, Wanted wanted, Function<StateView, Decisions.Step<LeaseGrant>> decide) {
+            MethodCall call, ValidatedRequest wanted, Function<StateView, Decisions.Step<LeaseGrant>> decide) {
         return call.commit(decide, done -> new LeaseGrant(true, wanted.leases(done.versions(), done.wallMillis())));
     }
 
-    private static Decisions.Step<LeaseGrant> decide(MethodCall call, Wanted wanted, List<Key> places, StateView view) {
+    private static Decisions.Step<LeaseGrant> decide(
+            MethodCall call, ValidatedRequest wanted, List<Key> places, StateView view) {
         List<KeyOperation> tokens = new ArrayList<>();
         List<KeyOperation> others = new ArrayList<>();
         List<CommitCondition> conditions = new ArrayList<>();
@@ -185,7 +186,7 @@ public final class LeaseMethods {
      *
      * <p>Places expire when no node renews them, such as during a failover. The caller then joins the queues again.
      */
-    private static LeaseGrant queue(MethodCall call, Wanted wanted, long waitMillis) {
+    private static LeaseGrant queue(MethodCall call, ValidatedRequest wanted, long waitMillis) {
         long end = call.endOfWait(waitMillis);
         List<Key> places = join(call.step("queue"), wanted);
         try {
@@ -219,12 +220,12 @@ public final class LeaseMethods {
     }
 
     /** Returns the grant of a concurrent retry of this call that found the queues empty. */
-    private static LeaseGrant takenWithoutPlace(MethodCall call, Wanted wanted) {
+    private static LeaseGrant takenWithoutPlace(MethodCall call, ValidatedRequest wanted) {
         return taken(call, wanted, view -> MethodCall.answer(NOT_GRANTED));
     }
 
     /** Joins the queues of all resources and returns the places. */
-    private static List<Key> join(MethodCall call, Wanted wanted) {
+    private static List<Key> join(MethodCall call, ValidatedRequest wanted) {
         List<KeyOperation> entering = wanted.resources.stream()
                 .<KeyOperation>map(resource -> new KeyOperation.Append(
                         LeaseConditions.queue(call, resource),
@@ -249,7 +250,7 @@ public final class LeaseMethods {
     }
 
     /** Acquires the resources on the caller's turn, unless the wait ends or a place expires first. */
-    private static LeaseGrant serve(MethodCall call, Wanted wanted, List<Key> places, long end) {
+    private static LeaseGrant serve(MethodCall call, ValidatedRequest wanted, List<Key> places, long end) {
         long lastHeartbeat = System.nanoTime();
         while (System.nanoTime() - end < 0) {
             // Every attempt uses the same id, so that a retry finds the grant.
@@ -263,12 +264,12 @@ public final class LeaseMethods {
                     return NOT_GRANTED;
                 }
             }
-            Standing standing = call.look(ReadPoint.HERE, view -> standing(call, wanted, places, view));
-            if (!standing.hasPlaces) {
+            QueuePosition queuePosition = call.query(ReadPoint.HERE, view -> queuePosition(call, wanted, places, view));
+            if (!queuePosition.hasPlaces) {
                 return NOT_GRANTED;
             }
-            if (standing.before != null) {
-                call.awaitRemoval(standing.before, Math.min(end, lastHeartbeat + HEARTBEAT_INTERVAL.toNanos()));
+            if (queuePosition.before != null) {
+                call.awaitRemoval(queuePosition.before, Math.min(end, lastHeartbeat + HEARTBEAT_INTERVAL.toNanos()));
             }
         }
         return NOT_GRANTED;
@@ -280,11 +281,13 @@ public final class LeaseMethods {
      * @param hasPlaces whether all its places still exist
      * @param before the key whose removal it waits for, or null
      */
-    private record Standing(boolean hasPlaces, @Nullable Key before) {}
+    private record QueuePosition(
+            boolean hasPlaces, @Nullable Key before) {}
 
-    private static Standing standing(MethodCall call, Wanted wanted, List<Key> places, StateView view) {
+    private static QueuePosition queuePosition(
+            MethodCall call, ValidatedRequest wanted, List<Key> places, StateView view) {
         if (!places.stream().allMatch(place -> Keys.hasValue(view, place))) {
-            return new Standing(false, null);
+            return new QueuePosition(false, null);
         }
         for (int index = 0; index < places.size(); index++) {
             String resource = wanted.resources.get(index);
@@ -295,14 +298,14 @@ public final class LeaseMethods {
                     served(view, LeaseConditions.token(call, resource)),
                     places.get(index));
             if (before != null || Keys.hasValue(view, held)) {
-                return new Standing(true, before == null ? held : before);
+                return new QueuePosition(true, before == null ? held : before);
             }
         }
-        return new Standing(true, null);
+        return new QueuePosition(true, null);
     }
 
     /** Renews the places in the queues; returns false if one has expired. */
-    private static boolean renewPlaces(MethodCall call, Wanted wanted, List<Key> places) {
+    private static boolean renewPlaces(MethodCall call, ValidatedRequest wanted, List<Key> places) {
         List<KeyOperation> renewals = places.stream()
                 .<KeyOperation>map(
                         place -> new KeyOperation.Put(place, wanted.holding().toJson(), PLACE_TTL.toMillis()))
@@ -335,7 +338,7 @@ public final class LeaseMethods {
 
     private static List<HeldLease> renew(MethodCall call, RenewLease request) {
         List<Fence> fences = requireAny(request.fences());
-        Wanted wanted = new Wanted(
+        ValidatedRequest wanted = new ValidatedRequest(
                 fences.stream().map(Fence::resource).toList(),
                 request.holder(),
                 Defaults.ttl(request.ttlMs(), TTL_DEFAULT),

@@ -23,15 +23,15 @@ public enum DocumentAgent {
     MEMORIES("Memory"),
     MEMORIES_OF_USER("Memory");
 
-    private final String thing;
+    private final String documentType;
 
-    DocumentAgent(String thing) {
-        this.thing = thing;
+    DocumentAgent(String documentType) {
+        this.documentType = documentType;
     }
 
     /** Returns the name of this agent's document type, for messages to callers. */
-    String thing() {
-        return thing;
+    String documentType() {
+        return documentType;
     }
 
     String agentId() {

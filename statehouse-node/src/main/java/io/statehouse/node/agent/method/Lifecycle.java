@@ -44,7 +44,7 @@ public record Lifecycle(List<String> beginnings, List<String> middles, List<Stri
         String to = after.text("status");
         boolean isBack = rank(to) < rank(from) || (rank(from) == 2 && !to.equals(from));
         if (isStrict && isBack) {
-            throw MethodCall.broken("Illegal transition: status " + from + " cannot become " + to);
+            throw MethodCall.ruleBroken("Illegal transition: status " + from + " cannot become " + to);
         }
     }
 

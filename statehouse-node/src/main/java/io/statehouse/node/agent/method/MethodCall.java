@@ -18,7 +18,7 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CommitCondition;
 import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.json.JsonNode;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import io.statehouse.statemachine.state.StoredEntry;
 import io.statehouse.statemachine.view.StateView;
 import java.nio.ByteBuffer;
@@ -51,7 +51,7 @@ public final class MethodCall {
     private static final long VARIANT_MASK = 0xC000_0000_0000_0000L;
 
     private final Decisions decisions;
-    private final Decisions.Asked request;
+    private final Decisions.Request request;
     private final Clock clock;
     private final Supplier<TxnId> newIds;
     private final long responseBytesMax;
@@ -60,7 +60,11 @@ public final class MethodCall {
     private long readBytes;
 
     public MethodCall(
-            Decisions decisions, Decisions.Asked request, Clock clock, Supplier<TxnId> newIds, long responseBytesMax) {
+            Decisions decisions,
+            Decisions.Request request,
+            Clock clock,
+            Supplier<TxnId> newIds,
+            long responseBytesMax) {
         this.decisions = decisions;
         this.request = request;
         this.clock = clock;
@@ -94,7 +98,7 @@ public final class MethodCall {
     }
 
     /** Looks up the call's timeline, which must not be main. The future fails if it does not exist. */
-    public CompletableFuture<LivingTimeline> timelineFound() {
+    public CompletableFuture<LiveTimeline> timelineFound() {
         return decisions.timeline(request.caller(), request.namespace(), request.timeline());
     }
 
@@ -103,7 +107,7 @@ public final class MethodCall {
         if (timeline().equals(TimelineId.MAIN)) {
             return true;
         }
-        LivingTimeline timeline = await(timelineFound(), false);
+        LiveTimeline timeline = await(timelineFound(), false);
         return !timeline.isWithoutEffects();
     }
 
@@ -129,10 +133,10 @@ public final class MethodCall {
 
     /** Runs a linearizable read. */
     public <T> T read(Function<StateView, T> question) {
-        return look(ReadPoint.NOW, question);
+        return query(ReadPoint.NOW, question);
     }
 
-    public <T> T look(ReadPoint point, Function<StateView, T> question) {
+    public <T> T query(ReadPoint point, Function<StateView, T> question) {
         return decisions.read(request, point, reader(question));
     }
 
@@ -213,9 +217,9 @@ public final class MethodCall {
     }
 
     /** Reads an agent, unless it is unchanged since the given commit. With {@code since} null, always reads. */
-    public <T> CompletableFuture<Decisions.News<T>> readUnlessUnchanged(
+    public <T> CompletableFuture<Decisions.ConditionalRead<T>> readUnlessUnchanged(
             Agent agent, @Nullable Long since, Function<StateView, T> question) {
-        return decisions.news(request, agent, since == null ? null : new CommitTs(since), reader(question));
+        return decisions.readIfChanged(request, agent, since == null ? null : new CommitTs(since), reader(question));
     }
 
     /** Returns the first bytes of a value, even of one that is stored in parts. */
@@ -299,7 +303,7 @@ public final class MethodCall {
     DocumentBuilder require(@Nullable StoredEntry entry, DocumentAgent agent, String id) {
         DocumentBuilder found = document(entry);
         if (found == null) {
-            throw notFound(agent.thing(), id);
+            throw notFound(agent.documentType(), id);
         }
         return found;
     }
@@ -316,15 +320,15 @@ public final class MethodCall {
 
     /** Returns the error for a side effect on a timeline that was created without them. */
     public static ServiceException withoutEffects(String tool) {
-        return broken("tool " + tool + " has no known outcome, and the timeline was made without effects");
+        return ruleBroken("tool " + tool + " has no known outcome, and the timeline was made without effects");
     }
 
     /** Returns RULE_BROKEN with a detail {@code reason} that programs can test. */
-    public static ServiceException broken(String rule, String reason) {
+    public static ServiceException ruleBroken(String rule, String reason) {
         return new ServiceException(ErrorKind.RULE_BROKEN, rule, Map.of("reason", reason));
     }
 
-    public static ServiceException broken(String rule) {
+    public static ServiceException ruleBroken(String rule) {
         return new ServiceException(ErrorKind.RULE_BROKEN, rule, Map.of());
     }
 }

@@ -75,7 +75,7 @@ public final class Records {
     /** Throws unless the document belongs to the given owner. */
     public static void requireOwner(DocumentBuilder doc, String field, String owner, String thing) {
         if (!doc.text(field).equals(owner)) {
-            throw MethodCall.broken(
+            throw MethodCall.ruleBroken(
                     thing + " " + doc.text("id") + " does not belong to " + field.replace("_id", "") + " " + owner);
         }
     }

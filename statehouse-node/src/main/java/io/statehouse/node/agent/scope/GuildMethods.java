@@ -90,8 +90,8 @@ public final class GuildMethods {
     private static None restore(MethodCall call, CheckpointRef request) {
         Agent home = Scope.home(call, request.guildId());
         String name = request.name();
-        CommitTs moment = call.look(ReadPoint.NOW, view -> moment(view, home, name));
-        List<NamedEntry> then = call.look(
+        CommitTs moment = call.query(ReadPoint.NOW, view -> moment(view, home, name));
+        List<NamedEntry> then = call.query(
                 new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtCommit(moment)),
                 view -> documents(view, home));
         DocumentBuilder marker = DocumentBuilder.empty().with("restored", name).with("commit_ts", moment.value());

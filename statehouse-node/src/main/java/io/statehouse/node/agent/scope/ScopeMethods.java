@@ -94,7 +94,7 @@ public final class ScopeMethods {
         ReadPoint point = timestamp == null
                 ? ReadPoint.NOW
                 : new ReadPoint(ReadPoint.NOW.freshness(), new ReadPoint.Moment.AtWall(timestamp));
-        Document found = call.look(
+        Document found = call.query(
                 point,
                 view -> version == null ? Document.of(view.find(scope.key())) : ofVersion(view, scope.key(), version));
         Document latest =
@@ -165,7 +165,7 @@ public final class ScopeMethods {
                     Map.of());
         }
         if (!(after instanceof JsonObject)) {
-            throw MethodCall.broken("a document must be a JSON object");
+            throw MethodCall.ruleBroken("a document must be a JSON object");
         }
         return after;
     }
@@ -206,7 +206,7 @@ public final class ScopeMethods {
 
     private static void requireRunning(StateView view, Scope scope) {
         if (Keys.hasValue(view, Scope.paused(scope.home()))) {
-            throw MethodCall.broken("guild " + scope.guildId() + " is paused");
+            throw MethodCall.ruleBroken("guild " + scope.guildId() + " is paused");
         }
     }
 

@@ -73,7 +73,7 @@ final class EventImports {
     private static DocumentBuilder requireImported(StoredEntry stored, String id) {
         DocumentBuilder session = SessionDocuments.require(stored, id);
         if (!session.has(IMPORTED)) {
-            throw MethodCall.broken("event session " + id + " was not imported; use events.append");
+            throw MethodCall.ruleBroken("event session " + id + " was not imported; use events.append");
         }
         return session;
     }

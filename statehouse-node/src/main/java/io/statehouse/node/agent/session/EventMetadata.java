@@ -37,7 +37,7 @@ final class EventMetadata {
             .collect(Collectors.toUnmodifiableSet());
 
     /** Maps the {@link #plain} names that providers and OpenTelemetry use for token counts to ours. */
-    private static final Map<String, String> SPELLINGS = Map.of(
+    private static final Map<String, String> ALIASES = Map.of(
             "tokensin", TOKENS_IN,
             "prompttokens", TOKENS_IN,
             "inputtokens", TOKENS_IN,
@@ -106,7 +106,7 @@ final class EventMetadata {
         if (OWN.contains(name) || !given.has(name)) {
             return;
         }
-        String meant = SPELLINGS.get(plain(name));
+        String meant = ALIASES.get(plain(name));
         if (meant != null && isWhole(value) && counts.getOrDefault(meant, 0L) == 0) {
             counts.put(meant, Long.parseLong(((JsonNumber) value).text()));
             return;

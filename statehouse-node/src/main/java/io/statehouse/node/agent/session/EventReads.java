@@ -118,7 +118,7 @@ final class EventReads {
 
     private static void requireNumber(String id, long expected, long found) {
         if (found != expected) {
-            throw MethodCall.broken("event session " + id + " has no event " + expected + " any more");
+            throw MethodCall.ruleBroken("event session " + id + " has no event " + expected + " any more");
         }
     }
 

@@ -47,7 +47,8 @@ public final class EventStates {
                 .thenApply(news -> known(key, before, news));
     }
 
-    private FoldedState known(StateCache.Key key, @Nullable FoldedState before, Decisions.News<JsonBytes> news) {
+    private FoldedState known(
+            StateCache.Key key, @Nullable FoldedState before, Decisions.ConditionalRead<JsonBytes> news) {
         JsonBytes text = news.answer() == null ? Objects.requireNonNull(before).text() : news.answer();
         if (before != null && before.sequence() == news.at().value()) {
             return before;

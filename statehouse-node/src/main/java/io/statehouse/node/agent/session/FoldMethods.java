@@ -66,9 +66,9 @@ public final class FoldMethods {
         LoadedReducer reducer = reducers.require(request.reducer());
         EventKeys keys = EventKeys.of(call, id);
         long end = call.endOfWait(reducers.config().timeMax().toMillis());
-        long last = call.look(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
+        long last = call.query(ReadPoint.NOW, view -> EventReads.count(view, keys, id));
         // States that were cached before an erasure may hold erased events.
-        CommitTs lastErasure = call.look(ReadPoint.HERE, StateView::lastErasure);
+        CommitTs lastErasure = call.query(ReadPoint.HERE, StateView::lastErasure);
         Fold fold = new Fold(call, id, reducer, last, end, lastErasure);
         FoldedState folded = cache.find(fold.key());
         while (folded == null || folded.sequence() < last) {
@@ -107,7 +107,7 @@ public final class FoldMethods {
         }
         EventKeys keys = EventKeys.of(fold.call, fold.id);
         int limit = (int) Math.min(PAGE_EVENTS_MAX, fold.last - after);
-        return fold.call.look(ReadPoint.NOW, view -> EventReads.consecutive(view, keys, fold.id, after + 1, limit));
+        return fold.call.query(ReadPoint.NOW, view -> EventReads.consecutive(view, keys, fold.id, after + 1, limit));
     }
 
     private static ServiceException failed(Fold fold, ReducerRun run, @Nullable Throwable cause) {

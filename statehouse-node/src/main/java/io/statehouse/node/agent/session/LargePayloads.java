@@ -69,7 +69,7 @@ final class LargePayloads {
         }
         StoredEntry entry = view.find(keys.agent().key(event.text(KEY)));
         if (entry == null || entry.value() == null) {
-            throw MethodCall.broken("key " + event.text(KEY) + " of "
+            throw MethodCall.ruleBroken("key " + event.text(KEY) + " of "
                     + keys.agent().id() + " holds the payload of an event, and was deleted");
         }
         return entry.value();

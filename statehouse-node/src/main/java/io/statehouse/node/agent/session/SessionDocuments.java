@@ -35,10 +35,10 @@ final class SessionDocuments {
         StoredEntry before = view.find(keys.session());
         if (before != null && before.isTombstone()) {
             // The old events may still exist, and would become those of the new session.
-            throw MethodCall.broken("event session " + id + " was deleted; an id is used once", "deleted");
+            throw MethodCall.ruleBroken("event session " + id + " was deleted; an id is used once", "deleted");
         }
         if (before != null) {
-            throw MethodCall.broken("event session " + id + " exists");
+            throw MethodCall.ruleBroken("event session " + id + " exists");
         }
         WriterPolicy writers = Objects.requireNonNullElse(request.writers(), WriterPolicy.APPEND);
         JsonBytes session = document(id, request.name(), request.labels(), DocumentBuilder.time(call.nowMillis(view)))

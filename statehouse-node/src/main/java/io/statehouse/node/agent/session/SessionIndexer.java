@@ -46,7 +46,7 @@ final class SessionIndexer {
             return;
         }
         try {
-            if (call.look(ReadPoint.HERE, view -> isBehind(new SessionIndex(view, catalogue)))) {
+            if (call.query(ReadPoint.HERE, view -> isBehind(new SessionIndex(view, catalogue)))) {
                 call.withNewId().commit(view -> step(call, new SessionIndex(view, catalogue)));
             }
         } catch (ServiceException e) {

@@ -59,7 +59,7 @@ public final class SessionMethods {
         WriterPolicy writers =
                 call.read(view -> SessionDocuments.writers(SessionDocuments.require(view, EventKeys.of(call, id), id)));
         if (writers == WriterPolicy.APPEND) {
-            throw MethodCall.broken(
+            throw MethodCall.ruleBroken(
                     "event session " + id + " accepts events from any writer, so it has no writer lease");
         }
         LeaseGrant grant = LeaseMethods.acquire(
@@ -71,7 +71,7 @@ public final class SessionMethods {
                         writers == WriterPolicy.REJECT ? null : request.waitMs(),
                         writers == WriterPolicy.FENCED));
         if (!grant.granted()) {
-            throw MethodCall.broken("event session " + id + " already has a writer");
+            throw MethodCall.ruleBroken("event session " + id + " already has a writer");
         }
         return grant;
     }
@@ -83,7 +83,7 @@ public final class SessionMethods {
     }
 
     static ServiceException notWriter(String sessionId) {
-        return MethodCall.broken("event session " + sessionId
+        return MethodCall.ruleBroken("event session " + sessionId
                 + " accepts events only from its writer; call open_writer and pass the fence");
     }
 }

@@ -79,7 +79,7 @@ public final class SessionRemoval {
             if (e.kind() != ErrorKind.CONFLICT) {
                 throw e;
             }
-            if (!isPurge || call.look(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
+            if (!isPurge || call.query(ReadPoint.NOW, view -> Keys.version(view, keys.session())) == 0) {
                 throw SessionDocuments.notFound(id);
             }
         }
@@ -99,8 +99,8 @@ public final class SessionRemoval {
         long from = Math.max(1, Defaults.or(request.from(), 1));
         boolean isDryRun = Defaults.isTrue(request.dryRun());
         long end = call.endOfWait(PRUNE_TIME.toMillis());
-        long cutoff = call.look(ReadPoint.NOW, call::nowMillis) - age;
-        List<SessionIndex.Listed> page = call.look(
+        long cutoff = call.query(ReadPoint.NOW, call::nowMillis) - age;
+        List<SessionIndex.Listed> page = call.query(
                 ReadPoint.HERE,
                 view -> new SessionIndex(view, EventKeys.catalogue(call))
                         .from(from)
@@ -111,10 +111,10 @@ public final class SessionRemoval {
         for (SessionIndex.Listed listed : page) {
             EventKeys keys = EventKeys.of(call, listed.id());
             Predicate<StateView> isOld = view -> lastActiveMillis(view, keys) < cutoff;
-            if (!call.look(ReadPoint.HERE, isOld::test)) {
+            if (!call.query(ReadPoint.HERE, isOld::test)) {
                 continue;
             }
-            boolean wasEmpty = call.look(ReadPoint.HERE, view -> isEmpty(view, keys));
+            boolean wasEmpty = call.query(ReadPoint.HERE, view -> isEmpty(view, keys));
             Outcome outcome = isDryRun ? Outcome.PURGED : purge(call, listed.id(), listed.number(), isOld, end);
             if (outcome == Outcome.PURGED && !wasEmpty) {
                 pruned.add(listed.id());
@@ -160,7 +160,7 @@ public final class SessionRemoval {
             call.withNewId()
                     .commit(view ->
                             isWanted.test(view) ? deletePage(call, view, id, number) : MethodCall.answer(None.NULL));
-            Outcome outcome = call.look(ReadPoint.NOW, view -> {
+            Outcome outcome = call.query(ReadPoint.NOW, view -> {
                 if (Keys.hasValue(view, keys.session())) {
                     return Outcome.SPARED;
                 }

@@ -49,7 +49,7 @@ public final class ExecutionMethods {
     }
 
     private static JsonNode create(MethodCall call, Params params, boolean isOnce) {
-        Wanted wanted = new Wanted(
+        ValidatedRequest wanted = new ValidatedRequest(
                 params.uuid("user_id"),
                 params.uuid("session_id"),
                 params.uuid("goal_id"),
@@ -85,11 +85,11 @@ public final class ExecutionMethods {
      *
      * @param isGrantable whether the call's timeline allows side effects
      */
-    private record Wanted(
+    private record ValidatedRequest(
             String userId, String sessionId, String goalId, String toolName, JsonNode toolInput, boolean isGrantable) {}
 
     /** Derives the idempotency key for a request that has none. */
-    private static String keyOf(Wanted wanted, DocumentBuilder goal) {
+    private static String keyOf(ValidatedRequest wanted, DocumentBuilder goal) {
         String day = goal.text("created_at").substring(0, DATE_CHARS).replace("-", "");
         JsonNode requested = DocumentBuilder.list(List.of(
                 DocumentBuilder.string(wanted.userId()),
@@ -102,7 +102,7 @@ public final class ExecutionMethods {
     }
 
     /** Returns the goal, which must be the session's and the user's. */
-    private static DocumentBuilder requireOwners(MethodCall call, StateView view, Wanted wanted) {
+    private static DocumentBuilder requireOwners(MethodCall call, StateView view, ValidatedRequest wanted) {
         call.require(view, DocumentAgent.USERS, wanted.userId);
         call.require(view, DocumentAgent.SESSIONS, wanted.sessionId);
         DocumentBuilder goal = call.require(view, DocumentAgent.GOALS, wanted.goalId);
@@ -111,13 +111,14 @@ public final class ExecutionMethods {
         return goal;
     }
 
-    private static List<CommitCondition> conditions(MethodCall call, Wanted wanted) {
+    private static List<CommitCondition> conditions(MethodCall call, ValidatedRequest wanted) {
         return List.of(
                 new CommitCondition.Exists(call.key(DocumentAgent.GOALS, wanted.goalId)),
                 new CommitCondition.Exists(call.key(DocumentAgent.SESSIONS, wanted.sessionId)));
     }
 
-    private static List<KeyOperation> operations(MethodCall call, StateView view, Wanted wanted, @Nullable String key) {
+    private static List<KeyOperation> operations(
+            MethodCall call, StateView view, ValidatedRequest wanted, @Nullable String key) {
         if (!wanted.isGrantable) {
             throw MethodCall.withoutEffects(wanted.toolName);
         }

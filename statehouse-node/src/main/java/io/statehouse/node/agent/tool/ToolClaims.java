@@ -130,7 +130,7 @@ final class ToolClaims {
     }
 
     private ServiceException otherInput() {
-        return MethodCall.broken("key " + key + " was used for another tool or another input", "other_input");
+        return MethodCall.ruleBroken("key " + key + " was used for another tool or another input", "other_input");
     }
 
     private boolean mayRetry(ToolRecord record, StateView view) {

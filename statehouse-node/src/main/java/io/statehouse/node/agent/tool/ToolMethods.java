@@ -109,14 +109,14 @@ public final class ToolMethods {
         return settle(call, request.key(), request.record(), (record, view) -> {
             if (record.status() != ToolStatus.AMBIGUOUS && !(record.lacksResult() && status == ToolStatus.SUCCEEDED)) {
                 String advice = record.status() == ToolStatus.RUNNING ? "; finish it with the token of its claim" : "";
-                throw MethodCall.broken("the effect is " + record.status().word() + ", not ambiguous" + advice);
+                throw MethodCall.ruleBroken("the effect is " + record.status().word() + ", not ambiguous" + advice);
             }
             if (request.attempt() != null && request.attempt() != record.attempt()) {
-                throw MethodCall.broken(
+                throw MethodCall.ruleBroken(
                         "the latest attempt is " + record.attempt() + ", not " + request.attempt(), "other_attempt");
             }
             if (request.claim() != null && request.claim() != record.token()) {
-                throw MethodCall.broken(
+                throw MethodCall.ruleBroken(
                         "the latest claim is " + record.token() + ", not " + request.claim(), "other_attempt");
             }
             record.markReconciled(Objects.requireNonNullElse(request.by(), call.callerName()));

@@ -62,7 +62,7 @@ public final class UserMethods {
             Key name = call.key(DocumentAgent.USERNAMES, username);
             DocumentBuilder taken = call.find(view, name);
             if (taken != null && isStrict) {
-                throw MethodCall.broken("UNIQUE constraint failed: users.username");
+                throw MethodCall.ruleBroken("UNIQUE constraint failed: users.username");
             }
             if (taken != null) {
                 return MethodCall.answer(call.require(view, DocumentAgent.USERS, taken.text("id"))

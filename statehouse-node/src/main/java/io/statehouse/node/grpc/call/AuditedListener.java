@@ -63,7 +63,7 @@ final class AuditedListener<Q> extends SimpleForwardingServerCallListener<Q> {
         return next;
     }
 
-    private void hand(Runnable event) {
+    private void deliver(Runnable event) {
         synchronized (this) {
             if (isWaiting) {
                 later.add(event);
@@ -75,16 +75,16 @@ final class AuditedListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
     @Override
     public void onReady() {
-        hand(super::onReady);
+        deliver(super::onReady);
     }
 
     @Override
     public void onCancel() {
-        hand(super::onCancel);
+        deliver(super::onCancel);
     }
 
     @Override
     public void onComplete() {
-        hand(super::onComplete);
+        deliver(super::onComplete);
     }
 }

@@ -245,7 +245,7 @@ public final class Calls implements ServerInterceptor {
     static CallContext.HangUp hangUp(Context call) {
         return new CallContext.HangUp() {
             @Override
-            public boolean isSo() {
+            public boolean isCanceled() {
                 return call.isCancelled();
             }
 

@@ -49,7 +49,7 @@ public final class PendingRequests {
             calls.values().stream()
                     .limit(COMPARED_MAX)
                     .max(Comparator.comparingInt(each -> byCaller.getOrDefault(each.account(), 0)))
-                    .ifPresent(this::endForRoom);
+                    .ifPresent(this::evict);
         }
     }
 
@@ -77,7 +77,7 @@ public final class PendingRequests {
         }
     }
 
-    private void endForRoom(ServedCall<?, ?> call) {
+    private void evict(ServedCall<?, ?> call) {
         crowded.reached(call.account(), max, count.get(), byCaller.getOrDefault(call.account(), 0));
         end(call, "the maximum number of calls (" + max + ") are already waiting for their requests");
     }

@@ -160,7 +160,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return Objects.requireNonNull(charge).account();
     }
 
-    boolean isTurnedAway() {
+    boolean isRejected() {
         return phase.get() == Phase.TURNED_AWAY;
     }
 
@@ -245,7 +245,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         leaveAwaited();
         Charge to = charge;
         // The phase change ensures that a request arriving now is not served.
-        if (!phase.compareAndSet(Phase.AWAITING_REQUEST, Phase.TURNED_AWAY) && !isTurnedAway() && to != null) {
+        if (!phase.compareAndSet(Phase.AWAITING_REQUEST, Phase.TURNED_AWAY) && !isRejected() && to != null) {
             to.places().release(to.account(), 1);
         }
         if (bytes != null) {
@@ -273,7 +273,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             if (bytes != null && isOfMany) {
                 bytes.handedOver();
             }
-            if (isOfMany ? begin() : !isTurnedAway()) {
+            if (isOfMany ? begin() : !isRejected()) {
                 super.onMessage(request);
             }
         }
@@ -290,7 +290,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             if (bytes != null && type != MethodType.UNARY) {
                 bytes.taken();
             }
-            if (!isTurnedAway()) {
+            if (!isRejected()) {
                 super.onReady();
             }
         }
@@ -305,7 +305,7 @@ final class ServedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         @Override
         public void onComplete() {
             end(Status.Code.INVALID_ARGUMENT);
-            if (isTurnedAway() || isCutOff) {
+            if (isRejected() || isCutOff) {
                 // Cancel, so that the handler releases its state for the call.
                 super.onCancel();
             } else {

@@ -53,8 +53,8 @@ record AgentEndpoint(Calls calls, AgentEngine engine, JsonGuard guard, WaiterThr
                 caller, call, mayWrite, waiters.of(caller.authority().account()));
         // A caller that chose no id needs the generated one to ask for the outcome.
         return mayWrite && request.getTxnId().isEmpty()
-                ? result.exceptionallyCompose(
-                        failure -> CompletableFuture.failedFuture(Refusals.naming(call.txnId(), Refusals.of(failure))))
+                ? result.exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(Refusals.withTransactionId(call.txnId(), Refusals.of(failure))))
                 : result;
     }
 

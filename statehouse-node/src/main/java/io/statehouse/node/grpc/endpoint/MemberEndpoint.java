@@ -69,7 +69,7 @@ record MemberEndpoint(
     }
 
     private CompletableFuture<MemberReport> send(Member member, CallContext caller) {
-        var way = new PeerConnections.Way(member, Calls.TO_LEADER);
+        var way = new PeerConnections.Destination(member, Calls.TO_LEADER);
         return peers.call(
                         way, MemberServiceGrpc.getListMembersMethod(), ListMembersRequest.getDefaultInstance(), caller)
                 .thenApply(response -> response.getMembers(0))

@@ -32,7 +32,7 @@ import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.command.CreateTimeline;
 import io.statehouse.statemachine.command.DeleteTimeline;
 import io.statehouse.statemachine.command.Reply;
-import io.statehouse.statemachine.state.LivingTimeline;
+import io.statehouse.statemachine.state.LiveTimeline;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ record TimelineEndpoint(
     }
 
     private static TimelineInfo info(TimelineService.Named named) {
-        LivingTimeline timeline = named.timeline();
+        LiveTimeline timeline = named.timeline();
         String parent = named.parentName();
         return TimelineInfo.newBuilder()
                 .setNumber(timeline.timeline().id())

@@ -69,11 +69,11 @@ public record HomeForwarding(ReplicatedLog log, PeerConnections peers, Transacti
             Staged<Q, R> call,
             Supplier<CompletableFuture<R>> here,
             Function<PeerConnections.PeerLost, CompletableFuture<R>> whenLost) {
-        Member home = caller.mayGoHome() ? homeOf(call.txnId()) : null;
+        Member home = caller.mayForwardToHome() ? homeOf(call.txnId()) : null;
         if (home == null) {
             return here.get();
         }
-        return peers.call(new PeerConnections.Way(home, Calls.TO_HOME), call.method(), call.request(), caller)
+        return peers.call(new PeerConnections.Destination(home, Calls.TO_HOME), call.method(), call.request(), caller)
                 .exceptionallyCompose(failure -> {
                     Throwable cause = Refusals.unwrap(failure);
                     return cause instanceof PeerConnections.PeerLost lost

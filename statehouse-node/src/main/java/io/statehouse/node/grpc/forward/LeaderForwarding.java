@@ -61,8 +61,8 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     @Override
     public CompletableFuture<Reply.Committed> commit(
             Member leader, CommitTransaction transaction, CallContext caller, OptionalLong forwardingKey) {
-        var way = new PeerConnections.Way(leader, Calls.TO_LEADER, forwardingKey);
-        return call(way, StatehouseServiceGrpc.getCommitMethod(), request(transaction), caller)
+        var destination = new PeerConnections.Destination(leader, Calls.TO_LEADER, forwardingKey);
+        return call(destination, StatehouseServiceGrpc.getCommitMethod(), request(transaction), caller)
                 .thenApply(LeaderForwarding::committed);
     }
 
@@ -82,12 +82,12 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
     /** Forwards a call unchanged. */
     <Q extends Message, R> CompletableFuture<R> call(
             Member leader, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
-        return call(new PeerConnections.Way(leader, Calls.TO_LEADER), method, request, caller);
+        return call(new PeerConnections.Destination(leader, Calls.TO_LEADER), method, request, caller);
     }
 
     private <Q extends Message, R> CompletableFuture<R> call(
-            PeerConnections.Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
-        return peers.call(way, method, request, caller)
+            PeerConnections.Destination destination, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
+        return peers.call(destination, method, request, caller)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(Refusals.unwrap(failure))));
     }
 
@@ -125,14 +125,14 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
                 .setKey(operation.key().name());
         return switch (operation) {
             case KeyOperation.Put put ->
-                lasting(
+                withLifetime(
                                 put.lifetime(),
                                 put.value().isInParts()
                                         ? message.setParts(PartsMapper.parts(put.value()))
                                         : message.setJson(ResultMapper.bytes(put.value())))
                         .build();
             case KeyOperation.Append append ->
-                lasting(
+                withLifetime(
                                 append.lifetime(),
                                 append.value().isInParts()
                                         ? message.setAppendParts(PartsMapper.parts(append.value()))
@@ -140,10 +140,10 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
                         .build();
             case KeyOperation.Edit edit -> operation(edit, message).build();
             case KeyOperation.PutIfAbsent put ->
-                lasting(put.lifetime(), message.setPutIfAbsent(content(put.value())))
+                withLifetime(put.lifetime(), message.setPutIfAbsent(content(put.value())))
                         .build();
             case KeyOperation.Touch touch ->
-                lasting(touch.lifetime(), message.setTouch(TouchKey.getDefaultInstance()))
+                withLifetime(touch.lifetime(), message.setTouch(TouchKey.getDefaultInstance()))
                         .build();
             case KeyOperation.DeletePrefix all ->
                 message.setDeletePrefix(DeletePrefix.getDefaultInstance()).build();
@@ -168,7 +168,7 @@ public final class LeaderForwarding implements PeerCalls, AutoCloseable {
         };
     }
 
-    private static TransactionOperation.Builder lasting(Lifetime lifetime, TransactionOperation.Builder message) {
+    private static TransactionOperation.Builder withLifetime(Lifetime lifetime, TransactionOperation.Builder message) {
         return switch (lifetime) {
             case Lifetime.Unbounded unbounded -> message;
             case Lifetime.Lasting lasting -> message.setTtlMs(lasting.millis());

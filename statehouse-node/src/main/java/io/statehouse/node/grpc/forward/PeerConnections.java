@@ -119,8 +119,8 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     /** The destination of a forwarded call, and the header that marks it as forwarded to prevent loops. */
-    public record Way(Member peer, Metadata.Key<String> reason, OptionalLong forwardingKey) {
-        public Way(Member peer, Metadata.Key<String> reason) {
+    public record Destination(Member peer, Metadata.Key<String> reason, OptionalLong forwardingKey) {
+        public Destination(Member peer, Metadata.Key<String> reason) {
             this(peer, reason, OptionalLong.empty());
         }
 
@@ -132,7 +132,8 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     /** Forwards a call. Fails with the peer's {@link ServiceException} or with {@link PeerLost}. */
-    public <Q, R> CompletableFuture<R> call(Way way, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
+    public <Q, R> CompletableFuture<R> call(
+            Destination destination, MethodDescriptor<Q, R> method, Q request, CallContext caller) {
         if (request instanceof MessageLite message && message.getSerializedSize() > limits.requestBytesMax()) {
             // The peer's transport would reject it, which would look like a connection lost after sending.
             return CompletableFuture.failedFuture(
@@ -146,7 +147,7 @@ public final class PeerConnections implements AutoCloseable {
                 .withStreamTracerFactory(sent);
         // Use the root context, so that a client that disconnects does not cancel a commit that was already sent.
         Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
-                channel(way, caller).newCall(wire.deep(method), options), request, new StreamObserver<>() {
+                channel(destination, caller).newCall(wire.deep(method), options), request, new StreamObserver<>() {
                     @Override
                     public void onNext(R response) {
                         result.complete(response);
@@ -157,7 +158,7 @@ public final class PeerConnections implements AutoCloseable {
                         var status = (StatusRuntimeException) failure;
                         ServiceException responded = StatusMapper.fromPeer(status);
                         result.completeExceptionally(
-                                responded == null ? new PeerLost(way.peer(), sent.isSet, status) : responded);
+                                responded == null ? new PeerLost(destination.peer(), sent.isSet, status) : responded);
                     }
 
                     @Override
@@ -166,13 +167,14 @@ public final class PeerConnections implements AutoCloseable {
         return result;
     }
 
-    private Channel channel(Way way, CallContext caller) {
-        ManagedChannel channel = channels.computeIfAbsent(way.peer().apiAddress(), this::connect);
+    private Channel channel(Destination destination, CallContext caller) {
+        ManagedChannel channel = channels.computeIfAbsent(destination.peer().apiAddress(), this::connect);
         // Reconnect to a restarted peer immediately instead of waiting out the backoff.
         channel.resetConnectBackoff();
         Metadata headers = new Metadata();
-        headers.put(way.reason(), self);
-        way.forwardingKey()
+        headers.put(destination.reason(), self);
+        destination
+                .forwardingKey()
                 .ifPresent(
                         key -> headers.put(Calls.FORWARDING_KEY, HexFormat.of().toHexDigits(key)));
         headers.put(Calls.TRACEPARENT, caller.authority().arrival().trace().traceparent());

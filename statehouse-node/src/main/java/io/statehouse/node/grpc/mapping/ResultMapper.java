@@ -95,12 +95,12 @@ public final class ResultMapper {
 
     static GetStateAtVersionResponse stateAtVersion(
             StateView view, Key key, @Nullable StoredEntry entry, ValueForm form) {
-        return alike(state(view, key, entry, form), GetStateAtVersionResponse.newBuilder())
+        return copyFields(state(view, key, entry, form), GetStateAtVersionResponse.newBuilder())
                 .build();
     }
 
     /** Copies a message into a builder of another type that has the same fields. */
-    private static <B extends Message.Builder> B alike(Message result, B copy) {
+    private static <B extends Message.Builder> B copyFields(Message result, B copy) {
         result.getAllFields()
                 .forEach((field, value) ->
                         copy.setField(copy.getDescriptorForType().findFieldByNumber(field.getNumber()), value));
@@ -139,7 +139,7 @@ public final class ResultMapper {
     }
 
     public static GetTransactionResponse fate(TransactionOutcome fate) {
-        return alike(resolved(fate), GetTransactionResponse.newBuilder()).build();
+        return copyFields(resolved(fate), GetTransactionResponse.newBuilder()).build();
     }
 
     public static ResolveTransactionResponse resolved(TransactionOutcome fate) {

@@ -26,9 +26,9 @@ final class Selection {
 
     private final ListOptions options;
     private final JsonGuard json;
-    private final List<Wanted> conditions = new ArrayList<>();
+    private final List<FieldFilter> conditions = new ArrayList<>();
 
-    private record Wanted(String field, Comparison comparison, JsonNode value) {}
+    private record FieldFilter(String field, Comparison comparison, JsonNode value) {}
 
     Selection(ListOptions options, JsonGuard json) {
         this.options = options;
@@ -39,7 +39,7 @@ final class Selection {
                 throw Refusals.invalid("list.where.comparison", "unknown");
             }
             JsonNode value = json.parse("list.where.json", condition.getJson().toByteArray());
-            conditions.add(new Wanted(condition.getField(), condition.getComparison(), value));
+            conditions.add(new FieldFilter(condition.getField(), condition.getComparison(), value));
         }
     }
 
@@ -118,7 +118,7 @@ final class Selection {
                         .allMatch(wanted -> holds(wanted, object.members().get(wanted.field())));
     }
 
-    private static boolean holds(Wanted wanted, @Nullable JsonNode found) {
+    private static boolean holds(FieldFilter wanted, @Nullable JsonNode found) {
         if (found == null) {
             return wanted.comparison() == Comparison.COMPARISON_NOT_EQUAL;
         }

@@ -197,14 +197,14 @@ public final class CallStream<Q, A extends MessageLite> implements StreamObserve
 
     private void send() {
         try {
-            sendWhatIsThere();
+            sendPending();
         } catch (IllegalStateException e) {
             // The call was closed while a request was being read, so these responses are no longer needed.
             forget();
         }
     }
 
-    private void sendWhatIsThere() {
+    private void sendPending() {
         int left = SENT_AT_ONCE_MAX;
         int seen;
         do {

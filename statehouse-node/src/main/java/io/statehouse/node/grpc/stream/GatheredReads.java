@@ -46,7 +46,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
 
     // Guarded by this. Bounded by the stream's in-flight limit; the request messages themselves are not retained.
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private boolean isAsking;
+    private boolean isAwaitingReadIndex;
     private boolean isOver;
 
     /**
@@ -165,10 +165,13 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     private void readNext(CallStream<StreamedRead, StreamedReadAnswer> stream) {
         List<Waiting> group;
         synchronized (this) {
-            if (isAsking || waiting.isEmpty() || stream.isOver() || stream.responseBytes() >= RESPONSE_BYTES_MAX) {
+            if (isAwaitingReadIndex
+                    || waiting.isEmpty()
+                    || stream.isOver()
+                    || stream.responseBytes() >= RESPONSE_BYTES_MAX) {
                 return;
             }
-            isAsking = true;
+            isAwaitingReadIndex = true;
             group = List.copyOf(waiting);
             waiting.clear();
         }
@@ -176,12 +179,13 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     }
 
     private void read(List<Waiting> group, CallStream<StreamedRead, StreamedReadAnswer> stream) {
-        CallContext patient = group.get(0).caller();
+        CallContext latestDeadline = group.get(0).caller();
         for (Waiting read : group) {
-            patient = patient.timeLeft().compareTo(read.caller().timeLeft()) < 0 ? read.caller() : patient;
+            latestDeadline =
+                    latestDeadline.timeLeft().compareTo(read.caller().timeLeft()) < 0 ? read.caller() : latestDeadline;
         }
         try {
-            var unused = state.read(patient, null, ReadPoint.NOW, view -> response(group, view, stream))
+            var unused = state.read(latestDeadline, null, ReadPoint.NOW, view -> response(group, view, stream))
                     .whenComplete((responses, failure) -> {
                         if (failure == null) {
                             over(group, responses);
@@ -208,7 +212,7 @@ public final class GatheredReads implements CallStream.Handler<StreamedRead, Str
     /** Completes the first reads of the batch, one per response. The others remain queued. */
     private void over(List<Waiting> group, List<StreamedReadAnswer> responses) {
         synchronized (this) {
-            isAsking = false;
+            isAwaitingReadIndex = false;
         }
         release(group.subList(0, responses.size()));
         for (int i = 0; i < responses.size(); i++) {

@@ -38,8 +38,8 @@ public final class WatchStream {
     // Accessed only by steps.
     private long lastSentNanos = System.nanoTime();
     private long tookNanos = System.nanoTime();
-    private long inTouchNanos = System.nanoTime();
-    private boolean hasGreeted;
+    private long leaderKnownNanos = System.nanoTime();
+    private boolean hasSentFirstMessage;
 
     /**
      * The timing limits of a watch.
@@ -102,9 +102,9 @@ public final class WatchStream {
             return true;
         }
         requireLeader(events);
-        if (!hasGreeted) {
+        if (!hasSentFirstMessage) {
             mark(events);
-            hasGreeted = true;
+            hasSentFirstMessage = true;
         }
         markIfDue(events);
         awaitAtMost(events.awaitNext(), untilNextPoll());
@@ -154,9 +154,9 @@ public final class WatchStream {
     }
 
     private void requireLeader(WatchCursor events) {
-        if (events.isInTouch()) {
-            inTouchNanos = System.nanoTime();
-        } else if (isOlder(inTouchNanos, bounds.leaderlessMax)) {
+        if (events.knowsLeader()) {
+            leaderKnownNanos = System.nanoTime();
+        } else if (isOlder(leaderKnownNanos, bounds.leaderlessMax)) {
             throw Refusals.notReady("this node knows no leader and may be partitioned");
         }
     }

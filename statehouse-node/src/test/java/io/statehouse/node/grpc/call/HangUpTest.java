@@ -15,11 +15,11 @@ class HangUpTest {
             var hangUp = Calls.hangUp(call.withValue(Context.key("any"), "value"));
             hangUp.then(heard::incrementAndGet).close();
             var listening = hangUp.then(heard::incrementAndGet);
-            assertThat(hangUp.isSo()).isFalse();
+            assertThat(hangUp.isCanceled()).isFalse();
 
             call.cancel(null);
 
-            assertThat(hangUp.isSo()).isTrue();
+            assertThat(hangUp.isCanceled()).isTrue();
             assertThat(heard).hasValue(1);
             listening.close();
             hangUp.then(heard::incrementAndGet).close();

@@ -12,7 +12,7 @@ import java.util.List;
  * @param endsMillis the log time at which it expires and is deleted; 0 = never
  * @param isWithoutEffects whether the agent layer refuses tool side effects on it
  */
-public record LivingTimeline(
+public record LiveTimeline(
         TimelineId timeline,
         String namespace,
         String name,
@@ -20,7 +20,7 @@ public record LivingTimeline(
         CommitPoint created,
         long endsMillis,
         boolean isWithoutEffects) {
-    public LivingTimeline {
+    public LiveTimeline {
         ancestors = List.copyOf(ancestors);
     }
 

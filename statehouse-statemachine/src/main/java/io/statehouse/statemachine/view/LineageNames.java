@@ -18,7 +18,7 @@ import java.util.function.Function;
  * <p>A name that is not visible on the timeline is still returned, with the commit {@code NEVER}, so that the reader
  * can count the cost of skipping it.
  */
-final class LineNames implements Cursor {
+final class LineageNames implements Cursor {
     static final long NEVER = Long.MAX_VALUE;
 
     private final TimelineId timeline;
@@ -27,7 +27,7 @@ final class LineNames implements Cursor {
     private byte[] key = new byte[0];
     private long since;
 
-    private LineNames(Lineage lineage, Function<Lineage.Span, Cursor> opening, boolean isDescending) {
+    private LineageNames(Lineage lineage, Function<Lineage.Span, Cursor> opening, boolean isDescending) {
         this.timeline = lineage.timeline();
         this.parts = lineage.spans().stream()
                 .map(span -> new Part(opening.apply(span), span))
@@ -49,7 +49,7 @@ final class LineNames implements Cursor {
     static Cursor merge(Lineage lineage, Function<Lineage.Span, Cursor> opening, boolean isDescending) {
         return lineage.isMain()
                 ? opening.apply(lineage.spans().getFirst())
-                : new LineNames(lineage, opening, isDescending);
+                : new LineageNames(lineage, opening, isDescending);
     }
 
     static KeyRange on(TimelineId timeline, KeyRange range) {

@@ -1,6 +1,6 @@
 package io.statehouse.raft;
 
-import io.statehouse.statemachine.storage.StoreFigures;
+import io.statehouse.statemachine.storage.StoreStatistics;
 
 /**
  * Log metrics, sampled on request.
@@ -11,18 +11,18 @@ import io.statehouse.statemachine.storage.StoreFigures;
  * @param elections elections that this member has started since the process started
  * @param electionTimeouts expirations of its election timeout since the process started
  */
-public record LogFigures(
+public record LogStatistics(
         long entries,
         long segmentFlushes,
-        Spread segmentFlush,
+        LatencySummary segmentFlush,
         long elections,
         long electionTimeouts,
-        StoreFigures store) {
+        StoreStatistics store) {
     /** The metrics of a log that is not running. */
-    public static final LogFigures NONE = new LogFigures(0, 0, Spread.NONE, 0, 0, StoreFigures.NONE);
+    public static final LogStatistics NONE = new LogStatistics(0, 0, LatencySummary.NONE, 0, 0, StoreStatistics.NONE);
 
     /** A distribution of recent latencies, in seconds. */
-    public record Spread(double median, double p99, double max) {
-        public static final Spread NONE = new Spread(0, 0, 0);
+    public record LatencySummary(double median, double p99, double max) {
+        public static final LatencySummary NONE = new LatencySummary(0, 0, 0);
     }
 }

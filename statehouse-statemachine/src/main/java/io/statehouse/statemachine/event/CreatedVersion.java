@@ -3,4 +3,4 @@ package io.statehouse.statemachine.event;
 import io.statehouse.statemachine.Key;
 
 /** A key version that a commit created. */
-public record MadeVersion(Key key, long version) {}
+public record CreatedVersion(Key key, long version) {}

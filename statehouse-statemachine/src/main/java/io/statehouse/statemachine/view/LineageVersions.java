@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Version numbers continue across a fork, so the nearest timeline that has any version has the newest.
  */
-final class LineVersions implements AutoCloseable {
+final class LineageVersions implements AutoCloseable {
     private final List<Part> parts;
     /** The index of the part in which {@link #newestUpToVersion} found a version. */
-    private int standing;
+    private int foundPart;
 
     /** The versions on one timeline. A key's bytes differ between timelines only in the timeline number. */
     private record Part(TimelineId timeline, KeyVersions versions) {
@@ -30,7 +30,7 @@ final class LineVersions implements AutoCloseable {
     }
 
     /** Creates a reader that ignores the versions of commits after {@code at}. */
-    LineVersions(Rows rows, Lineage lineage, CommitTs at) {
+    LineageVersions(Rows rows, Lineage lineage, CommitTs at) {
         this.parts = new ArrayList<>(lineage.spans().size());
         for (Lineage.Span span : lineage.spans()) {
             parts.add(new Part(
@@ -77,8 +77,8 @@ final class LineVersions implements AutoCloseable {
     /** Returns the newest version of a key at or below {@code version}; null if there is none. */
     @Nullable
     Row newestUpToVersion(byte[] key, long version) {
-        for (standing = 0; standing < parts.size(); standing++) {
-            Part part = parts.get(standing);
+        for (foundPart = 0; foundPart < parts.size(); foundPart++) {
+            Part part = parts.get(foundPart);
             Row found = part.versions.newestUpToVersion(part.key(key), version);
             if (found != null) {
                 return found;
@@ -90,10 +90,10 @@ final class LineVersions implements AutoCloseable {
     /** Returns the version before the one returned last; null if there is none. */
     @Nullable
     Row older(byte[] key) {
-        Part part = parts.get(standing);
+        Part part = parts.get(foundPart);
         Row found = part.versions.older(part.key(key));
-        while (found == null && standing + 1 < parts.size()) {
-            Part next = parts.get(++standing);
+        while (found == null && foundPart + 1 < parts.size()) {
+            Part next = parts.get(++foundPart);
             found = next.versions.newestUpToVersion(next.key(key), Long.MAX_VALUE);
         }
         return found;

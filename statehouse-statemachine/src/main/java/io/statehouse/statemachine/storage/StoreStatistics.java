@@ -20,7 +20,7 @@ package io.statehouse.statemachine.storage;
  * @param compactionRoomBytes free disk space that compaction may need at once, because it writes its output before it
  *     deletes its input
  */
-public record StoreFigures(
+public record StoreStatistics(
         long rowsEstimate,
         long fileBytes,
         long liveBytes,
@@ -37,10 +37,10 @@ public record StoreFigures(
         long files,
         long compactionRoomBytes) {
     /** The value for a store that has no metrics. */
-    public static final StoreFigures NONE = new StoreFigures(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0);
+    public static final StoreStatistics NONE = new StoreStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0, 0, 0);
 
     /** Returns whether writes are stalled or throttled. This ends once flushes and compactions catch up. */
-    public boolean isHoldingWrites() {
+    public boolean isWriteStalled() {
         return isWriteStopped || delayedWriteBytesPerSecond > 0;
     }
 }
