@@ -18,7 +18,7 @@ import org.apache.ratis.util.TimeDuration;
 /**
  * The Ratis settings that differ from their defaults. {@link SettingsCheck} rejects unsafe ones.
  *
- * <p>docs/design/replication.md gives the reason for each. Settings that an operator chooses, such as the election
+ * <p>The module's README gives the reason for each. Settings that an operator chooses, such as the election
  * timeout, have their defaults in {@link RaftOptions}.
  */
 public final class RaftSettings {
