@@ -88,6 +88,17 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The node's S3 store, which is tested here, has these as optional dependencies. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Verifies the signatures of statehousectl notify. -->
     <dependency>
       <groupId>com.standardwebhooks</groupId>

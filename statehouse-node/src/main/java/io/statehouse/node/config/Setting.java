@@ -2,6 +2,7 @@ package io.statehouse.node.config;
 
 import io.statehouse.proto.text.Amounts;
 import io.statehouse.raft.LogRetention;
+import io.statehouse.raft.archive.ArchiveOptions;
 import io.statehouse.raft.settings.RaftOptions;
 import io.statehouse.statemachine.FeatureLevel;
 import java.time.Duration;
@@ -106,6 +107,21 @@ public enum Setting {
             Kind.NUMBER,
             (LogRetention.DEFAULT.segmentBytes() >> 20) + "MiB",
             "Size of a Raft log segment. The log is purged in whole segments."),
+    ARCHIVE_URL(
+            "archive.url",
+            Kind.TEXT,
+            "",
+            "Back up continuously to s3://BUCKET/PREFIX, or to a directory that all members mount. Empty = off."),
+    ARCHIVE_S3_ENDPOINT("archive.s3.endpoint", Kind.TEXT, "", "URL of an S3-compatible server. Empty = AWS."),
+    ARCHIVE_S3_REGION("archive.s3.region", Kind.TEXT, "", "Region of the bucket. Empty = from the AWS configuration."),
+    ARCHIVE_KEY_FILE("archive.key.file", Kind.TEXT, "", "File of archive encryption keys. Empty = unencrypted."),
+    ARCHIVE_INTERVAL("archive.interval", Kind.DURATION, written(ArchiveOptions.INTERVAL), "Time between log uploads."),
+    ARCHIVE_BASE_INTERVAL(
+            "archive.base.interval",
+            Kind.DURATION,
+            ArchiveOptions.BASE_INTERVAL.toHours() + "h",
+            "Longest time between bases (checkpoint uploads)."),
+    ARCHIVE_KEEP("archive.keep", Kind.DURATION, ArchiveOptions.KEEP.toDays() + "d", "How far back a restore can go."),
     TX_TIMEOUT_MS("tx.timeout.ms", Kind.NUMBER, "30s", "Default timeout of a staged transaction."),
     TX_TIMEOUT_MAX_MS("tx.timeout.max.ms", Kind.NUMBER, "1h", "Longest timeout that a staged transaction may ask for."),
     STAGED_TRANSACTIONS_MAX(
@@ -254,6 +270,8 @@ public enum Setting {
     enum Kind {
         TEXT,
         NUMBER,
+        /** Requires a unit, unlike a number whose key ends with {@code .ms}. */
+        DURATION,
         SWITCH,
         SECRET
     }
@@ -306,8 +324,8 @@ public enum Setting {
 
     /** Parses a numeric value; durations and sizes may have a unit. Returns empty if the text is invalid. */
     OptionalLong numberIn(String text) {
-        if (key.endsWith(".ms")) {
-            return Amounts.duration(text, "ms").stream()
+        if (isDuration() || key.endsWith(".ms")) {
+            return Amounts.duration(text, isDuration() ? "" : "ms").stream()
                     .mapToLong(Duration::toMillis)
                     .findFirst();
         }
@@ -315,6 +333,10 @@ public enum Setting {
             return Amounts.bytes(text);
         }
         return Amounts.count(text);
+    }
+
+    boolean isDuration() {
+        return kind == Kind.DURATION;
     }
 
     boolean isNumber() {

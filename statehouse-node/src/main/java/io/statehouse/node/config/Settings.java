@@ -13,6 +13,7 @@ import java.io.StringReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -262,6 +263,17 @@ public final class Settings {
         return value;
     }
 
+    Duration duration(Setting setting, Duration min) {
+        long millis = numberOf(setting)
+                .orElseThrow(() -> new ConfigException(
+                        name(setting) + " is not a duration with a unit, such as 30s or 6h: " + text(setting)));
+        if (millis < min.toMillis()) {
+            throw new ConfigException(
+                    name(setting) + " is " + text(setting) + "; the minimum is " + min.toMillis() + "ms");
+        }
+        return Duration.ofMillis(millis);
+    }
+
     private OptionalLong numberOf(Setting setting) {
         try {
             return setting.numberIn(text(setting));
@@ -294,11 +306,11 @@ public final class Settings {
         return texts;
     }
 
-    /** Shows numbers without units, so that equal values compare equal across nodes. */
+    /** Normalizes numbers and durations, so that equal values compare equal across nodes. */
     private String shown(Setting setting, Given given) {
-        if (setting.isNumber()) {
+        if (setting.isNumber() || setting.isDuration()) {
             var number = numberOf(setting);
-            return number.isPresent() ? Long.toString(number.getAsLong()) : given.text();
+            return number.isPresent() ? number.getAsLong() + (setting.isDuration() ? "ms" : "") : given.text();
         }
         return setting.isSecret() && !given.text().isEmpty() ? "********" : given.text();
     }
