@@ -7,7 +7,9 @@ the median of the rounds' ratios. Both databases fsync every commit; the replica
 import argparse
 import json
 import os
+import shutil
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
@@ -28,7 +30,8 @@ CONVERSATIONS = 32
 STORAGE_STEPS = 100
 EARLY_SECONDS = 5
 WARM_SECONDS = 10
-JS_COMMAND = [str(ROOT / "scripts" / "check-typescript"), "--bench"]
+JS_PACKAGE = ROOT / "integrations" / "langgraph-js"
+JS_TOOLS = ROOT / "clients" / "typescript" / "tools"
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -119,13 +122,21 @@ def compare_throughput(addresses: str, url: str, options: argparse.Namespace) ->
         print(f"{mode:12}turns per second: {rates}, ratio {ratio(theirs, ours)}", flush=True)
 
 
-def compare_js(addresses: str, url: str, options: argparse.Namespace) -> None:
+def prepare_js() -> None:
+    """Installs and builds the TypeScript client and its LangGraph adapter."""
+    if shutil.which("node") is None:
+        sys.exit("the part js needs Node.js; install it, or choose the other parts with --parts")
+    for script, *arguments in (["install.js"], ["build.js"], ["install.js", JS_PACKAGE.relative_to(ROOT)]):
+        subprocess.run(["node", JS_TOOLS / script, *arguments], cwd=ROOT, stdout=sys.stderr, check=True)
+
+
+def compare_js(http_urls: str, url: str, options: argparse.Namespace) -> None:
     """Runs the same comparison for LangGraph JS, whose script prints its results as a last line of JSON."""
     print("\nLangGraph JS, three nodes and replicated PostgreSQL", flush=True)
-    settings = {"STATEHOUSE_ADDRESS": addresses, "POSTGRES_URL": url, "ROUNDS": str(options.rounds)}
+    settings = {"STATEHOUSE_HTTP_URL": http_urls, "POSTGRES_URL": url, "ROUNDS": str(options.rounds)}
     settings["PRIMING"] = str(options.warmup / 4)
-    command = [*JS_COMMAND, *map(str, options.messages)]
-    output = subprocess.run(command, env=os.environ | settings, stdout=subprocess.PIPE, text=True, check=True).stdout
+    command = ["npm", "run", "--silent", "bench", "--", *map(str, options.messages)]
+    output = subprocess.check_output(command, cwd=JS_PACKAGE, env=os.environ | settings, text=True)
     for row in json.loads(output.splitlines()[-1]):
         times = f"{row['statehouse_ms']:11.1f}{row['postgres_ms']:11.1f}{row['ratio']:20.2f}"
         print(f"{'js':12}{row['messages']:10}{times}{row['statehouse_cpu_ms']:11.1f}{row['postgres_cpu_ms']:11.1f}")
@@ -162,8 +173,10 @@ def main(arguments: Sequence[str]) -> None:
     """Runs the chosen parts. Only the servers of the current comparison are running."""
     options = parse(arguments)
     parts = set(options.parts)
+    if "js" in parts:
+        prepare_js()
     if parts - {"single", "storage"}:
-        with postgresql(2) as url, nodes(3) as addresses:
+        with postgresql(2) as url, nodes(3) as (addresses, http_urls):
             describe(url)
             first = load(addresses, options.warmup)
             if "cluster" in parts:
@@ -173,9 +186,9 @@ def main(arguments: Sequence[str]) -> None:
             if "start" in parts:
                 compare_start(first, addresses, options.warmup)
             if "js" in parts:
-                compare_js(addresses, url, options)
+                compare_js(http_urls, url, options)
     if parts & {"single", "storage"}:
-        with postgresql(0) as url, nodes(1) as address:
+        with postgresql(0) as url, nodes(1) as (address, _):
             if "storage" in parts:
                 compare_storage(address, url)
             if "single" in parts:

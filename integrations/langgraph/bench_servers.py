@@ -9,18 +9,27 @@ import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
+from typing import NamedTuple
 
 from nodes import Cluster
 from postgresql import postgres, programs
 
 
+class Nodes(NamedTuple):
+    """The comma-separated gRPC addresses and HTTP URLs of a cluster."""
+
+    api: str
+    http: str
+
+
 @contextmanager
-def nodes(count: int) -> Iterator[str]:
+def nodes(count: int) -> Iterator[Nodes]:
     """Runs nodes on disk with the JVM's default compilers and collector, and yields their addresses."""
     with Cluster(count, {"STATEHOUSE_JVM_OPTS": "-Xmx1g"}) as cluster:
         # With the leader last, a client has to find it.
         leader = cluster.leader()
-        yield ",".join(node.api for node in sorted(cluster.nodes, key=lambda node: node is leader))
+        ordered = sorted(cluster.nodes, key=lambda node: node is leader)
+        yield Nodes(",".join(node.api for node in ordered), ",".join(f"http://{node.http}" for node in ordered))
 
 
 @contextmanager
@@ -31,7 +40,7 @@ def postgresql(standbys: int) -> Iterator[str]:
         yield url
 
 
-SERVERS: dict[str, Callable[[], AbstractContextManager[str]]] = {
+SERVERS: dict[str, Callable[[], AbstractContextManager[Nodes | str]]] = {
     "cluster": lambda: nodes(3),
     "node": lambda: nodes(1),
     "replicated": lambda: postgresql(2),
@@ -45,5 +54,9 @@ def main(names: list[str]) -> None:
         sys.exit(f"unknown server {min(unknown)}; choose from {', '.join(SERVERS)}")
     with ExitStack() as stack, suppress(KeyboardInterrupt):
         for name in names or SERVERS:
-            print(f"{name.upper()}={stack.enter_context(SERVERS[name]())}", flush=True)
+            server, variable = stack.enter_context(SERVERS[name]()), name.upper()
+            if isinstance(server, Nodes):
+                print(f"{variable}={server.api}\n{variable}_HTTP={server.http}", flush=True)
+            else:
+                print(f"{variable}={server}", flush=True)
         signal.pause()

@@ -49,7 +49,7 @@ def statehouse(stack: ExitStack, addresses: str) -> StatehouseSaver:
 
 def own_nodes(stack: ExitStack) -> str:
     """Starts three nodes, warms them up and returns their addresses."""
-    addresses = stack.enter_context(nodes(3))
+    addresses = stack.enter_context(nodes(3)).api
     saver, end = statehouse(stack, addresses), time.monotonic() + PRIMING_SECONDS
     while time.monotonic() < end:
         step(saver, 10)

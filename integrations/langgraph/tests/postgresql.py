@@ -19,7 +19,7 @@ OWNER = "postgres"
 def programs() -> Path | None:
     """Returns the directory of PostgreSQL's binaries, which Debian does not put on the PATH."""
     found = shutil.which("initdb")
-    places = [Path(found).parent] if found else sorted(Path("/usr/lib/postgresql").glob("*/bin"))
+    places = [Path(found).resolve().parent] if found else sorted(Path("/usr/lib/postgresql").glob("*/bin"))
     return next((place for place in reversed(places) if (place / "postgres").exists()), None)
 
 
