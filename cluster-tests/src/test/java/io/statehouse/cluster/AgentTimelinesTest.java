@@ -200,7 +200,7 @@ class AgentTimelinesTest {
                     .isEqualTo(Json.of(1));
             assertRefused(
                     RefusalCode.RULE_BROKEN,
-                    "made without effects",
+                    "created without effects",
                     () -> tools.once("call", MAIL, () -> Json.of(sent.incrementAndGet())));
         }
         assertThat(sent).hasValue(1);

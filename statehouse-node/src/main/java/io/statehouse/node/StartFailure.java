@@ -40,8 +40,8 @@ final class StartFailure {
             }
             if (!isOfThisMachine(resolved)) {
                 return address
-                        + " is no address of this machine; STATEHOUSE_ADDR is where a node listens, and the nodes"
-                        + " that clients call are named by STATEHOUSE_ADDRESS";
+                        + " is not an address of this machine; STATEHOUSE_ADDR is a node's listen address, and"
+                        + " STATEHOUSE_ADDRESS lists the nodes that clients connect to";
             }
         }
         String cause = Refusals.line(failure);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  statehousectl backup /backups/2026-11-21",
             "  statehousectl backup /backups/2026-11-21 --address node2:50051",
-            "The directory must be new or empty. The first node of --address that answers is used."
+            "The directory must be new or empty. The first node of --address that responds is used."
         })
 public final class BackupCommand extends CliCommand {
     private static final long MIB = 1L << 20;

@@ -59,7 +59,7 @@ public final class ClusterCommand {
                     + status.term() + ")");
             output.line("Answered by: " + status.nodeId() + " (" + MemberLines.word(status.role()) + ", version "
                     + status.version() + ")");
-            output.line("Applied commit TS: " + status.appliedCommitTs() + " (durable without the log: "
+            output.line("Applied commit TS: " + status.appliedCommitTs() + " (flushed to disk: "
                     + status.durableCommitTs() + ", entries to apply: " + status.applyLagEntries() + ")");
             if (status.featureLevel() > 0) {
                 output.line("Feature level: " + status.featureLevel() + " (" + status.nodeId() + " supports "

@@ -91,7 +91,7 @@ final class JoiningProgress implements AutoCloseable {
                 ? ""
                 : ", " + member.copiedBytes() / MIB + " of " + member.copyBytes() / MIB + " MiB of the snapshot";
         String eta = seconds < 0 ? "" : ", about " + seconds + " s left";
-        return member.nodeId() + " is catching up: " + member.lagEntries() + " log entries to go" + copy + eta;
+        return member.nodeId() + " is catching up: " + member.lagEntries() + " log entries remaining" + copy + eta;
     }
 
     /** Stops printing and waits for the thread to exit. */

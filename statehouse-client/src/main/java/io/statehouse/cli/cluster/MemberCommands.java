@@ -150,7 +150,7 @@ final class MemberCommands {
         String what() {
             return successor.isEmpty()
                     ? node + " is a voter with a new disk"
-                    : member(successor).nodeId() + " is a voter in the place of " + node;
+                    : member(successor).nodeId() + " is a voter in place of " + node;
         }
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
             "",
             "Example:",
             "  statehousectl verify --address node1:50051,node2:50051,node3:50051",
-            "Exit code 1 if a node is not intact or does not answer."
+            "Exit code 1 if a node is not intact or does not respond."
         })
 public final class VerifyCommand extends CliCommand {
     private static final long NANOS_BETWEEN_REMARKS = 2_000_000_000L;

@@ -109,7 +109,7 @@ final class Doctor {
                         report.name(),
                         Check.EXAMINED,
                         report.failure(),
-                        "name an address in --address that can be called from here; the advertised address is set by"
+                        "pass a working address in --address, or correct the advertised address with"
                                 + " advertised.addrs or STATEHOUSE_ADVERTISED_ADDRS");
             }
         }
@@ -119,8 +119,9 @@ final class Doctor {
     private static String adviceAfter(RefusalCode refusal) {
         return switch (refusal) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                "show a token that grants operator in *: statehousectl token create NAME --grant 'operator:*'";
-            case UNSUPPORTED -> "it is older than this statehousectl: upgrade it, or ask with the one of its release";
+                "use a token that grants operator in *: statehousectl token create NAME --grant 'operator:*'";
+            case UNSUPPORTED ->
+                "the node is older than this statehousectl: upgrade it, or use the statehousectl of its release";
             case INVALID_REQUEST,
                     CONFLICT,
                     NOT_APPLICABLE,
@@ -141,7 +142,7 @@ final class Doctor {
                     CHANGE_REFUSED,
                     QUOTA_EXCEEDED,
                     STORAGE_FULL,
-                    OTHER -> "look at its log";
+                    OTHER -> "check the node's log";
         };
     }
 
@@ -160,14 +161,14 @@ final class Doctor {
                     CLUSTER,
                     Check.LEADER,
                     "there is no leader in term " + term,
-                    "wait for an election; if none is won, a majority of the members does not run or cannot reach each other");
+                    "wait for an election; if it fails, check that a majority of the members are running and can reach each other");
         } else if (leaders.size() > 1) {
             found(
                     Severity.CRITICAL,
                     CLUSTER,
                     Check.LEADER,
-                    "in term " + term + " the nodes name more than one leader: " + leaders,
-                    "stop the cluster and report it with all logs");
+                    "in term " + term + " the nodes report more than one leader: " + leaders,
+                    "stop the cluster and report this bug with the logs of all nodes");
         }
     }
 
@@ -182,14 +183,15 @@ final class Doctor {
                     Severity.CRITICAL,
                     CLUSTER,
                     Check.QUORUM,
-                    silent + " of " + voters.size() + " members do not answer: nothing can be written",
+                    silent + " of " + voters.size() + " members do not respond: the cluster cannot accept writes",
                     "start the members that are down");
         } else if (spare == 0 && voters.size() > 1) {
             found(
                     Severity.WARNING,
                     CLUSTER,
                     Check.QUORUM,
-                    (voters.size() - silent) + " of " + voters.size() + " members answer: no more may fail",
+                    (voters.size() - silent) + " of " + voters.size()
+                            + " members respond: one more failure would stop writes",
                     silent > 0 ? "start the members that are down" : "add a member");
         }
         if (voters.size() % 2 == 0) {
@@ -197,8 +199,8 @@ final class Doctor {
                     Severity.WARNING,
                     CLUSTER,
                     Check.MEMBERS,
-                    voters.size() + " members survive no more failures than " + (voters.size() - 1),
-                    "add or remove one");
+                    voters.size() + " members tolerate no more failures than " + (voters.size() - 1),
+                    "add or remove a member");
         }
     }
 
@@ -227,7 +229,7 @@ final class Doctor {
                     Check.CLOCK,
                     "the clock of " + last.status().nodeId() + " is at least " + skew.toMillis()
                             + " ms ahead of that of " + first.status().nodeId(),
-                    "set the clocks by a time server (NTP) on both");
+                    "synchronize both clocks with NTP");
         }
     }
 
@@ -237,13 +239,13 @@ final class Doctor {
                 Check.IDENTITY,
                 "cluster",
                 node -> node.status().clusterId(),
-                "one of them belongs elsewhere: correct the addresses");
+                "the nodes belong to different clusters: correct the addresses");
         differ(
                 Severity.WARNING,
                 Check.VERSION,
                 "version",
                 node -> node.status().version(),
-                "finish the upgrade: one release on all nodes");
+                "finish the upgrade, so that all nodes run the same release");
         differ(
                 Severity.WARNING,
                 Check.MEMBERS,
@@ -254,7 +256,7 @@ final class Doctor {
                         .sorted()
                         .toList()
                         .toString(),
-                "wait until every node has applied the last change; a node that never does is cut off from the others");
+                "wait until every node has applied the last membership change; a node that never does is partitioned");
         var names = new TreeSet<String>();
         received.forEach(node -> names.addAll(node.settings().keySet()));
         names.removeAll(OWN_SETTINGS);
@@ -264,7 +266,7 @@ final class Doctor {
                     Check.SETTINGS,
                     name,
                     node -> node.settings().getOrDefault(name, "not known"),
-                    "give all nodes the same value, and restart them one after the other");
+                    "give all nodes the same value, and restart them one at a time");
         }
     }
 

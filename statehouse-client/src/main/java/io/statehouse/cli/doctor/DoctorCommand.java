@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "Diagnoses a cluster, or one node, and suggests fixes. Checks reachability, leadership,"
                     + " quorum, lag, disk space, clocks, versions, settings that differ, old timelines that"
                     + " hold back history retention, and tool calls whose outcome is unknown.",
-            "Exit code: 0 nothing to do, 2 something to look at, 3 something to repair."
+            "Exit code: 0 healthy, 2 warnings, 3 critical problems."
         },
         footer = {
             "",
@@ -114,7 +114,7 @@ public final class DoctorCommand extends CliCommand {
                     ? NodeReport.unreachable(
                             report.name(),
                             report.endpoint(),
-                            "no member answers at its advertised address, not"
+                            "no member responds at its advertised address, not"
                                     + " even one that is known to be running; a proxy or firewall may be in between")
                     : report);
         }
@@ -126,7 +126,7 @@ public final class DoctorCommand extends CliCommand {
     }
 
     /**
-     * Returns whether members answer only at endpoints that the caller named. A member that is silent at its advertised address
+     * Returns whether members respond only at endpoints that the caller named. A member that is silent at its advertised address
      * may then be healthy.
      */
     private boolean isBehindProxy(AdminClient admin, List<ClusterMember> members, List<NodeReport> reports) {
@@ -153,7 +153,7 @@ public final class DoctorCommand extends CliCommand {
                     .filter(member -> member.role() != MemberRole.JOINING)
                     .toList();
         } catch (StatehouseException e) {
-            session.output().remark("no node returned the list of the members: " + e.getMessage());
+            session.output().remark("no node returned the member list: " + e.getMessage());
             return List.of();
         }
     }
@@ -175,7 +175,7 @@ public final class DoctorCommand extends CliCommand {
                         (at.equals(member.apiAddress())
                                         ? "at its advertised address, "
                                         : "at the load-balanced address, ")
-                                + at + ", answers " + report.name())
+                                + at + ", the responding node is " + report.name())
                 : report;
     }
 
@@ -191,7 +191,7 @@ public final class DoctorCommand extends CliCommand {
 
     private NodeReport silent(String name, String at) {
         return NodeReport.silent(
-                name, at, "does not answer at " + at + " within " + timeout().toMillis() + " ms");
+                name, at, "does not respond at " + at + " within " + timeout().toMillis() + " ms");
     }
 
     private void show(List<NodeReport> reports, List<DoctorFinding> findings) {

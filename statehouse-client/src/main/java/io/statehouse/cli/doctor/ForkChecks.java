@@ -52,15 +52,15 @@ final class ForkChecks {
     private static DoctorFinding finding(String namespace, List<Timeline> holding, Instant now) {
         Timeline oldest = holding.get(0);
         long days = Duration.between(oldest.createdAt(), now).toDays();
-        String others = holding.size() == 1 ? "" : ", and " + (holding.size() - 1) + " younger";
+        String others = holding.size() == 1 ? "" : " (and " + (holding.size() - 1) + " newer)";
         return new DoctorFinding(
                 Severity.WARNING,
                 "namespace " + namespace,
                 Check.TIMELINES,
-                "timeline " + oldest.name() + others + " keeps the past since commit " + oldest.forkTs()
-                        + ", which retention would otherwise erase; it was made " + days + " days ago",
+                "timeline " + oldest.name() + others + " holds back history since commit " + oldest.forkTs()
+                        + ", which retention would otherwise remove; it was created " + days + " days ago",
                 "delete it: statehousectl timeline delete " + oldest.name() + " --namespace "
                         + ShellWord.of(namespace)
-                        + "; make the next one with --ttl");
+                        + "; create future timelines with --ttl");
     }
 }

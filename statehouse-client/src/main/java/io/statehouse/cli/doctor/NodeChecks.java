@@ -49,7 +49,7 @@ final class NodeChecks {
                     Severity.WARNING,
                     Check.READY,
                     "cannot serve: " + node.notReadyReason(),
-                    "if it stays so, look at its log and at cluster status");
+                    "if this persists, check the node's log and statehousectl cluster status");
         }
     }
 
@@ -64,16 +64,20 @@ final class NodeChecks {
             found(
                     Severity.CRITICAL,
                     Check.DISK,
-                    fact + ": it takes only deletes when it leads",
+                    fact + ": as leader, it accepts only deletes",
                     "free space on the disk, delete keys, or set a retention policy");
         } else if (node.diskFreeBytes() - node.diskReserveBytes() < node.diskCompactionRoomBytes()) {
             found(
                     Severity.WARNING,
                     Check.DISK,
                     fact + ", and compaction may need " + node.diskCompactionRoomBytes() / MIB + " MiB more",
-                    "enlarge the disk, or delete data and set a retention policy now: reclaiming space takes a compaction too");
+                    "enlarge the disk, or delete data and set a retention policy now: reclaiming space also requires a compaction");
         } else if (percent < DISK_PERCENT_MIN || node.diskFreeBytes() < 2 * node.diskReserveBytes()) {
-            found(Severity.WARNING, Check.DISK, fact, "make room before writes are refused, or set a retention policy");
+            found(
+                    Severity.WARNING,
+                    Check.DISK,
+                    fact,
+                    "free space before writes are refused, or set a retention policy");
         }
     }
 
@@ -84,7 +88,7 @@ final class NodeChecks {
                     Severity.WARNING,
                     Check.LAG,
                     lag + " committed log entries are not applied yet",
-                    "if it grows, the node is too slow for the load: look at its disk and processor");
+                    "if the lag grows, the node is too slow for the load: check its disk and CPU");
         }
     }
 
@@ -96,16 +100,16 @@ final class NodeChecks {
                         Severity.NOTICE,
                         member.nodeId(),
                         Check.MEMBERS,
-                        "is joining, " + lag + " log entries to go",
-                        "wait; cluster members shows how far it is"));
+                        "is joining, " + lag + " log entries remaining",
+                        "wait; statehousectl cluster members shows its progress"));
             } else if (lag != null && lag > LAG_ENTRIES_MAX) {
                 findings.add(new DoctorFinding(
                         Severity.WARNING,
                         member.nodeId(),
                         Check.LAG,
-                        "lacks " + lag + " log entries of the leader",
-                        "if it does not catch up: is it cut off, or too slow? statehousectl cluster replace "
-                                + member.nodeId() + " when its disk is lost"));
+                        "is " + lag + " log entries behind the leader",
+                        "if it does not catch up, check its network and load; if its disk is lost:"
+                                + " statehousectl cluster replace " + member.nodeId()));
             }
         }
     }
@@ -119,19 +123,19 @@ final class NodeChecks {
                         Check.CERTIFICATE,
                         "the file of " + name + " cannot be used with its key; the node keeps the certificate that it"
                                 + " read before",
-                        "put a certificate and its key there before the old one expires or the node is restarted");
+                        "install a matching certificate and key before the old certificate expires or the node restarts");
             } else if (left.isNegative()) {
                 found(
                         Severity.CRITICAL,
                         Check.CERTIFICATE,
-                        "the certificate of " + name + " has expired at " + Instant.ofEpochMilli(end),
-                        "put a new one in its place; it is taken up while the node runs");
+                        "the certificate of " + name + " expired at " + Instant.ofEpochMilli(end),
+                        "replace the file; the node reloads it without a restart");
             } else if (left.toDays() < CERTIFICATE_DAYS_MIN) {
                 found(
                         Severity.WARNING,
                         Check.CERTIFICATE,
                         "the certificate of " + name + " expires at " + Instant.ofEpochMilli(end),
-                        "put a new one in its place; it is taken up while the node runs");
+                        "replace the file; the node reloads it without a restart");
             }
         });
     }

@@ -35,7 +35,7 @@ record NodeReport(
 
     /** Returns the report for a node whose state is unknown because none of its addresses is reachable from here. */
     static NodeReport unreachable(String name, String endpoint, String reason) {
-        return new NodeReport(name, endpoint, null, null, false, "cannot be asked from here: " + reason);
+        return new NodeReport(name, endpoint, null, null, false, "cannot be contacted from here: " + reason);
     }
 
     boolean isUnreachable() {

@@ -57,7 +57,7 @@ final class ReceiptText {
 
     static String legacy(long commits) {
         return "The hashes of " + Plural.of(commits, "commit")
-                + " from before feature level 11 still let someone with the disk confirm a guess.";
+                + " from before feature level 11 still let someone with the disk confirm a guessed value.";
     }
 
     static String state(Erasure erasure) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  statehousectl activity ada",
             "  statehousectl activity --from 2026-11-21 --to 2026-11-22 --spans 24",
-            "Spans without a commit are left out."
+            "Spans without a commit are omitted."
         })
 public final class ActivityCommand extends CliCommand {
     private static final int SPANS = 20;

@@ -233,7 +233,7 @@ class AgentLayerCommandsTest {
         shell.run("budget", "set", "agent:buyer", "--calls", "1");
 
         assertThat(reserveInDoubt("2").err())
-                .contains("QUOTA_EXCEEDED", "2 asked for")
+                .contains("QUOTA_EXCEEDED", "2 requested")
                 .doesNotContain("OUTCOME_UNKNOWN");
 
         String reservation = reserveInDoubt("1").out().strip();

@@ -88,7 +88,7 @@ class MemberEndpointsTest {
 
         assertThat(run.code()).isEqualTo(CommandExit.WARNING);
         assertThat(run.out())
-                .contains("WARNING n2 examined: cannot be asked from here", "WARNING n3", "--address")
+                .contains("WARNING n2 examined: cannot be contacted from here", "WARNING n3", "--address")
                 .doesNotContain("CRITICAL", "replace", "reachable", "quorum");
     }
 
@@ -101,7 +101,7 @@ class MemberEndpointsTest {
 
         assertThat(run.code()).isEqualTo(CommandExit.CRITICAL);
         assertThat(run.out())
-                .contains("CRITICAL " + all.split(",", -1)[2] + " reachable", "quorum: 2 of 3 members answer");
+                .contains("CRITICAL " + all.split(",", -1)[2] + " reachable", "quorum: 2 of 3 members respond");
     }
 
     @Test

@@ -28,7 +28,7 @@ class ForkChecksTest {
 
         assertThat(found).singleElement().satisfies(finding -> {
             assertThat(finding.about()).isEqualTo("namespace shop");
-            assertThat(finding.what()).startsWith("timeline older, and 1 younger keeps the past since commit 70");
+            assertThat(finding.what()).startsWith("timeline older (and 1 newer) holds back history since commit 70");
             assertThat(finding.what()).endsWith("30 days ago");
             assertThat(finding.advice()).contains("timeline delete older --namespace shop");
         });

@@ -153,7 +153,7 @@ public final class AuditFile implements AutoCloseable {
             requireKnownEnd();
             fsync(file);
         } catch (IOException e) {
-            throw failed("force", e);
+            throw failed("fsync", e);
         }
     }
 
@@ -244,7 +244,7 @@ public final class AuditFile implements AutoCloseable {
         try (RandomAccessFile open = file) {
             open.getFD().sync();
         } catch (IOException e) {
-            throw failed("force", e);
+            throw failed("fsync", e);
         }
     }
 }

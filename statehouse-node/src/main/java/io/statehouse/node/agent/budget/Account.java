@@ -165,7 +165,7 @@ record Account(
         return new ServiceException(
                 ErrorKind.QUOTA_EXCEEDED,
                 "budget " + budget.text() + " has " + UnitAmounts.text(left) + " of " + bound + " " + unit.word()
-                        + " left, " + UnitAmounts.text(requested) + " asked for, "
+                        + " left, " + UnitAmounts.text(requested) + " requested, "
                         + UnitAmounts.text(reserved.get(unit))
                         + " reserved by others; nothing was applied",
                 Map.of(

@@ -320,7 +320,7 @@ public final class MethodCall {
 
     /** Returns the error for a side effect on a timeline that was created without them. */
     public static ServiceException withoutEffects(String tool) {
-        return ruleBroken("tool " + tool + " has no known outcome, and the timeline was made without effects");
+        return ruleBroken("tool " + tool + " has no recorded outcome, and the timeline was created without effects");
     }
 
     /** Returns RULE_BROKEN with a detail {@code reason} that programs can test. */

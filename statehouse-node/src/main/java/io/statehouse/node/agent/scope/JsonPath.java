@@ -92,7 +92,7 @@ record JsonPath(List<String> segments) {
         if (node instanceof JsonArray array) {
             int index = index(segment);
             if (index < 0 || index > array.items().size()) {
-                throw new JsonPatchException("a list of " + array.items().size() + " has no place " + segment);
+                throw new JsonPatchException("a list of " + array.items().size() + " items has no index " + segment);
             }
             List<JsonNode> items = new ArrayList<>(array.items());
             JsonNode before = index < items.size() ? items.get(index) : null;
@@ -105,7 +105,7 @@ record JsonPath(List<String> segments) {
             return new JsonArray(items);
         }
         if (node != null && !(node instanceof JsonObject)) {
-            throw new JsonPatchException("there is neither an object nor a list above " + segment);
+            throw new JsonPatchException("the path has no object or list to contain " + segment);
         }
         Map<String, JsonNode> members =
                 node instanceof JsonObject object ? new LinkedHashMap<>(object.members()) : new LinkedHashMap<>();

@@ -83,7 +83,7 @@ final class EventImports {
         long expected = events.isEmpty() ? 0 : events.getFirst().sequenceNumber();
         for (ImportedEvent given : events) {
             if (expected == 0 || given.sequenceNumber() != expected) {
-                throw Refusals.invalid("sequence_number", "not one more than that of the event before");
+                throw Refusals.invalid("sequence_number", "not the previous event's number plus 1");
             }
             expected++;
             // A retry is recognized by its parameters, so the stored form need not match that of another release.

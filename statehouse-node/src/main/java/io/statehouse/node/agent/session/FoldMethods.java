@@ -88,11 +88,11 @@ public final class FoldMethods {
         } catch (TimeoutException e) {
             throw fold.reducer.overloaded(
                     "was at event " + run.sequence() + " of " + fold.last + " of session " + fold.id
-                            + " when its time was over (agent.reducer.time.max.ms)",
+                            + " when it timed out (agent.reducer.time.max.ms)",
                     "agentReducerTimeMaxMs");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Refusals.notReady("this node stops");
+            throw Refusals.notReady("this node is stopping");
         } finally {
             FoldedState mark = run.mark();
             if (mark != null) {

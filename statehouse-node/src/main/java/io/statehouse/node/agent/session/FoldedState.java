@@ -29,7 +29,8 @@ record FoldedState(JsonBytes text, long sequence) implements MethodResult {
             JsonNode unusedTree = JsonParser.parse(text.utf8(), DEPTH_MAX);
             return new FoldedState(text, sequence);
         } catch (JsonSyntaxException e) {
-            throw new IllegalStateException("its state is no JSON of at most " + DEPTH_MAX + " levels", e);
+            throw new IllegalStateException(
+                    "its state is not valid JSON, or nests deeper than " + DEPTH_MAX + " levels", e);
         }
     }
 

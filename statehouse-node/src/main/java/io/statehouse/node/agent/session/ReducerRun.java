@@ -35,7 +35,7 @@ final class ReducerRun {
         JsonNode state = before == null ? given(code.initial()) : before.tree();
         for (JsonNode event : events) {
             if (Thread.interrupted()) {
-                throw new InterruptedException("its time was over");
+                throw new InterruptedException("the reducer timed out");
             }
             state = given(code.apply(state, event));
             long number = sequence.incrementAndGet();
@@ -50,7 +50,7 @@ final class ReducerRun {
     }
 
     private static JsonNode given(JsonNode state) {
-        return Objects.requireNonNull(state, "it gave null");
+        return Objects.requireNonNull(state, "the reducer returned null");
     }
 
     /** Returns the number of the last folded event. */

@@ -49,17 +49,17 @@ public final class Reducers implements AutoCloseable {
             List<LoadedReducer> all =
                     PluginExecutor.call("statehouse-reducer-load", own, () -> found(own), LOAD_MAX.toNanos(), () -> {});
             if (all.isEmpty()) {
-                LOG.warn("a jar without reducers left out jar={}", jar);
+                LOG.warn("skipped a jar without reducers jar={}", jar);
             }
             for (LoadedReducer one : all) {
                 if (reducers.putIfAbsent(one.name(), one) == null) {
                     LOG.info("reducer loaded name={} version={} jar={}", one.name(), one.version(), jar);
                 } else {
-                    LOG.warn("reducer left out, another jar has the name name={} jar={}", one.name(), jar);
+                    LOG.warn("skipped a reducer whose name another jar already uses name={} jar={}", one.name(), jar);
                 }
             }
         } catch (IOException | ExecutionException | TimeoutException e) {
-            LOG.warn("reducers of a jar left out jar={} why={}", jar, e.toString());
+            LOG.warn("skipped the reducers of a jar that failed to load jar={} why={}", jar, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -75,8 +75,7 @@ public final class Reducers implements AutoCloseable {
 
     private static String checked(String what, String text) {
         if (!NAME.matcher(text).matches()) {
-            throw new IllegalStateException(
-                    "the " + what + " of a reducer is no word of 1 to 64 letters, digits and . _ -");
+            throw new IllegalStateException("the " + what + " of a reducer must be 1 to 64 letters, digits and . _ -");
         }
         return text;
     }

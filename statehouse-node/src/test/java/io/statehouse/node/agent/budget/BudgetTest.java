@@ -55,7 +55,7 @@ class BudgetTest {
         JsonNode first = reserve("\"money\":6.1,\"tokens\":400");
 
         assertThat(reserveError("\"money\":4,\"tokens\":1"))
-                .contains("budget agent:buyer in total has 3.9 of 10 money left, 4 asked for, 6.1 reserved by others");
+                .contains("budget agent:buyer in total has 3.9 of 10 money left, 4 requested, 6.1 reserved by others");
 
         JsonNode settled = settle(first, ",\"money\":0.1,\"tokens\":350");
         assertThat(JsonWriter.text(settled)).contains("\"over\":null", "\"late\":false", "\"money\":0.1");

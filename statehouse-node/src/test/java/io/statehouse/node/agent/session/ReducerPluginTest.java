@@ -218,9 +218,9 @@ class ReducerPluginTest {
     @CsvSource({
         "throw, java.lang.IllegalArgumentException: no",
         "exhaust, java.lang.StackOverflowError",
-        "null, it gave null",
+        "null, the reducer returned null",
         "large, reducerStateBytesMax is 1048576",
-        "malformed, its state is no JSON"
+        "malformed, its state is not valid JSON"
     })
     void aReducerThatFailsIsNamedAndTheNodeGoesOn(String how, String why) {
         sessionWith(how);
@@ -241,12 +241,12 @@ class ReducerPluginTest {
             there.call("events.append", "{\"session_id\":\"s\",\"type\":\"hang\"}");
 
             assertThat(there.error("events.fold", fold("unruly")))
-                    .startsWith("-32603 reducer unruly 2.0 was at event 0 of 1 of session s when its time was over");
+                    .startsWith("-32603 reducer unruly 2.0 was at event 0 of 1 of session s when it timed out");
             await().atMost(PATIENCE)
                     .until(() -> there.error("events.fold", fold("unruly"))
                             .contains("unruly 2.0 is in use by an earlier call of the caller"));
             await().atMost(PATIENCE)
-                    .until(() -> second.error("events.fold", fold("unruly")).contains("when its time was over"));
+                    .until(() -> second.error("events.fold", fold("unruly")).contains("when it timed out"));
             await().atMost(PATIENCE)
                     .until(() -> third.error("events.fold", fold("unruly"))
                             .contains("reducer unruly 2.0 is in use by 2 calls, which is the limit"));
