@@ -8,8 +8,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          action: "Start it. If its disk is lost: statehousectl cluster replace. One more down of three stops writes."
+          summary: "{{ $labels.instance }} is unreachable"
+          action: "Start the node. If its disk is lost, run statehousectl cluster replace. In a three-node cluster, a second failure stops writes."
       - alert: StatehouseNoLeader
         # Clusters without a leader, or no cluster at all. A starting node reports NaN, so roles are not summed.
         expr: >-
@@ -20,21 +20,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ or $labels.cluster $labels.job }} has no leader: writes fail"
-          action: "Start the members that are down; statehousectl doctor says what else is wrong."
+          action: "Start the members that are down; statehousectl doctor lists other problems."
       - alert: StatehouseNotReady
         expr: max by (job, cluster, instance, reason) (statehouse_not_ready{reason!~"STARTING|STOPPING"}) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} does not serve: {{ $labels.reason }}"
-          action: "Its /readyz and statehousectl doctor say more; docs/operations.md has what to do for each reason."
+          summary: "{{ $labels.instance }} is not ready: {{ $labels.reason }}"
+          action: "Check its /readyz and statehousectl doctor. docs/operations.md lists the remedy for each reason."
       - alert: StatehouseStartHangs
         expr: max by (job, cluster, instance) (statehouse_not_ready{reason="STARTING"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has been starting for 10 minutes, or its start was refused"
-          action: "Its log says what it waits for, or what to do. The cluster bears one failure less meanwhile."
+          action: "Check its log for the cause and the remedy. Until it starts, the cluster tolerates one failure fewer."
       - alert: StatehouseElectionsRepeat
         expr: sum by (job, cluster) (increase(statehouse_raft_elections_total[10m])) > 5
         labels: { severity: warning }
@@ -47,20 +47,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.member }} of {{ or $labels.cluster $labels.job }} is more than 10,000 log entries behind"
-          action: "See whether it runs and is reachable; the cluster bears one failure less meanwhile."
+          action: "Check that it is running and reachable. Until it catches up, the cluster tolerates one failure fewer."
       - alert: StatehouseApplyBehind
         expr: statehouse_apply_lag_entries > 10000
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} applies more slowly than the cluster commits"
-          action: "Look at its processor and at statehouse_rocksdb_write_stopped."
+          action: "Check its CPU usage and statehouse_rocksdb_write_stopped."
       - alert: StatehouseDiskSlow
         expr: statehouse_raft_log_flush_recent_seconds{quantile="0.99"} > 0.5
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Forcing the log to {{ $labels.instance }}'s disk takes over half a second"
+          summary: "Raft log fsyncs on {{ $labels.instance }} take over half a second"
           action: "Look for other load on that disk; commits wait for a majority of disks."
       - alert: StatehouseDiskNearlyFull
         expr: statehouse_disk_free_bytes < 0.1 * statehouse_disk_total_bytes
@@ -75,41 +75,41 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less free disk space than its largest compaction needs"
-          action: "Give the node a larger disk, or delete data and set a retention policy now: reclaiming space takes a compaction too."
+          action: "Give the node a larger disk, or delete data and set a retention policy now: reclaiming space also requires a compaction."
       - alert: StatehouseDiskFull
         expr: statehouse_disk_total_bytes > 0 and statehouse_disk_free_bytes < statehouse_disk_reserve_bytes
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} takes only deletes when it leads: less than the reserve is free"
+          summary: "{{ $labels.instance }} has less free disk space than the reserve: as leader, it accepts only deletes"
           action: "Set a retention policy (statehousectl retention), or give the node a larger disk."
       - alert: StatehouseWritesStopped
         expr: statehouse_rocksdb_write_stopped > 0 or statehouse_rocksdb_delayed_write_bytes_per_second > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "RocksDB slows writes down on {{ $labels.instance }}"
-          action: "Its disk does not keep up with compaction; look at statehouse_rocksdb_compaction_pending_bytes."
+          summary: "RocksDB is throttling writes on {{ $labels.instance }}"
+          action: "Its disk cannot keep up with compaction; check statehouse_rocksdb_compaction_pending_bytes."
       - alert: StatehouseCallsFail
         expr: sum by (job, cluster, instance) (rate(statehouse_rpc_ended_total{status=~"INTERNAL|UNKNOWN|DATA_LOSS"}[5m])) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Calls fail on {{ $labels.instance }} by its own fault"
-          action: "Its log has a line 'a call failed' with the trace of each."
+          summary: "Calls on {{ $labels.instance }} fail with internal errors"
+          action: "Search its log for 'a call failed'; those lines include the trace id."
       - alert: StatehouseOverloaded
         expr: sum by (job, cluster, instance) (rate(statehouse_rpc_ended_total{status="RESOURCE_EXHAUSTED"}[5m])) > 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} refuses calls because it is at a limit"
-          action: "The errors name the limit; statehouse_calls_in_flight and statehouse_staged_bytes show how near it is."
+          action: "The errors name the limit; statehouse_calls_in_flight and statehouse_staged_bytes show current usage."
       - alert: StatehouseQuotaNearlyFull
         expr: max by (job, cluster, namespace) (statehouse_namespace_bytes / statehouse_namespace_quota_bytes) > 0.9 or max by (job, cluster, namespace) (statehouse_namespace_agents / statehouse_namespace_quota_agents) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The namespace {{ $labels.namespace }} of {{ or $labels.cluster $labels.job }} has taken more than 90 % of its quota"
-          action: "Delete there what is not needed, or raise the quota: statehousectl quota set."
+          summary: "The namespace {{ $labels.namespace }} of {{ or $labels.cluster $labels.job }} uses more than 90 % of its quota"
+          action: "Delete unneeded data in the namespace, or raise the quota: statehousectl quota set."
       - alert: StatehouseErasureNotClean
         expr: max by (job, cluster) (statehouse_erasure_cleanup_age_seconds) > 86400
         for: 15m
@@ -122,5 +122,5 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A certificate of {{ $labels.instance }} ({{ $labels.setting }}) ends within 14 days, or the new one cannot be used"
-          action: "Put a new one and its key in its place; the node takes them up by itself, or its log says why not."
+          summary: "A certificate of {{ $labels.instance }} ({{ $labels.setting }}) expires within 14 days, or the new one cannot be used"
+          action: "Replace the certificate and key files. The node reloads them automatically, or logs why it cannot."
