@@ -173,6 +173,20 @@ public interface ReplicatedLog extends AutoCloseable {
         throw new LogException.NoFiles("this node keeps its state in memory, so there are no files to copy");
     }
 
+    /** Returns this member's view of the archive without contacting it, or null if the member has none. */
+    default @Nullable ArchiveStatus archiveStatus() {
+        return null;
+    }
+
+    /**
+     * Uploads immediately, and completes when every commit acknowledged before this call can be restored from the
+     * archive. Works only on the leader. It keeps waiting while the archive fails, so the caller sets the timeout;
+     * canceling the future releases the waiter. Fails with {@link LogException.NoFiles} if the member has no archive.
+     */
+    default CompletableFuture<ArchiveStatus> syncArchive() {
+        return CompletableFuture.failedFuture(new LogException.NoFiles("this node has no archive"));
+    }
+
     /** Transfers leadership if this member is the leader, then shuts down. */
     @Override
     void close();

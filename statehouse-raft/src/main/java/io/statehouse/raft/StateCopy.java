@@ -125,6 +125,16 @@ public final class StateCopy implements AutoCloseable {
         return holds;
     }
 
+    /** Returns the files, for a reader that does not use {@link #next}. It must {@link #verify} those that it reads. */
+    public List<Path> paths() {
+        return files;
+    }
+
+    /** Throws if one of the {@link #paths} is damaged. */
+    public void verify(Path file) {
+        verifier.accept(file);
+    }
+
     /** Returns the total size of the files, regardless of how much has been read. */
     public long bytes() {
         try {

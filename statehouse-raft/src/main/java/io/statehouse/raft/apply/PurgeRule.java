@@ -43,7 +43,24 @@ final class PurgeRule {
      * @param held the oldest entry that followers need, or {@link Long#MAX_VALUE}
      */
     long purgeIndex(LogSegments log, long durable, long held, Room room) {
-        long limit = canHold(log, room) ? Math.min(durable, held - 1) : durable;
+        return purgeIndex(log, durable, held, Long.MAX_VALUE, room);
+    }
+
+    /**
+     * Like {@link #purgeIndex(LogSegments, long, long, Room)}, for a member with an archive. A log that has grown too large drops the
+     * archive's entries first, so that a failing archive does not cost a follower its entries.
+     *
+     * @param archiveHeld the oldest entry that the archive needs, or {@link Long#MAX_VALUE}
+     */
+    long purgeIndex(LogSegments log, long durable, long held, long archiveHeld, Room room) {
+        if (canHold(log, room)) {
+            return lastSegmentThrough(log, Math.min(durable, Math.min(held, archiveHeld) - 1));
+        }
+        long index = archiveHeld < held ? lastSegmentThrough(log, Math.min(durable, held - 1)) : NOTHING;
+        return index == NOTHING ? lastSegmentThrough(log, durable) : index;
+    }
+
+    private long lastSegmentThrough(LogSegments log, long limit) {
         long bytesLeft = log.bytes();
         long index = NOTHING;
         for (LogSegments.Segment segment : log.files()) {

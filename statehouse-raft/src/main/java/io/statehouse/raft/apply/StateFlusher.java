@@ -43,12 +43,17 @@ public final class StateFlusher implements AutoCloseable {
     private final PurgeRule purges;
 
     /**
-     * The log and the entries that are still needed. Both suppliers return {@link Long#MAX_VALUE} if none are.
+     * The log and the entries that are still needed. The suppliers return {@link Long#MAX_VALUE} if none are.
      *
      * @param followerIndex the last entry of the slowest responsive follower
      * @param copyIndex the last entry of the oldest snapshot in flight
+     * @param archiveIndex the first entry that is not archived
      */
-    public record Raft(RaftServer.Division division, LongSupplier followerIndex, LongSupplier copyIndex) {}
+    public record Raft(
+            RaftServer.Division division,
+            LongSupplier followerIndex,
+            LongSupplier copyIndex,
+            LongSupplier archiveIndex) {}
 
     /** The outcome of {@link #purgeThrough}. */
     public enum Purge {
@@ -56,7 +61,9 @@ public final class StateFlusher implements AutoCloseable {
         /** The entries are in the open segment, which only another entry can close. */
         NEEDS_ENTRY,
         /** A follower, a snapshot transfer or this member's own state still needs the entries. */
-        HELD
+        HELD,
+        /** The entries are not archived yet. */
+        UNARCHIVED
     }
 
     public StateFlusher(RaftOptions options, Replica replica, DiskGuard guard, Halt halt, Raft raft) {
@@ -97,12 +104,16 @@ public final class StateFlusher implements AutoCloseable {
         ((SegmentedRaftLog) log()).rollSegmentAt(index);
     }
 
-    /** Tries to delete every segment with an entry up to the index, ignoring the retained minimum. Blocks briefly. */
-    public Purge purgeThrough(long index) {
+    /**
+     * Tries to delete every segment with an entry up to the index, ignoring the retained minimum. Blocks briefly.
+     *
+     * @param waitsForArchive whether entries that are not archived prevent it
+     */
+    public Purge purgeThrough(long index, boolean waitsForArchive) {
         return CompletableFuture.supplyAsync(
                         () -> {
                             try {
-                                return tryPurgeThrough(index);
+                                return tryPurgeThrough(index, waitsForArchive);
                             } catch (IOException | InterruptedException | ExecutionException | TimeoutException e) {
                                 throw new CompletionException(e);
                             }
@@ -111,13 +122,16 @@ public final class StateFlusher implements AutoCloseable {
                 .join();
     }
 
-    private Purge tryPurgeThrough(long index)
+    private Purge tryPurgeThrough(long index, boolean waitsForArchive)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         LogSegments segments = segmentsOnDisk();
         long end = PurgeRule.endOfSegmentsThrough(segments, index);
         if (end != PurgeRule.NOTHING) {
             if (end >= segments.lastIndex()) {
                 return Purge.NEEDS_ENTRY;
+            }
+            if (waitsForArchive && raft.archiveIndex.getAsLong() <= end) {
+                return Purge.UNARCHIVED;
             }
             if (!mayPurge(end)) {
                 return Purge.HELD;
@@ -198,11 +212,11 @@ public final class StateFlusher implements AutoCloseable {
         if (!isWanted && !purges.isDue(segments, freeBytes)) {
             return;
         }
-        // An operator's request ignores slow followers, but still retains the log for snapshots in flight.
+        // An operator's request ignores slow followers, but still retains the log for snapshots and the archive.
         long held = Math.min(raft.copyIndex.getAsLong(), isWanted ? Long.MAX_VALUE : raft.followerIndex.getAsLong());
         long stateBytes = replica.query(StateMachine::storeStatistics).fileBytes();
         var room = new PurgeRule.Room(freeBytes, Runtime.getRuntime().maxMemory(), stateBytes);
-        long index = purges.purgeIndex(segments, durable, held, room);
+        long index = purges.purgeIndex(segments, durable, held, raft.archiveIndex.getAsLong(), room);
         if (index != PurgeRule.NOTHING) {
             log().purge(index).get(PURGE_WAIT_SECONDS, TimeUnit.SECONDS);
         }

@@ -1,4 +1,4 @@
-/** Offline operations on data directories: restore, salvage and rebuild. */
+/** Offline operations on data directories: restore from a backup or an archive, drill, standby, salvage and rebuild. */
 @NullMarked
 package io.statehouse.raft.backup;
 

@@ -17,7 +17,8 @@ record CleanupStatus(CleanMark mark, Phase phase) {
         DISK_SPACE(3, "free disk space"),
         COPIES(4, "a backup or snapshot transfer to end"),
         NEXT_ENTRY(5, "the next log entry"),
-        FOLLOWERS(6, "followers to catch up");
+        FOLLOWERS(6, "followers to catch up"),
+        ARCHIVE(7, "the archive to catch up");
 
         private final byte code;
         private final String waitingFor;

@@ -4,6 +4,7 @@ import io.statehouse.raft.ConditionWait;
 import io.statehouse.raft.LogException;
 import io.statehouse.raft.apply.Replica;
 import io.statehouse.raft.apply.StateFlusher;
+import io.statehouse.raft.archive.Archiver;
 import io.statehouse.raft.cleanup.CleanupStatus.Phase;
 import io.statehouse.raft.disk.CleanMark;
 import io.statehouse.raft.disk.SnapshotDirectory;
@@ -40,6 +41,7 @@ public final class Scrubber implements AutoCloseable {
     private final SnapshotDirectory directory;
     private final StateFlusher flusher;
     private final InstantSource clock;
+    private final @Nullable Archiver archiver;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.IDLE);
     private volatile boolean isClosed;
 
@@ -47,12 +49,18 @@ public final class Scrubber implements AutoCloseable {
     private record Job(Path database, CommitTs through, long logIndex, Scrub scrub) {}
 
     public Scrubber(
-            String memberId, Replica replica, SnapshotDirectory directory, StateFlusher flusher, InstantSource clock) {
+            String memberId,
+            Replica replica,
+            SnapshotDirectory directory,
+            StateFlusher flusher,
+            InstantSource clock,
+            @Nullable Archiver archiver) {
         this.memberId = memberId;
         this.replica = replica;
         this.directory = directory;
         this.flusher = flusher;
         this.clock = clock;
+        this.archiver = archiver;
     }
 
     static byte[] request(CommitTs target) {
@@ -120,9 +128,7 @@ public final class Scrubber implements AutoCloseable {
         flusher.rollSegmentAt(job.logIndex());
         cleanTables(job);
         reopen(job);
-        // Checkpoints link the old SST files and copy the old MANIFEST. Later ones are clean.
-        long lastCopy = directory.lastCopyNumber();
-        await(job, Phase.COPIES, () -> !directory.hasCopiesUpTo(lastCopy));
+        awaitCopies(job);
         purgeLog(job);
         directory.recordClean(job.database(), new CleanMark(job.through(), clock.millis()));
         LOG.info(
@@ -163,13 +169,33 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
+    /** Checkpoints link the old SST files and copy the old MANIFEST. Later ones are clean. */
+    private void awaitCopies(Job job) throws IOException {
+        long lastCopy = directory.lastCopyNumber();
+        long began = System.nanoTime();
+        await(job, Phase.COPIES, () -> {
+            if (archiver != null && !waitsForArchive(began)) {
+                archiver.cancelBaseBegunBefore(began);
+            }
+            return !directory.hasCopiesUpTo(lastCopy);
+        });
+    }
+
+    /** Erasure takes precedence over a stalled archive, which then reports a gap and takes a new base. */
+    private boolean waitsForArchive(long sinceNanos) {
+        return archiver != null
+                && System.nanoTime() - sinceNanos < archiver.cleanupWait().toNanos();
+    }
+
     private void purgeLog(Job job) {
+        long began = System.nanoTime();
         while (true) {
-            switch (flusher.purgeThrough(job.logIndex())) {
+            switch (flusher.purgeThrough(job.logIndex(), waitsForArchive(began))) {
                 case DONE -> {
                     return;
                 }
                 case NEEDS_ENTRY -> phase.set(Phase.NEXT_ENTRY);
+                case UNARCHIVED -> phase.set(Phase.ARCHIVE);
                 case HELD -> phase.set(Phase.FOLLOWERS);
             }
             pause(job);

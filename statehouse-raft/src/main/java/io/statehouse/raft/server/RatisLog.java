@@ -2,6 +2,7 @@ package io.statehouse.raft.server;
 
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.proto.file.FileProblem;
+import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.raft.ClusterView;
 import io.statehouse.raft.ExitCode;
 import io.statehouse.raft.Halt;
@@ -19,6 +20,8 @@ import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.raft.SnapshotTaken;
 import io.statehouse.raft.StartRefusedException;
 import io.statehouse.raft.StateCopy;
+import io.statehouse.raft.archive.ArchiveOptions;
+import io.statehouse.raft.archive.Archiver;
 import io.statehouse.raft.disk.DiskGuard;
 import io.statehouse.raft.propose.PendingCommand;
 import io.statehouse.raft.settings.RaftEnvironment;
@@ -49,24 +52,32 @@ import org.slf4j.LoggerFactory;
 public final class RatisLog implements ReplicatedLog {
     private final RaftOptions options;
     private final RaftEnvironment environment;
+    private final @Nullable ArchiveOptions archive;
     private volatile @Nullable RunningMember running;
 
-    private RatisLog(RaftOptions options, RaftEnvironment environment) {
+    private RatisLog(RaftOptions options, RaftEnvironment environment, @Nullable ArchiveOptions archive) {
+        this.archive = archive;
         this.options = options;
         this.environment = environment;
     }
 
     /** Creates a cluster member, which has no side effects until {@link #start}. */
     public static ReplicatedLog open(RaftOptions options, LogObserver observer) {
+        return open(options, observer, null);
+    }
+
+    /** Creates a cluster member that uploads to an archive while it is the leader, unless {@code archive} is null. */
+    public static ReplicatedLog open(RaftOptions options, LogObserver observer, @Nullable ArchiveOptions archive) {
         return open(
                 options,
                 new RaftEnvironment(
-                        Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}));
+                        Clock.systemUTC(), new SecureRandom(), Halt.ofProcess(), observer, properties -> {}),
+                archive);
     }
 
     /** Creates a cluster member with the given environment. */
-    static RatisLog open(RaftOptions options, RaftEnvironment environment) {
-        return new RatisLog(options, environment);
+    static RatisLog open(RaftOptions options, RaftEnvironment environment, @Nullable ArchiveOptions archive) {
+        return new RatisLog(options, environment, archive);
     }
 
     /**
@@ -89,7 +100,7 @@ public final class RatisLog implements ReplicatedLog {
     private void startGuarded(DiskGuard guard) throws IOException {
         RunningMember member = null;
         try {
-            member = new RunningMember(options, environment, guard);
+            member = new RunningMember(options, environment, guard, archive);
             member.start();
             running = member;
         } finally {
@@ -322,6 +333,26 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public @Nullable ArchiveStatus archiveStatus() {
+        Archiver archiver = archive == null ? null : running().archiver;
+        return archiver == null ? null : archiver.status();
+    }
+
+    @Override
+    public CompletableFuture<ArchiveStatus> syncArchive() {
+        return orFailed(() -> {
+            RunningMember member = running();
+            if (member.archiver == null) {
+                return ReplicatedLog.super.syncArchive();
+            }
+            if (!member.isLeading()) {
+                throw member.refusal();
+            }
+            return member.archiver.sync(member.reads.awaitReadable());
+        });
+    }
+
+    @Override
     public StateCopy copy() {
         return running().copy();
     }
@@ -332,6 +363,9 @@ public final class RatisLog implements ReplicatedLog {
         running = null;
         if (member != null) {
             member.close();
+        }
+        if (archive != null) {
+            archive.store().close();
         }
     }
 

@@ -10,6 +10,9 @@ import io.statehouse.raft.StateCopy;
 import io.statehouse.raft.apply.Replica;
 import io.statehouse.raft.apply.StateFlusher;
 import io.statehouse.raft.apply.TimedCommands;
+import io.statehouse.raft.archive.ArchiveOptions;
+import io.statehouse.raft.archive.ArchivedMember;
+import io.statehouse.raft.archive.Archiver;
 import io.statehouse.raft.cleanup.CleanupCoordinator;
 import io.statehouse.raft.cleanup.RaftScrubbers;
 import io.statehouse.raft.cleanup.Scrubber;
@@ -52,6 +55,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -90,6 +94,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     final LeadershipTransfer transfer;
     final PeerLink link;
     final CleanupCoordinator cleanup;
+    final @Nullable Archiver archiver;
     final long forwardingKey;
 
     private final RaftOptions options;
@@ -112,7 +117,8 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private final Scrubber scrubber;
     private volatile boolean isClosing;
 
-    RunningMember(RaftOptions options, RaftEnvironment environment, DiskGuard guard) throws IOException {
+    RunningMember(RaftOptions options, RaftEnvironment environment, DiskGuard guard, @Nullable ArchiveOptions archive)
+            throws IOException {
         this.options = options;
         this.forwardingKey = environment.random().nextLong();
         Halt halt = environment.halt();
@@ -143,12 +149,15 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
         this.view =
                 new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
+        var archived = new ArchivedMember(id, division, replica, directory, time::now, environment.random());
+        this.archiver = archive == null ? null : new Archiver(archive, clusterId, archived);
+        LongSupplier unarchived = archiver == null ? () -> Long.MAX_VALUE : archiver::neededIndex;
         this.flusher = new StateFlusher(
                 options,
                 replica,
                 guard,
                 halt,
-                new StateFlusher.Raft(division, registry::slowestIndex, sender::oldestIndex));
+                new StateFlusher.Raft(division, registry::slowestIndex, sender::oldestIndex, unarchived));
         this.timedCommands = new TimedCommands(id, time.logTime(), this, this::proposeInternal);
         this.clockRounds = new ClockRounds(id, time.clock(), link, () -> Members.otherVoters(division()));
         this.features = new FeatureLevels(options, link, this, view, this::proposeInternal);
@@ -157,7 +166,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.readiness = new Readiness(division, registry, time.clock(), proposals, link);
         this.transfer = new LeadershipTransfer(division, registry, proposals, link, options.electionTimeoutMax());
         this.removal = new RemovalDetector(options, division, link, guard, halt);
-        this.scrubber = new Scrubber(id, replica, directory, flusher, time::now);
+        this.scrubber = new Scrubber(id, replica, directory, flusher, time::now, archiver);
         var scrubbers = new RaftScrubbers(division, view, link, scrubber);
         this.cleanup = new CleanupCoordinator(
                 id, this, scrubbers, time::now, command -> propose(PendingCommand.of("", command)));
@@ -221,6 +230,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         removal.start();
         features.start();
         cleanup.start();
+        if (archiver != null) {
+            archiver.start();
+        }
         long reached = replica.commits().reached();
         LOG.info(
                 "member started member={} cluster={} commit_ts={}",
@@ -307,6 +319,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private void openIfLeading() {
         if (division.getInfo().isLeader()) {
             proposals.open();
+            if (archiver != null) {
+                archiver.wake();
+            }
         }
     }
 
@@ -349,6 +364,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
 
     /** Transfers leadership, flushes the state to disk, and stops. */
     void close() {
+        if (archiver != null) {
+            archiver.drain();
+        }
         transfer.beforeLeaving();
         closeThreads();
         replica.makeDurable();
@@ -363,6 +381,9 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
     private void closeThreads() {
         isClosing = true;
         watchdog.close();
+        if (archiver != null) {
+            archiver.close();
+        }
         removal.close();
         cleanup.close();
         scrubber.close();

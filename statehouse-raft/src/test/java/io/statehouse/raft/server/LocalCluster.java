@@ -10,6 +10,7 @@ import io.statehouse.raft.LogException;
 import io.statehouse.raft.LogObserver;
 import io.statehouse.raft.LogRetention;
 import io.statehouse.raft.Member;
+import io.statehouse.raft.archive.ArchiveOptions;
 import io.statehouse.raft.disk.SnapshotDirectory;
 import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
@@ -52,6 +53,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, RatisLog> running = new ConcurrentSkipListMap<>();
     private final Function<String, Clock> clocks;
     private final ConcurrentLinkedQueue<String> halts = new ConcurrentLinkedQueue<>();
+    private Function<String, @Nullable ArchiveOptions> archives = id -> null;
 
     private LocalCluster(Path root, List<Member> members, World world) {
         this.root = root;
@@ -81,6 +83,18 @@ public final class LocalCluster implements AutoCloseable {
     /** Members each with a clock of its own. */
     public static LocalCluster startWithClocks(Path root, int size, Function<String, Clock> clocks) {
         return start(root, size, new World(UnaryOperator.identity(), properties -> {}, clocks));
+    }
+
+    /** Returns members that upload to an archive, not started. */
+    static LocalCluster archiving(
+            Path root,
+            int size,
+            UnaryOperator<RaftOptions> change,
+            Function<String, @Nullable ArchiveOptions> archives) {
+        var cluster =
+                new LocalCluster(root, newMembers(size), new World(change, properties -> {}, id -> Clock.systemUTC()));
+        cluster.archives = archives;
+        return cluster;
     }
 
     private static LocalCluster start(Path root, int size, World world) {
@@ -194,7 +208,8 @@ public final class LocalCluster implements AutoCloseable {
                         new SecureRandom(),
                         (code, reason, cause) -> halts.add(member.id() + " " + code + " " + reason),
                         LogObserver.NONE,
-                        settings));
+                        settings),
+                archives.apply(member.id()));
         log.start();
         return log;
     }

@@ -1,0 +1,223 @@
+package io.statehouse.raft.archive;
+
+import io.statehouse.raft.ArchiveStatus;
+import io.statehouse.statemachine.CommitTs;
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member knows about its cluster's archive, from listings and from its own uploads.
+ *
+ * <p>The monitor is never held during a request, so the status and the log's purge never wait for the store.
+ */
+final class Catalog {
+    /** No entry is needed. */
+    static final long NOTHING = Long.MAX_VALUE;
+
+    private static final long NO_BASE = -2;
+
+    private final ClusterArchive archive;
+    private final ErasureObjects erasureObjects;
+
+    // All further fields are guarded by this.
+    private TreeSet<BaseName> bases = new TreeSet<>();
+    private Coverage coverage = new Coverage();
+    private ErasureObjects.Recorded erasures = ErasureObjects.Recorded.NONE;
+    private ArchiveStatus.@Nullable BaseSummary lastBase;
+    private long lastDrillMillis;
+    private CommitTs expiredThrough = CommitTs.ZERO;
+
+    /** Counts this member's changes to the bases, so that a listing that began earlier does not undo one. */
+    private long baseChanges;
+
+    /** An index at or before that of the base that is being uploaded. */
+    private long pendingBase = NO_BASE;
+
+    /** Whether the bases and the log after the newest one are known. */
+    private boolean isLoaded;
+
+    /** Whether the log before the newest base is known too. */
+    private boolean isSurveyed;
+
+    Catalog(ClusterArchive archive) {
+        this.archive = archive;
+        this.erasureObjects = new ErasureObjects(archive);
+    }
+
+    /** Lists the bases and the markers. */
+    void refreshBases() throws IOException {
+        long changes;
+        synchronized (this) {
+            changes = baseChanges;
+        }
+        List<BaseName> listed = archive.bases();
+        long drill = archive.lastDrillMillis();
+        long expired = archive.lastMarker(ClusterArchive.EXPIRED);
+        ArchiveStatus.BaseSummary summary = listed.isEmpty() ? null : summaryOf(listed.getLast());
+        synchronized (this) {
+            if (changes == baseChanges) {
+                bases = new TreeSet<>(listed);
+                lastBase = summary;
+            }
+            lastDrillMillis = drill;
+            recordExpired(new CommitTs(expired));
+        }
+    }
+
+    private ArchiveStatus.BaseSummary summaryOf(BaseName base) throws IOException {
+        ArchiveStatus.BaseSummary known = lastBase();
+        if (known != null && known.wallMillis() == base.mark().wallMillis()) {
+            return known;
+        }
+        try {
+            return summaryOf(base, archive.manifest(base));
+        } catch (BadObjectException e) {
+            // Expiry reports it. It must not stop the log's upload.
+            return new ArchiveStatus.BaseSummary(
+                    base.mark().commit(), base.mark().wallMillis(), 0, 0);
+        }
+    }
+
+    private static ArchiveStatus.BaseSummary summaryOf(BaseName base, Manifest manifest) {
+        return new ArchiveStatus.BaseSummary(
+                base.mark().commit(), base.mark().wallMillis(), manifest.bytes(), manifest.sentBytes());
+    }
+
+    /** Lists the log objects after the known ones. The bases must have been listed. */
+    void refreshLog() throws IOException {
+        archive.listLog(lastIndex(), object -> add(object.name()));
+        synchronized (this) {
+            isLoaded = true;
+        }
+    }
+
+    /** Lists the erasure objects after the known ones, or all of them. */
+    void refreshErasures(boolean isFromStart) throws IOException {
+        record(erasureObjects.find(isFromStart ? ErasureObjects.Recorded.NONE : erasures()));
+    }
+
+    /** Lists the whole log, which also finds objects that have disappeared. */
+    void survey() throws IOException {
+        long known;
+        synchronized (this) {
+            known = coverage.lastIndex();
+        }
+        var listed = new Coverage();
+        archive.listLog(-1, object -> listed.add(object.name()));
+        synchronized (this) {
+            listed.addAfter(known, coverage);
+            coverage = listed;
+            isSurveyed = true;
+        }
+    }
+
+    synchronized void add(LogName object) {
+        coverage.add(object);
+    }
+
+    synchronized void add(BaseName base, Manifest manifest) {
+        baseChanges++;
+        bases.add(base);
+        lastBase = summaryOf(base, manifest);
+    }
+
+    synchronized void remove(BaseName base) {
+        baseChanges++;
+        bases.remove(base);
+    }
+
+    /** Makes the entries after an index needed until {@link #endBase}, so that the base has its log. */
+    synchronized void beginBase(long index) {
+        pendingBase = index;
+    }
+
+    synchronized void endBase() {
+        pendingBase = NO_BASE;
+    }
+
+    synchronized void record(ErasureObjects.Recorded recorded) {
+        erasures = recorded;
+    }
+
+    synchronized void recordExpired(CommitTs through) {
+        if (through.isAfter(expiredThrough)) {
+            expiredThrough = through;
+        }
+    }
+
+    /** Returns the last index that a restore reaches, or -1. */
+    synchronized long restorableIndex() {
+        return bases.isEmpty() ? -1 : coverage.reach(bases.last().index());
+    }
+
+    /** Returns the highest index in any object. */
+    synchronized long lastIndex() {
+        return Math.max(coverage.lastIndex(), restorableIndex());
+    }
+
+    /** Returns whether a log with this first index can continue the newest base. */
+    synchronized boolean isExtendable(long logStart) {
+        return !bases.isEmpty() && restorableIndex() + 1 >= logStart;
+    }
+
+    /** Returns the next entry to upload, or {@link #NOTHING} if no base could use it. */
+    synchronized long nextIndex(long logStart) {
+        if (isExtendable(logStart)) {
+            return restorableIndex() + 1;
+        }
+        long next = coverage.reach(pendingBase) + 1;
+        return pendingBase != NO_BASE && next >= logStart ? next : NOTHING;
+    }
+
+    /** Returns the first entry that the Raft log should keep, or {@link #NOTHING}. */
+    synchronized long neededIndex(long logStart) {
+        if (!isLoaded) {
+            return logStart;
+        }
+        // On a follower, the last objects may belong to a base that the leader has not finished.
+        long afterLast = coverage.lastIndex() + 1;
+        long next = nextIndex(logStart);
+        return next == NOTHING && afterLast >= logStart ? afterLast : next;
+    }
+
+    /** Returns the restorable ranges, or only the newest one until the whole log has been listed. */
+    synchronized List<ArchiveStatus.Window> windows() {
+        List<BaseName> known = isSurveyed || bases.isEmpty() ? List.copyOf(bases) : List.of(bases.last());
+        return coverage.spans(known).stream().map(Coverage.Span::window).toList();
+    }
+
+    synchronized @Nullable BaseName newestBase() {
+        return bases.isEmpty() ? null : bases.last();
+    }
+
+    synchronized ArchiveStatus.@Nullable BaseSummary lastBase() {
+        return lastBase;
+    }
+
+    synchronized ErasureObjects.Recorded erasures() {
+        return erasures;
+    }
+
+    synchronized CommitTs expiredThrough() {
+        return expiredThrough;
+    }
+
+    synchronized long lastDrillMillis() {
+        return lastDrillMillis;
+    }
+
+    synchronized boolean isLoaded() {
+        return isLoaded;
+    }
+
+    /** Called at a leader change: a follower skips the objects before the newest base, so older ranges may have holes. */
+    synchronized void forgetSurvey() {
+        isSurveyed = false;
+    }
+
+    synchronized boolean isSurveyed() {
+        return isSurveyed;
+    }
+}
