@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,7 @@ public final class NodeMain {
     private ExitCode workOffline(OfflineCommand command) {
         NodeLogging.start(NodeConfig.LogFormat.TEXT);
         try {
-            return written(new OfflineWork(out).run(command));
+            return written(new OfflineWork(out, new ArchiveWork(out, err, Clock.systemUTC())).run(command));
         } catch (StartRefusedException e) {
             printError(e.getMessage());
             return e.exitCode();

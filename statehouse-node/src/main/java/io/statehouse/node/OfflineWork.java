@@ -24,14 +24,17 @@ import org.jspecify.annotations.Nullable;
 /** Runs the offline commands of {@code statehoused} on the data directory of a stopped node, and reports the result. */
 final class OfflineWork {
     private final PrintStream out;
+    private final ArchiveWork archive;
 
-    OfflineWork(PrintStream out) {
+    OfflineWork(PrintStream out, ArchiveWork archive) {
         this.out = out;
+        this.archive = archive;
     }
 
     ExitCode run(OfflineCommand wish) {
         return switch (wish) {
             case OfflineCommand.Restore restore -> restore(restore);
+            case OfflineCommand.OnArchive onArchive -> archive.run(onArchive);
             case OfflineCommand.Rebuild rebuild -> rebuild(rebuild);
             case OfflineCommand.Salvage salvage -> salvage(salvage);
             case OfflineCommand.RepairLog repair -> repairLog(repair);
@@ -53,7 +56,7 @@ final class OfflineWork {
         return ExitCode.OK;
     }
 
-    private static List<ErasureReceipt> erasures(@Nullable Path file) {
+    static List<ErasureReceipt> erasures(@Nullable Path file) {
         try {
             return file == null ? List.of() : ErasureList.read(file);
         } catch (IOException e) {

@@ -30,9 +30,6 @@ public final class Flags {
 
     private static final List<Setting> ALL = List.of(Setting.values());
 
-    /** The settings that offline commands accept. */
-    private static final List<Setting> PLACE = List.of(Setting.DATA_DIR, Setting.NODE_ID);
-
     private final CommandLine commandLine;
 
     public Flags(String version) {
@@ -54,7 +51,7 @@ public final class Flags {
                 .abbreviateSynopsis(true);
         main.addSubcommand("config", config.addSubcommand("print", print));
         main.addSubcommand(DEV, dev());
-        OfflineFlags.addTo(main, () -> withSettings(CommandSpec.create(), PLACE));
+        OfflineFlags.addTo(main, settings -> withSettings(CommandSpec.create(), settings));
         commandLine = new CommandLine(main);
         commandLine.registerConverter(Path.class, text -> TypedPath.of(Quotes.without(text)));
     }

@@ -14,6 +14,13 @@ public sealed interface OfflineCommand {
             RestorePoint point,
             @Nullable Path erasures) implements OfflineCommand {}
 
+    /**
+     * Reads an archive.
+     *
+     * @param cluster the start of a cluster id, or empty
+     */
+    record OnArchive(ArchiveAccess access, String cluster, ArchiveCommand command) implements OfflineCommand {}
+
     /** Rebuilds the state from its events and compares it with the stored state. */
     record Rebuild(Path dataDirectory) implements OfflineCommand {}
 

@@ -8,7 +8,9 @@ import io.statehouse.statemachine.CommitTs;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.function.Supplier;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -24,43 +26,50 @@ final class OfflineFlags {
     private static final String VERIFY_AUDIT = "verify-audit";
 
     private static final String CONTAINS = "--contains";
-    private static final String TO_COMMIT_TS = "--to-commit-ts";
-    private static final String TO_TIME = "--to-time";
-    private static final String ERASURES = "--erasures";
+    static final String TO_COMMIT_TS = "--to-commit-ts";
+    static final String TO_TIME = "--to-time";
+    static final String ERASURES = "--erasures";
+
+    /** The settings that locate a node's data. */
+    private static final List<Setting> PLACE = List.of(Setting.DATA_DIR, Setting.NODE_ID);
 
     private OfflineFlags() {}
 
     /**
      * Adds the offline subcommands.
      *
-     * @param newCommand creates a command with the common flags
+     * @param command creates a command with the flags of the given settings
      */
-    static void addTo(CommandSpec main, Supplier<CommandSpec> newCommand) {
-        main.addSubcommand(RESTORE, restore(newCommand.get()));
+    static void addTo(CommandSpec main, Function<List<Setting>, CommandSpec> command) {
+        List<Setting> restoring =
+                Stream.concat(PLACE.stream(), ArchiveAccess.SETTINGS.stream()).toList();
+        main.addSubcommand(RESTORE, ArchiveFlags.addToRestore(restore(command.apply(restoring))));
+        main.addSubcommand(ArchiveFlags.DRILL, ArchiveFlags.drill(command.apply(ArchiveAccess.SETTINGS)));
         main.addSubcommand(
                 REBUILD,
                 described(
-                        newCommand.get(),
+                        command.apply(PLACE),
                         "Rebuilds the state of a data directory from its events and compares it with the stored"
                                 + " state, row by row.",
                         "The directory is not changed. The node must be stopped. Exit code 76 if the states differ."));
-        main.addSubcommand(SALVAGE, salvage(newCommand.get()));
+        main.addSubcommand(SALVAGE, salvage(command.apply(PLACE)));
         main.addSubcommand(
                 REPAIR_LOG,
                 described(
-                        newCommand.get(),
+                        command.apply(PLACE),
                         "Checks the Raft log of a stopped node, as startup does.",
                         "Truncates a torn last record, which was never acknowledged. Any other damage gives exit"
                                 + " code 66, and nothing is changed."));
-        main.addSubcommand(VERIFY_AUDIT, verifyAudit(newCommand.get()));
+        main.addSubcommand(VERIFY_AUDIT, verifyAudit(command.apply(PLACE)));
     }
 
     private static CommandSpec restore(CommandSpec spec) {
         return described(
                         spec,
-                        "Restores a backup into an empty data directory, for a founding member of a new cluster.",
-                        "Restore every founding member from the same backup to the same point.")
-                .addPositional(path("1", "BACKUP", "The directory that statehousectl backup wrote."))
+                        "Restores a backup or an archive into an empty data directory, for a founding member of a new cluster.",
+                        "Restore every founding member from the same source to the same point.")
+                .addPositional(
+                        text("BACKUP", "The directory that statehousectl backup wrote, or a cluster's archive.url."))
                 .addOption(option(
                         ERASURES,
                         Path.class,
@@ -117,7 +126,17 @@ final class OfflineFlags {
                 .build();
     }
 
-    private static OptionSpec option(String name, Class<?> type, String label, String description) {
+    static PositionalParamSpec text(String label, String description) {
+        return PositionalParamSpec.builder()
+                .index("0")
+                .arity("1")
+                .type(String.class)
+                .paramLabel(label)
+                .description(description)
+                .build();
+    }
+
+    static OptionSpec option(String name, Class<?> type, String label, String description) {
         return OptionSpec.builder(name)
                 .type(type)
                 .paramLabel(label)
@@ -126,19 +145,22 @@ final class OfflineFlags {
     }
 
     static OfflineCommand toCommand(ParseResult result, Settings settings) {
+        String name = result.commandSpec().name();
+        if (name.equals(ArchiveFlags.DRILL) || (name.equals(RESTORE) && ArchiveFlags.isArchive(result))) {
+            return ArchiveFlags.toCommand(result, settings);
+        }
         Path dataDirectory = settings.directory(Setting.DATA_DIR);
-        Path backup = result.matchedPositionalValue(0, Path.of(""));
-        return switch (result.commandSpec().name()) {
+        return switch (name) {
             case REBUILD -> new OfflineCommand.Rebuild(dataDirectory);
             case REPAIR_LOG -> new OfflineCommand.RepairLog(dataDirectory);
             case VERIFY_AUDIT ->
                 new OfflineCommand.VerifyAudit(
                         result.matchedPositionalValue(0, dataDirectory.resolve(AuditPlace.DIRECTORY)),
                         result.matchedOptionValue(CONTAINS, null));
-            case SALVAGE -> new OfflineCommand.Salvage(backup, dataDirectory);
+            case SALVAGE -> new OfflineCommand.Salvage(result.matchedPositionalValue(0, Path.of("")), dataDirectory);
             default ->
                 new OfflineCommand.Restore(
-                        backup,
+                        ArchiveFlags.path(result),
                         dataDirectory,
                         settings.text(Setting.NODE_ID),
                         point(result),
@@ -146,7 +168,7 @@ final class OfflineFlags {
         };
     }
 
-    private static RestorePoint point(ParseResult result) {
+    static RestorePoint point(ParseResult result) {
         @Nullable Long commit = result.matchedOptionValue(TO_COMMIT_TS, null);
         @Nullable String time = result.matchedOptionValue(TO_TIME, null);
         if (commit != null && time != null) {
