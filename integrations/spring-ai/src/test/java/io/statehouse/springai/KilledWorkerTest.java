@@ -59,9 +59,11 @@ class KilledWorkerTest {
         try (var bootstrap = StatehouseClient.connect(options.access(Access.OPEN.token(BOOTSTRAP)))) {
             await(() -> tryCreateRootToken(bootstrap, root));
         }
+        awaitAccepted(addresses, Objects.requireNonNull(root.get()));
         try (var admin =
                 StatehouseClient.connect(options.access(Access.OPEN.token(Objects.requireNonNull(root.get()))))) {
             String token = admin.access().createToken("worker", List.of(new TokenGrant("writer", "shop")));
+            awaitAccepted(addresses, token);
             Map<String, String> environment = Map.of(
                     "STATEHOUSE_ADDRESS",
                     addresses,
@@ -100,6 +102,25 @@ class KilledWorkerTest {
         try {
             token.set(
                     bootstrap.access().createToken("root-" + System.nanoTime(), List.of(TokenGrant.parse("admin:*"))));
+            return true;
+        } catch (StatehouseException notYet) {
+            return false;
+        }
+    }
+
+    /** A follower accepts a new token only after it has applied its creation. */
+    private void awaitAccepted(String addresses, String token) throws IOException, InterruptedException {
+        for (String address : addresses.split(",", -1)) {
+            var options = ClientOptions.of(address).namespace("shop").access(Access.OPEN.token(token));
+            try (var client = StatehouseClient.connect(options)) {
+                await(() -> canRead(client));
+            }
+        }
+    }
+
+    private static boolean canRead(StatehouseClient client) {
+        try {
+            var unused = client.get("nobody", "nothing");
             return true;
         } catch (StatehouseException notYet) {
             return false;
