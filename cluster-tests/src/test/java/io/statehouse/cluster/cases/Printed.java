@@ -21,7 +21,7 @@ final class Printed {
                     Pattern.compile("[\\d.,]+ ?([mu]?s|[KMG]iB|[kM]B|bytes|files|kept|log entries|writes)\\b"),
                     "AMOUNT"),
             Map.entry(Pattern.compile("(?<=_ms\":)\\d+|(?<=TimeMs\":\")\\d+"), "AMOUNT"),
-            Map.entry(Pattern.compile("Feature level: \\d+ \\(n\\d knows \\d+\\)"), "LEVEL"),
+            Map.entry(Pattern.compile("Feature level: \\d+ \\(n\\d supports \\d+\\)"), "LEVEL"),
             Map.entry(Pattern.compile("([Tt]erm:?|Lag:?|[Ii]ndex( =)?|(batch|commands) =|lines 1 to) +\\d+"), "AMOUNT"),
             Map.entry(Pattern.compile("eventThread = .*"), "THREAD"),
             Map.entry(Pattern.compile("stage = \"\\w+\""), "STAGE"),

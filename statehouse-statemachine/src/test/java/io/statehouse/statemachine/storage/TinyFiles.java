@@ -32,6 +32,7 @@ public final class TinyFiles {
                         .setTargetFileSizeBase(1)
                         .setMaxCompactionBytes(1L << 40);
             }
+            settings.database().setMaxOpenFiles(OpenFiles.max(true));
             try (RocksDB open = RocksDB.open(settings.database(), database.toString(), settings.tables(), handles)) {
                 for (int index : chosen) {
                     open.compactRange(handles.get(index), null, null, everything);
