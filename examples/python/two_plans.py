@@ -20,7 +20,7 @@ def tell(what: str, *lines: object) -> None:
 
 
 def model(wish: dict[str, Any], offer: dict[str, Any]) -> dict[str, Any]:
-    """What a model answers to a wish and an offer."""
+    """Simulates a model's response to a wish and an offer."""
     return {"to": wish["to"], "hours": offer["hours"], "left": wish["budget"] - offer["price"]}
 
 

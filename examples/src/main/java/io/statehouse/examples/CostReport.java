@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Tells what calls of models cost, by model and by worker, to the last digit.
+ * Reports the exact cost of model calls, by model and by worker.
  *
- * <p>The sums are kept by the server with every event. Nothing is lost and nothing is counted twice, whoever dies meanwhile.
+ * <p>The server updates the totals with every event, so no call is lost or counted twice if the agent or a node crashes.
  */
 public final class CostReport {
     private static final int CALLS = 200;
@@ -29,7 +29,7 @@ public final class CostReport {
         this.log = log;
     }
 
-    /** Runs it; the argument names the session. */
+    /** Runs the example. The argument is the session name. */
     public static void main(String[] args) {
         try (StatehouseClient client = ExampleEnvironment.connect()) {
             String session = args.length > 0 ? args[0] : "cost-report";

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends a mail to each of a few people, once, however often it is started and whenever it is killed.
+ * Sends exactly one email to each recipient, even if the agent is killed and restarted.
  *
- * <p>Killed between the sending and the note that it was sent, it leaves an effect of which nobody knows. Its heir does not send
- * again: it looks into the mail server's outbox, and notes what it finds.
+ * <p>If the agent is killed after sending an email but before recording that, the outcome is unknown. The next run does not
+ * send it again: it checks the mail server's outbox and records what it finds.
  */
 public final class EmailAgent {
     private static final List<String> PEOPLE = List.of("ada", "grace", "edsger", "barbara", "leslie");
@@ -37,7 +37,7 @@ public final class EmailAgent {
         this.outbox = outbox;
     }
 
-    /** Runs it; the argument is the file that stands for the mail server's outbox. */
+    /** Runs the example. The argument is the file that simulates the mail server's outbox. */
     public static void main(String[] args) throws IOException {
         try (StatehouseClient client = ExampleEnvironment.connect()) {
             Path outbox = Path.of(args.length > 0 ? args[0] : "outbox.txt");
@@ -68,7 +68,7 @@ public final class EmailAgent {
         }
     }
 
-    /** What stands for the mail server: it has the mail before it answers. */
+    /** Simulates the mail server, which accepts the email some time before it responds. */
     private Json send(String person) throws IOException {
         Files.writeString(outbox, person + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         say("the mail server has the mail to " + person);
@@ -87,7 +87,7 @@ public final class EmailAgent {
                 tools.reconcileAsFailed(key, "not in the outbox");
             }
         } catch (Refused e) {
-            // Another run found out first; what it noted is read at the next look.
+            // Another run reconciled the call first; the next attempt reads its result.
             if (e.code() != RefusalCode.RULE_BROKEN) {
                 throw e;
             }

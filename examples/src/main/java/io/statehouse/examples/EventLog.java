@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A session of events: the memory of an agent, which it finds again when it is started anew. */
+/** An event session that holds an agent's progress across restarts. */
 record EventLog(AgentClient agents, String id) {
-    /** Opens a session, and makes it if it is not there. */
+    /** Opens a session, creating it if necessary. */
     static EventLog open(AgentClient agents, String id, String writers) {
         try {
             agents.execute("events.create_session", Map.of("id", id, "writers", writers));
@@ -20,12 +20,12 @@ record EventLog(AgentClient agents, String id) {
             if (e.code() != RefusalCode.RULE_BROKEN) {
                 throw e;
             }
-            // It is there: an earlier run made it.
+            // An earlier run created it.
         }
         return new EventLog(agents, id);
     }
 
-    /** Whether a run has made the session. */
+    /** Returns whether the session exists. */
     static boolean exists(AgentClient agents, String id) {
         try {
             return agents.query("events.get_session", Map.of("id", id)).toMap().containsKey("id");
@@ -45,7 +45,7 @@ record EventLog(AgentClient agents, String id) {
     /**
      * Appends an event, unless another run has appended one meanwhile.
      *
-     * @param after how many events there are as far as the caller knows
+     * @param after the number of events that the caller expects the session to have
      * @param more metadata, or the fence of a writer
      */
     boolean append(long after, String type, Map<String, ?> payload, Map<String, ?> more) {
@@ -65,7 +65,7 @@ record EventLog(AgentClient agents, String id) {
         }
     }
 
-    /** All events of a session of at most a few thousand. */
+    /** Returns all events. The session must have no more than a few thousand. */
     List<Map<?, ?>> read() {
         Json page = agents.query("events.read", Map.of("id", id));
         return ((List<?>) Objects.requireNonNull(page.toMap().get("events")))

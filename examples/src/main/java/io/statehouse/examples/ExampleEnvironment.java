@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** What an example is given from outside: the cluster, how slow the world is, and a reader of what it prints. */
+/** The environment of an example: the cluster, the simulated latency and the console. */
 final class ExampleEnvironment {
     /** Long enough for an election, with room to spare. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
@@ -16,18 +16,18 @@ final class ExampleEnvironment {
 
     private ExampleEnvironment() {}
 
-    /** The cluster of {@code $STATEHOUSE_ADDRESS}. */
+    /** Connects to the cluster at {@code $STATEHOUSE_ADDRESS}. */
     static StatehouseClient connect() {
         return StatehouseClient.connect(
                 ClientOptions.fromEnvironment(System.getenv()).callTimeout(CALL_TIMEOUT));
     }
 
-    /** The namespace of {@code $STATEHOUSE_NAMESPACE}. */
+    /** Returns the namespace from {@code $STATEHOUSE_NAMESPACE}. */
     static String namespace() {
         return ClientOptions.fromEnvironment(System.getenv()).namespace();
     }
 
-    /** As long as a model, or a mail server, takes to answer; {@code $EXAMPLES_PAUSE_MS}. */
+    /** Sleeps for {@code $EXAMPLES_PAUSE_MS} to simulate the latency of a model or a mail server. */
     static void pause() {
         String given = System.getenv(PAUSE);
         long millis = given == null ? PAUSE_DEFAULT_MILLIS : Long.parseLong(given);

@@ -12,11 +12,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where to buy 200 sensors, and leaves a past worth looking at: what it knew when it decided, a tool that failed, and a
+ * Decides where to buy 200 sensors, and leaves a history to explore: the values behind the decision, a failed tool call, and a
  * price that changed right after the decision.
  *
- * <p>What a decision reads in its transaction is recorded with it. Started again, the agent goes on with the first step that is
- * missing.
+ * <p>Each decision is committed with the values that its transaction read. After a restart, the agent resumes at the first step
+ * that has not committed.
  */
 public final class PurchaseAgent {
     private static final String AGENT = "purchase-agent";
@@ -24,9 +24,9 @@ public final class PurchaseAgent {
     private static final String ORDERS = "order-desk";
 
     /**
-     * A key that is written.
+     * A step that writes one key.
      *
-     * @param reads what the decision rests on, each as AGENT KEY
+     * @param reads the keys that the step depends on, each as AGENT KEY
      */
     private record Step(String agent, String key, String value, List<String> reads) {
         static Step of(String agent, String key, String value, String... reads) {
@@ -71,7 +71,7 @@ public final class PurchaseAgent {
                     AGENT + " tool/stock",
                     AGENT + " goal"),
             Step.of(ORDERS, "order/1007", "{\"supplier\": \"acme\", \"total\": 4500.00}", AGENT + " decision"),
-            // Too late: the decision was right by what was known.
+            // The price changes after the decision, which was correct for the values that it read.
             Step.of(PRICES, "acme/S-40", "{\"unit\": 27.80, \"currency\": \"EUR\"}"),
             Step.of(
                     ORDERS,
@@ -85,7 +85,7 @@ public final class PurchaseAgent {
     private final AgentClient agents;
     private final String session;
 
-    /** How the transaction ids of this session begin. Without tokens all namespaces share the ids. */
+    /** The prefix of this session's transaction ids. Without tokens, ids must be unique across namespaces. */
     private final String ids;
 
     private PurchaseAgent(StatehouseClient client, String session) {
@@ -95,7 +95,7 @@ public final class PurchaseAgent {
         this.ids = ExampleEnvironment.namespace() + "/" + session + "/";
     }
 
-    /** Runs it; the argument names the session. */
+    /** Runs the example. The argument is the session name. */
     public static void main(String[] args) {
         try (StatehouseClient client = ExampleEnvironment.connect()) {
             new PurchaseAgent(client, args.length > 0 ? args[0] : "purchase").run();
@@ -121,7 +121,7 @@ public final class PurchaseAgent {
         say("finished: " + STEPS.size() + " steps");
     }
 
-    /** Whatever is read here is recorded with the commit. */
+    /** Runs a step in a transaction, which records its reads with the commit. */
     private void write(Step step) {
         client.transact(tx -> {
             step.reads().stream().map(read -> read.split(" ", 2)).forEach(read -> tx.get(read[0], read[1]));
@@ -138,8 +138,8 @@ public final class PurchaseAgent {
     }
 
     /**
-     * Makes a session with a goal and what was done for it, and last its events. Under ids of their own these calls may be
-     * repeated, as after a run that was killed among them.
+     * Creates a user session with a goal and its tool executions, and then the event session. Each call has a fixed transaction
+     * id, so it is safe to repeat after a crash.
      */
     private void begin() {
         String user = idOf("user", "create_user", Map.of("username", "ines"));

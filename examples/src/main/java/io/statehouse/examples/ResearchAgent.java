@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Works through questions one after the other, and goes on where it stopped when it is started again.
+ * Answers questions in order, and resumes where it stopped after a restart.
  *
- * <p>Each answer is an event that is appended behind those that the agent knows of. So a second run that is under way at the same
- * time appends nothing twice: one of the two is told that another was there first.
+ * <p>Each answer is an event, appended on the condition that the session has the expected length. If two runs race, one gets a
+ * conflict, so no answer is appended twice.
  */
 public final class ResearchAgent {
     private static final List<String> QUESTIONS = List.of(
@@ -27,7 +27,7 @@ public final class ResearchAgent {
         this.log = log;
     }
 
-    /** Runs it; the argument names the session. */
+    /** Runs the example. The argument is the session name. */
     public static void main(String[] args) {
         try (StatehouseClient client = ExampleEnvironment.connect()) {
             String session = args.length > 0 ? args[0] : "research";
@@ -56,7 +56,7 @@ public final class ResearchAgent {
         say("finished: " + log.read().size() + " answers");
     }
 
-    /** What stands for the model. */
+    /** Simulates the model. */
     private static String askModel(String question) {
         ExampleEnvironment.pause();
         return "Findings on: " + question;

@@ -12,16 +12,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Two writers take a session from each other, again and again, and never write into each other's turn.
+ * Two writers repeatedly take over a session from each other, and neither can write during the other's turn.
  *
- * <p>The one whose turn is over does not know it, as a process that was stopped for a while does not. It writes nevertheless, and
- * the server refuses it by its token, before anything is written.
+ * <p>Like a process that was paused, the previous writer does not know that it has lost the lease. It tries to write, and the
+ * server refuses the write because its fencing token is outdated.
  */
 public final class TwoWriters {
     private static final int TURNS = 6;
     private static final int EVENTS_PER_TURN = 2;
 
-    /** A turn that takes longer is over. */
+    /** The time to live of a writer's lease. */
     private static final Duration TURN_MAX = Duration.ofMinutes(5);
 
     private final AgentClient agents;
@@ -32,7 +32,7 @@ public final class TwoWriters {
         this.log = log;
     }
 
-    /** Runs it; the argument names the session. */
+    /** Runs the example. The argument is the session name. */
     public static void main(String[] args) {
         try (StatehouseClient client = ExampleEnvironment.connect()) {
             String session = args.length > 0 ? args[0] : "two-writers";
@@ -53,7 +53,7 @@ public final class TwoWriters {
         say("finished: " + TURNS + " turns, and no writer wrote out of turn");
     }
 
-    /** One writer's turn, or the rest of it; the other one tries to write at its end. */
+    /** Runs the rest of one writer's turn. At its end, the other writer tries to write. */
     private long turn(long before) {
         long turn = before / EVENTS_PER_TURN;
         List<?> old = open(writer(turn + 1));
@@ -74,7 +74,7 @@ public final class TwoWriters {
         return turn % 2 == 0 ? "one" : "two";
     }
 
-    /** Becomes the session's writer; answers what a write must name. */
+    /** Becomes the session's writer, and returns the fence that its writes must pass. */
     private List<?> open(String writer) {
         Map<?, ?> opened = agents.execute(
                         "events.open_writer", Map.of("id", log.id(), "writer", writer, "ttl_ms", TURN_MAX.toMillis()))

@@ -1,4 +1,4 @@
-/** Small agents that survive their own death and that of the leader; a stub stands for the model. */
+/** Small agents that survive their own crash and the loss of the leader. The model is a stub. */
 @NullMarked
 package io.statehouse.examples;
 
