@@ -6,7 +6,7 @@ metadata:
   name: statehouse
   labels: { app.kubernetes.io/name: statehouse }
 spec:
-  # Members find each other by their names before they are ready: becoming ready takes two of them.
+  # Members must resolve each other's names before they are ready, because readiness requires a majority.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: statehouse }
@@ -32,7 +32,7 @@ metadata:
   labels: { app.kubernetes.io/name: statehouse }
 spec:
   serviceName: statehouse
-  # Changing this number alone changes no membership: statehousectl cluster add and remove do.
+  # This number does not change Raft membership; use statehousectl cluster add and remove for that.
   replicas: 3
   podManagementPolicy: Parallel
   selector:
@@ -51,8 +51,8 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      # A machine that holds two of three takes the majority with it. For a trial on fewer than three machines leave this out, or
-      # pods wait for a machine for ever.
+      # Keeps the pods on separate machines, so that one failure cannot cost the majority. With fewer than three machines,
+      # remove this rule, or pods stay pending.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -70,9 +70,9 @@ spec:
             - name: STATEHOUSE_MEMBERS
               value: >-
                 statehouse-0=statehouse-0.statehouse.$(NAMESPACE).svc.cluster.local:50061/statehouse-0.statehouse.$(NAMESPACE).svc.cluster.local:50051,statehouse-1=statehouse-1.statehouse.$(NAMESPACE).svc.cluster.local:50061/statehouse-1.statehouse.$(NAMESPACE).svc.cluster.local:50051,statehouse-2=statehouse-2.statehouse.$(NAMESPACE).svc.cluster.local:50061/statehouse-2.statehouse.$(NAMESPACE).svc.cluster.local:50051
-            # A lost volume is refused all the same as long as another member answers.
+            # Safe to leave set: a node that lost its volume still refuses to start, as long as another member responds.
             - { name: STATEHOUSE_INIT, value: "1" }
-            # A directory of its own: the volume's root belongs to the file system (lost+found) and its group.
+            # A subdirectory, because the volume's root contains lost+found and is accessible to its group.
             - { name: STATEHOUSE_DATA_DIR, value: /var/lib/statehouse/data }
             - { name: STATEHOUSE_ADDR, value: "0.0.0.0:50051" }
             - { name: STATEHOUSE_HTTP_ADDR, value: "0.0.0.0:3030" }
@@ -80,7 +80,7 @@ spec:
             # Creates the first token.
             - name: STATEHOUSE_AUTH_BOOTSTRAP
               valueFrom: { secretKeyRef: { name: statehouse-bootstrap, key: secret } }
-            # The Service and the pods, by every name that the cluster's DNS has for them.
+            # All DNS names of the Service and the pods.
             - name: STATEHOUSE_HTTP_HOSTS
               value: >-
                 statehouse,*.statehouse,statehouse.$(NAMESPACE),*.statehouse.$(NAMESPACE),statehouse.$(NAMESPACE).svc,*.statehouse.$(NAMESPACE).svc,statehouse.$(NAMESPACE).svc.cluster.local,*.statehouse.$(NAMESPACE).svc.cluster.local
@@ -95,8 +95,8 @@ spec:
             - { name: api, containerPort: 50051 }
             - { name: raft, containerPort: 50061 }
             - { name: http, containerPort: 3030 }
-          # The kubelet shows no certificate. Where STATEHOUSE_TLS_CLIENT_AUTH asks for one, say "tcpSocket: { port: http }" in the
-          # first two, and in the third "exec: { command: [statehousectl, health] }" with a timeout of 10 seconds.
+          # The kubelet presents no client certificate. With STATEHOUSE_TLS_CLIENT_AUTH, use "tcpSocket: { port: http }" in the
+          # first two probes, and in the third "exec: { command: [statehousectl, health] }" with a timeout of 10 seconds.
           startupProbe:
             httpGet: { path: /healthz, port: http, scheme: HTTPS }
             periodSeconds: 2

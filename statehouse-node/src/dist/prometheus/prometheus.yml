@@ -1,4 +1,4 @@
-# Collects from the three nodes of docker-compose.yml. With tokens on, Prometheus shows one too:
+# Scrapes the three nodes of docker-compose.yml. With authentication, Prometheus needs a token:
 #   authorization: { credentials_file: /etc/prometheus/token }
 global:
   scrape_interval: 15s
