@@ -39,7 +39,7 @@ export type ApprovalStatus = "pending" | "approved" | "refused" | "used" | "expi
 /** A decision on a request. */
 export type Verdict = "approved" | "refused";
 
-/** Who decided a request, and when. `token` is the name of the decider's access token. */
+/** The decision on a request, with its author and time. `token` is the name of the decider's access token. */
 export type DecisionInfo = {
   readonly decision: Verdict;
   readonly by: string;
@@ -153,7 +153,7 @@ export type SessionSeed = {
   readonly labels?: Record<string, string> | undefined;
 };
 
-/** What a paused run waits for: a decision, or the outcome of a tool call. */
+/** The reason for a pause: the run waits for an approval decision, or for the outcome of a tool call. */
 export type PauseKind = "approval" | "tool";
 
 /** A pause of a run. `ref` is the id of the approval or the key of the tool call. */
@@ -431,7 +431,7 @@ export type EventInfo = {
   readonly payload_parts?: PayloadParts;
 };
 
-/** What happens to a second writer: both may append, it is rejected, or it takes over and fences the first. */
+/** The policy for a second writer: both may append, it is rejected, or it takes over and fences the first. */
 export type WriterPolicy = "append" | "reject" | "fenced";
 
 /** Creates a session. Without an id, the server chooses one. */

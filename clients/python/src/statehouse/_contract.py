@@ -50,7 +50,7 @@ Verdict = Literal["approved", "refused"]
 """A decision on a request."""
 
 class DecisionInfo(TypedDict):
-    """Who decided a request, and when. `token` is the name of the decider's access token."""
+    """The decision on a request, with its author and time. `token` is the name of the decider's access token."""
     decision: Verdict
     by: str
     token: str | None
@@ -152,7 +152,7 @@ class SessionSeed(TypedDict):
     labels: NotRequired[Mapping[str, str] | None]
 
 PauseKind = Literal["approval", "tool"]
-"""What a paused run waits for: a decision, or the outcome of a tool call."""
+"""The reason for a pause: the run waits for an approval decision, or for the outcome of a tool call."""
 
 class NewPause(TypedDict):
     """A pause of a run. `ref` is the id of the approval or the key of the tool call."""
@@ -404,7 +404,7 @@ class EventInfo(TypedDict):
     payload_parts: NotRequired[PayloadParts]
 
 WriterPolicy = Literal["append", "reject", "fenced"]
-"""What happens to a second writer: both may append, it is rejected, or it takes over and fences the first."""
+"""The policy for a second writer: both may append, it is rejected, or it takes over and fences the first."""
 
 class CreateSession(TypedDict):
     """Creates a session. Without an id, the server chooses one."""

@@ -11,7 +11,7 @@ class Token:
 
     name: str
     grants: tuple[str, ...]
-    """As ROLE:NAMESPACE, such as "writer:shop" or "admin:*"."""
+    """The grants, each written ROLE:NAMESPACE, such as "writer:shop" or "admin:*"."""
     created_by: str
     """The name of the token that created this one."""
     created: datetime

@@ -34,7 +34,7 @@ export interface CallInfo {
   readonly sessionId: string;
   readonly callId: string;
   readonly tool: string;
-  /** The same for every attempt at this effect with these arguments. Pass it to providers that deduplicate requests. */
+  /** A key shared by all attempts at this effect with these arguments. Pass it to providers that deduplicate requests. */
   readonly idempotencyKey: string;
 }
 

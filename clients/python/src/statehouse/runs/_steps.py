@@ -29,7 +29,7 @@ class Invoke:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What a function or a whole flow returned or raised."""
+    """The result or exception of a function or a whole flow."""
 
     value: Any = None
     error: BaseException | None = None

@@ -66,7 +66,7 @@ class CallInfo:
     call_id: str
     tool: str
     idempotency_key: str
-    """The same for every attempt at this effect with these arguments. Pass it to providers that deduplicate requests."""
+    """A key shared by all attempts at this effect with these arguments. Pass it to providers that deduplicate requests."""
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-/** What the dashboard knows about the cluster's members. */
+/** The dashboard's view of the cluster's members. */
 import { signal } from "./signal.js";
 
 /** The latest ListMembersResponse; it provides links to other members when this node stops responding. */

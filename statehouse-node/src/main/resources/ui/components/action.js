@@ -1,4 +1,4 @@
-/** What the forms that change something have in common. */
+/** Shared logic of the forms that change state. */
 import { actorName, setActorName } from "../actions.js";
 import { printable } from "../json.js";
 import { caller } from "../token.js";

@@ -8,7 +8,7 @@ import { itemNumber } from "./store.js";
 /** @typedef {import("./threads.js").Thread} Thread */
 
 /**
- * What differs between the two savers.
+ * The parts that differ between the two savers.
  *
  * @typedef {object} Saver
  * @property {string} head the key that names the latest checkpoint

@@ -104,7 +104,7 @@ public final class ApprovalContract {
             @Nullable DecisionInfo decision,
             @Nullable String usedAt) {}
 
-    /** Who decided a request, and when. {@code token} is the name of the decider's access token. */
+    /** The decision on a request, with its author and time. {@code token} is the name of the decider's access token. */
     public record DecisionInfo(
             Verdict decision,
             String by,

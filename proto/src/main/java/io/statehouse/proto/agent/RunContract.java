@@ -31,7 +31,7 @@ public final class RunContract {
 
     private RunContract() {}
 
-    /** What a paused run waits for: a decision, or the outcome of a tool call. */
+    /** The reason for a pause: the run waits for an approval decision, or for the outcome of a tool call. */
     public enum PauseKind implements Word {
         APPROVAL,
         TOOL

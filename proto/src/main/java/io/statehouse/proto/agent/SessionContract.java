@@ -35,7 +35,7 @@ public final class SessionContract {
 
     private SessionContract() {}
 
-    /** What happens to a second writer: both may append, it is rejected, or it takes over and fences the first. */
+    /** The policy for a second writer: both may append, it is rejected, or it takes over and fences the first. */
     public enum WriterPolicy implements Word {
         APPEND,
         REJECT,

@@ -4,7 +4,7 @@ package io.statehouse.client.runs;
 public final class RunPausedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What a run waits for. */
+    /** The reason for a pause. */
     public enum Kind {
         /** A decision on an approval. */
         APPROVAL,
@@ -12,7 +12,7 @@ public final class RunPausedException extends RuntimeException {
         OUTCOME_UNKNOWN
     }
 
-    /** What the run waits for. */
+    /** The reason for the pause. */
     private final Kind kind;
 
     /** The approval's ID or the tool call's key. */
