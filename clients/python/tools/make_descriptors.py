@@ -25,6 +25,8 @@ SERVICES = (
     "admin",
     "large_value",
     "timeline",
+    "commit_stream",
+    "read_stream",
 )
 
 RULES = ("statehouse/v1/access_rule.proto", "google/protobuf/descriptor.proto")
