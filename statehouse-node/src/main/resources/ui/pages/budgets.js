@@ -75,7 +75,7 @@ const setting = ({ budget, period, limits }) =>
     shell("budget set", [budget], { per: period, ...Object.fromEntries(UNITS.map(unit => [unit, limits[unit] ?? undefined])) });
 
 /** @param {{ ns: string, budgets: any[] }} props */
-const Table = ({ ns, budgets }) => html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Budget</th><th>Per</th>${UNITS.map(unit => html`<th>${unit}</th>`)}<th /></tr></thead>
+const Table = ({ ns, budgets }) => html`<section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Budget</th><th>Per</th>${UNITS.map(unit => html`<th>${unit}</th>`)}<th /></tr></thead>
     <tbody>${budgets.map(budget => html`<tr key=${budget.budget + budget.period}><td><${Subject} ns=${ns} subject=${budget.budget} /></td><td>${budget.period} <span class="faint">${budget.period === "total" ? "" : budget.span}</span></td>
         ${UNITS.map(unit => html`<${Amount} budget=${budget} unit=${unit} />`)}<td><${CopyButton} text=${setting(budget)}>Copy set command<//></td></tr>`)}</tbody></table></div></section>`;
 
@@ -96,7 +96,7 @@ function Usage({ ns, by }) {
         <${Loaded} response=${response}>${(/** @type {any[]} */ sums) =>
             sums.length === 0
                 ? html`<${Empty}>Nothing was charged in this period. Agents record spending with <code class="mono">budget.reserve</code> and <code class="mono">budget.settle</code>.<//>`
-                : html`<div class="scroll"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">unspecified</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command lists all of them.</p>`}</div>`}<//></section>`;
+                : html`<div class="scroll" tabindex="0"><table><thead><tr><th>${GROUPS[by]}</th>${UNITS.map(unit => html`<th>${unit}</th>`)}</tr></thead><tbody>${ordered(sums).slice(0, ROWS_MAX).map(sum => html`<tr><td class="mono">${printable(sum[by]) || html`<span class="faint">unspecified</span>`}</td>${UNITS.map(unit => html`<td class="number">${digits(sum[unit])}</td>`)}</tr>`)}</tbody></table>${sums.length > ROWS_MAX && html`<p class="note">The first ${ROWS_MAX} of ${digits(sums.length)}; the command lists all of them.</p>`}</div>`}<//></section>`;
 }
 
 /** @param {{ query: Record<string, string> }} props */

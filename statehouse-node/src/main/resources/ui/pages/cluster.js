@@ -83,6 +83,6 @@ export function Cluster() {
             const healthy = members.filter(isHealthy).length;
             const lagOf = (/** @type {any} */ member) => leader?.status?.members.find((/** @type {any} */ one) => one.nodeId === member.nodeId)?.lagEntries;
             return html`<p>${leader ? html`<span class="chip plus">leader ${leader.nodeId}</span>` : html`<span class="chip minus">no leader</span> Writes are blocked until a majority of members can reach each other.`} ${healthy} of ${plural(members.length, "member")} responding.</p>
-                <section class="card panel"><div class="scroll"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Lag</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
+                <section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Lag</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
         }}<//><${ThisNode} /><${Caller} /></div><//>`;
 }

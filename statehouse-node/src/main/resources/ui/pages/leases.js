@@ -43,5 +43,5 @@ export function Leases({ query }) {
         <${Loaded} response=${response}>${(/** @type {any} */ { leases, hasMore }) =>
             leases.length === 0
                 ? html`<${Empty}>No leases are held in ${printable(ns)}. An agent acquires one with <code class="mono">lease.acquire</code>.<//>`
-                : html`<section class="card panel"><div class="scroll"><table><thead><tr><th>Resource</th><th>Holder</th><th>Fencing token</th><th>Expiry</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">Showing the first ${SHOWN_MAX}.</p>`}</div></section>`}<//><//>`;
+                : html`<section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Resource</th><th>Holder</th><th>Fencing token</th><th>Expiry</th><th>Waiting</th></tr></thead><tbody>${leases.map((/** @type {any} */ lease) => html`<${Row} key=${lease.resource} ns=${ns} lease=${lease} />`)}</tbody></table>${hasMore && html`<p class="note">Showing the first ${SHOWN_MAX}.</p>`}</div></section>`}<//><//>`;
 }
