@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store with the file count that earlier releases reached after two quiet days starts, is backed up, and heals. */
-@Tag("cluster")
+@Tag("release")
 class ManyFilesCase {
     private static final int FILES = 100_000;
     private static final int KEYS_PER_COMMIT = 1_000;
