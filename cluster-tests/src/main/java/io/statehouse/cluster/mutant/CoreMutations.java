@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.statehouse.statemachine.LogPosition;
 import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.codec.AppliedCodec;
 import io.statehouse.statemachine.command.LoggedBatch;
 import io.statehouse.statemachine.command.Stamp;
@@ -29,6 +30,7 @@ final class CoreMutations {
     private static final String CORE = "io.statehouse.statemachine.";
     private static final String LEDGER = CORE + "ledger.ReplyLedger";
     private static final String MACHINE = CORE + "apply.StateMachine";
+    private static final String PUBLISHER = CORE + "apply.EntryPublisher";
     private static final Trap SIMULATION = new Trap(
             "io.statehouse.cluster.simulation.SimulationTest",
             "replicasAgreeWithTheModelWhateverHappensToThem",
@@ -64,7 +66,7 @@ final class CoreMutations {
             new Mutation(
                     "M6",
                     "the log position reaches the store in a later batch than the rows it speaks of",
-                    List.of(new Change(MACHINE, "publish", CoreMutations::publishLate)),
+                    List.of(new Change(PUBLISHER, "publish", CoreMutations::publishLate)),
                     SIMULATION),
             new Mutation(
                     "M7",
@@ -103,9 +105,7 @@ final class CoreMutations {
                     List.of(new Change(
                             MACHINE,
                             "makeDurable",
-                            (self, arguments, original) -> ((Applied)
-                                            requireNonNull(Private.get(requireNonNull(self), "applied")))
-                                    .position())),
+                            (self, arguments, original) -> ((StateMachine) requireNonNull(self)).applied())),
                     SIMULATION),
             new Mutation(
                     "M18",
@@ -123,7 +123,7 @@ final class CoreMutations {
             new Mutation(
                     "M21",
                     "now and then the rows of a batch are forgotten, and it is acknowledged",
-                    List.of(new Change(MACHINE, "publish", CoreMutations::forgetRows)),
+                    List.of(new Change(PUBLISHER, "publish", CoreMutations::forgetRows)),
                     SIMULATION));
 
     private static @Nullable Object keepInMemory(@Nullable Object self, @Nullable Object[] arguments, Original original)
@@ -144,15 +144,15 @@ final class CoreMutations {
 
     private static @Nullable Object publishLate(@Nullable Object self, @Nullable Object[] arguments, Original original)
             throws Throwable {
-        var machine = requireNonNull(self);
+        var publisher = requireNonNull(self);
         var after = (Applied) requireNonNull(arguments[0]);
         var unit = (WriteUnit) requireNonNull(arguments[1]);
-        byte[] late = LATE.put(machine, AppliedCodec.encode(after));
+        byte[] late = LATE.put(publisher, AppliedCodec.encode(after));
         if (late != null) {
             unit.put(Table.META, AppliedCodec.key(), late);
         }
-        ((Store) requireNonNull(Private.get(machine, "store"))).write(unit);
-        Private.set(machine, "applied", after);
+        ((Store) requireNonNull(Private.get(publisher, "store"))).write(unit);
+        Private.set(publisher, "applied", after);
         return null;
     }
 
@@ -161,8 +161,8 @@ final class CoreMutations {
         if (PUBLISHED.incrementAndGet() % FORGOTTEN_PERIOD != 0) {
             return original.call(arguments);
         }
-        var machine = requireNonNull(self);
-        var store = (Store) requireNonNull(Private.get(machine, "store"));
+        var publisher = requireNonNull(self);
+        var store = (Store) requireNonNull(Private.get(publisher, "store"));
         try (var empty = new WriteUnit(store)) {
             return original.call(arguments[0], empty);
         }
@@ -173,10 +173,10 @@ final class CoreMutations {
         try {
             return original.call(arguments);
         } catch (RuntimeException e) {
-            var machine = requireNonNull(self);
-            var before = (Applied) requireNonNull(Private.get(machine, "applied"));
-            Private.set(machine, "applied", before.at((LogPosition) requireNonNull(arguments[0])));
-            Private.set(machine, "isInProgress", false);
+            var publisher = requireNonNull(Private.get(requireNonNull(self), "publisher"));
+            var before = (Applied) requireNonNull(Private.get(publisher, "applied"));
+            Private.set(publisher, "applied", before.at((LogPosition) requireNonNull(arguments[0])));
+            Private.set(publisher, "isInProgress", false);
             return List.of();
         }
     }

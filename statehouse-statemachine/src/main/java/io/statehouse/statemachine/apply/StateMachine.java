@@ -30,14 +30,9 @@ import io.statehouse.statemachine.journal.Provenance;
 import io.statehouse.statemachine.ledger.Fingerprints;
 import io.statehouse.statemachine.ledger.ReplyLedger;
 import io.statehouse.statemachine.part.Parts;
-import io.statehouse.statemachine.project.DeferredDeletions;
 import io.statehouse.statemachine.proof.Verification;
 import io.statehouse.statemachine.quota.Quotas;
 import io.statehouse.statemachine.rebuild.Backfill;
-import io.statehouse.statemachine.retention.DeletedTimelines;
-import io.statehouse.statemachine.retention.HistoryRetention;
-import io.statehouse.statemachine.retention.InheritedDeadlines;
-import io.statehouse.statemachine.retention.JournalRewrites;
 import io.statehouse.statemachine.retention.KeyExpirations;
 import io.statehouse.statemachine.retention.RenewedDeadlines;
 import io.statehouse.statemachine.state.Applied;
@@ -50,8 +45,6 @@ import io.statehouse.statemachine.storage.Scrub;
 import io.statehouse.statemachine.storage.Store;
 import io.statehouse.statemachine.storage.StoreStatistics;
 import io.statehouse.statemachine.storage.Table;
-import io.statehouse.statemachine.storage.WriteUnit;
-import io.statehouse.statemachine.timeline.TimelineChanges;
 import io.statehouse.statemachine.token.Tokens;
 import io.statehouse.statemachine.view.Floors;
 import io.statehouse.statemachine.view.HiddenRuns;
@@ -69,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entry point of the core: executes logged batches in order and serves reads of the resulting state.
  *
- * <p>One thread executes; any thread may read. A batch's rows are written atomically before {@link #applied} is
+ * <p>One thread executes; any thread may read. A batch's rows are written atomically before {@link #progress} is
  * published, so a reader that starts from the published commit sees all of its rows and reads none beyond it. Every
  * failure not caused by the caller is a {@link StoreFailedException}, after which this object must not be used.
  */
@@ -79,26 +72,16 @@ public final class StateMachine implements AutoCloseable {
     private final Execution.Memory memory;
     private final Journal journal;
     private final Provenance provenance;
-    private final CountedRows counted;
+    private final EntryPublisher publisher;
     private final HiddenRuns hidden = new HiddenRuns();
-
-    /** Held while an entry is written in several units, so that no copy or verification begins between them. */
-    private final Object wholeEntry = new Object();
-
-    /** Published by the apply thread after it has written the corresponding rows. */
-    private volatile Applied applied;
-
-    /** Set while a batch is being applied. If it is still set when the next batch starts, the earlier one failed. */
-    private boolean isInProgress;
 
     private StateMachine(Store store, Limits limits, Applied applied) {
         this.store = store;
-        this.counted = new CountedRows(store);
         this.rules = new RequestRules(limits);
         this.memory = new Execution.Memory(limits, store);
         this.journal = new Journal(store, () -> progress().commitTs());
         this.provenance = new Provenance(store, journal, () -> progress().point());
-        this.applied = applied;
+        this.publisher = new EntryPublisher(store, memory, applied);
     }
 
     /** Opens the state in a store, which may be empty. The store is closed with this object, or if opening fails. */
@@ -124,12 +107,12 @@ public final class StateMachine implements AutoCloseable {
      * Returns the last applied log position with its counters. The state includes that whole entry and nothing later.
      */
     public Applied progress() {
-        return applied;
+        return publisher.applied();
     }
 
     /** Returns the last applied log position. The state includes that whole entry and nothing later. */
     public LogPosition applied() {
-        return applied.position();
+        return progress().position();
     }
 
     /**
@@ -143,7 +126,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Applies a batch and passes each new commit to {@code commits} before readers can see it. */
     public List<Reply> execute(LogPosition position, LoggedBatch batch, Consumer<CommittedTransaction> commits) {
-        Applied before = applied;
+        Applied before = progress();
         if (position.compareTo(before.position()) <= 0) {
             return batch.commands().stream()
                     .map(command -> repeat(command, before))
@@ -155,69 +138,17 @@ public final class StateMachine implements AutoCloseable {
     /** Runs work as one entry at a position, and publishes the result. */
     <T> T apply(
             LogPosition position, Stamp stamp, Consumer<CommittedTransaction> commits, Function<Execution, T> work) {
-        Applied before = applied;
-        begin();
-        T result;
-        JournalRewrites rewrites = new JournalRewrites(counted, before.commitTs());
-        try (WriteUnit unit = new WriteUnit(rewrites)) {
-            Execution execution = new Execution(memory, stamp, unit, rewrites, before, commits);
-            result = work.apply(execution);
-            Applied after = execution.applied().at(position);
-            if (rewrites.hasDeferred() || !execution.deferredDeletions().isEmpty()) {
-                publishInUnits(after, unit, execution.deferredDeletions());
-            } else {
-                publish(after, unit);
-            }
-        }
-        isInProgress = false;
-        return result;
+        return publisher.apply(position, stamp, commits, work);
     }
 
     /** Returns a number that keeps rising while an entry is being applied, however long the entry takes. */
     public long activity() {
-        return counted.lookups();
+        return publisher.activity();
     }
 
     /** Records the position of a log entry that carries no commands. */
     public void skip(LogPosition position) {
-        Applied before = applied;
-        if (position.compareTo(before.position()) <= 0) {
-            return;
-        }
-        begin();
-        try (WriteUnit unit = new WriteUnit(store)) {
-            publish(before.at(position), unit);
-        }
-        isInProgress = false;
-    }
-
-    private void begin() {
-        if (isInProgress) {
-            throw new StoreFailedException("an earlier batch failed after " + applied.position()
-                    + "; the state is unknown, so this replica cannot continue");
-        }
-        isInProgress = true;
-    }
-
-    private void publish(Applied after, WriteUnit unit) {
-        unit.put(Table.META, AppliedCodec.key(), AppliedCodec.encode(after));
-        store.write(unit);
-        applied = after;
-    }
-
-    /** Writes an entry and then the rows that it deferred. After a crash in between, {@link Backfill} finishes the work. */
-    private void publishInUnits(Applied after, WriteUnit unit, DeferredDeletions deletions) {
-        byte[] row = deletions.isEmpty() ? AppliedCodec.encode(after) : AppliedCodec.encodeWithoutKeyIndex(after);
-        unit.put(Table.META, AppliedCodec.key(), row);
-        synchronized (wholeEntry) {
-            store.write(unit);
-            applied = after;
-            JournalRewrites.complete(counted, store);
-            deletions.complete(counted, store);
-            try (WriteUnit last = new WriteUnit(store)) {
-                publish(after, last);
-            }
-        }
+        publisher.skip(position);
     }
 
     /** Returns the original reply to a command that was already executed. */
@@ -240,13 +171,13 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns a view of the current state. */
     public StateView view() {
-        CommitPoint point = applied.point();
+        CommitPoint point = progress().point();
         return new StateView(store, hidden, point.commitTs(), point::wallMillis);
     }
 
     /** Returns a view of the state at a commit. The caller must check that the commit is not in the future. */
     public StateView viewAt(CommitTs at) {
-        Applied now = applied;
+        Applied now = progress();
         if (at.isAfter(now.commitTs())) {
             throw new IllegalArgumentException("commit " + at + " is later than the latest commit, " + now.commitTs());
         }
@@ -272,14 +203,14 @@ public final class StateMachine implements AutoCloseable {
 
     /** Begins to remove the rows that applied entries have deleted or overwritten from the files of the store. */
     public Scrub scrub(Map<Table, byte[]> firstKeys) {
-        synchronized (wholeEntry) {
+        synchronized (publisher.wholeEntry()) {
             return store.scrub(firstKeys);
         }
     }
 
     /** Counts what an erasure would remove now. The work is bounded, but may take seconds. */
     public ErasurePreview previewErasure(ErasureScope scope) {
-        return ErasurePreview.of(scope, applied.commitTs(), store);
+        return ErasurePreview.of(scope, progress().commitTs(), store);
     }
 
     /** Returns the queries that link versions to the transactions that wrote and read them. */
@@ -292,7 +223,7 @@ public final class StateMachine implements AutoCloseable {
      * snapshot, so batches can be applied meanwhile.
      */
     public Verification verify(CommitTs from) {
-        synchronized (wholeEntry) {
+        synchronized (publisher.wholeEntry()) {
             return Verification.begin(store.snapshot(), from);
         }
     }
@@ -302,18 +233,18 @@ public final class StateMachine implements AutoCloseable {
         if (rules.firstViolation(txnId) != null) {
             return null;
         }
-        KeptReply kept = memory.ledger().fate(txnId, applied.logWallMillis(), store);
+        KeptReply kept = memory.ledger().fate(txnId, progress().logWallMillis(), store);
         return kept == null ? null : ReplyLedger.repeated(kept.reply());
     }
 
     /** Returns the head of the SHA-256 chain over all events so far. */
     public byte[] chainHash() {
-        return applied.chainHash().clone();
+        return progress().chainHash().clone();
     }
 
     /** Returns the order-independent 128-bit hash of all version rows. Replicas agree on it at the same commit_ts. */
     public byte[] digest() {
-        return applied.digest().toBytes();
+        return progress().digest().toBytes();
     }
 
     /**
@@ -331,7 +262,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns the active {@link FeatureLevel}. */
     public int featureLevel() {
-        return applied.featureLevel();
+        return progress().featureLevel();
     }
 
     /** Returns a namespace's retention policy and the oldest commit at which one of its timelines can be read. */
@@ -382,7 +313,7 @@ public final class StateMachine implements AutoCloseable {
 
     /** Returns whether any namespace has or had a quota. If not, quota lookups can be skipped. */
     public boolean hasQuotas() {
-        return applied.quotas() > 0;
+        return progress().quotas() > 0;
     }
 
     public @Nullable AccessToken token(String name) {
@@ -398,20 +329,12 @@ public final class StateMachine implements AutoCloseable {
      * its quota, deleting a timeline or continuing an erasure.
      */
     public boolean isRetentionDue(long wallMillis) {
-        Applied now = applied;
-        long logWallMillis = Math.max(wallMillis, now.logWallMillis());
-        return (now.trimming().namespaces() > 0 && HistoryRetention.isDue(store, now.featureLevel(), logWallMillis))
-                || Parts.isReleaseDue(store, logWallMillis)
-                || (now.quotas() > 0 && Quotas.isDue(store))
-                || DeletedTimelines.isDue(store)
-                || erasures().isAnyRunning()
-                || InheritedDeadlines.isDue(store)
-                || TimelineChanges.isEndDue(store, logWallMillis);
+        return BackgroundSteps.isRetentionDue(progress(), wallMillis, store);
     }
 
     /** Returns the log time of the last applied entry, in epoch milliseconds. */
     public long logWallMillis() {
-        return applied.logWallMillis();
+        return progress().logWallMillis();
     }
 
     /**
@@ -432,13 +355,13 @@ public final class StateMachine implements AutoCloseable {
 
     /** Flushes everything applied so far and returns the position that will survive a crash. Blocks. */
     public LogPosition makeDurable() {
-        LogPosition reached = applied.position();
+        LogPosition reached = progress().position();
         return store.flush() ? reached : LogPosition.NONE;
     }
 
     /** Writes a consistent copy of the durable state to a new directory, using hard links where possible. */
     public void checkpoint(Path directory) {
-        synchronized (wholeEntry) {
+        synchronized (publisher.wholeEntry()) {
             store.checkpoint(directory);
         }
     }
