@@ -27,9 +27,11 @@ import io.statehouse.statemachine.state.KeptReply;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.storage.WriteUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -52,6 +54,7 @@ final class CommitRewriter {
     private final VersionRows versions;
     private final TreeMap<Integer, ErasureReceipt.Anchor> anchors = new TreeMap<>();
     private final Set<CommitTs> rewritten = new TreeSet<>();
+    private final Map<CommitTs, byte[]> chainHashesBefore = new HashMap<>();
     private ErasureReceipt.Tally tally;
 
     CommitRewriter(ErasureScope scope, ErasureReceipt before, ErasureContext context, ErasureBudget budget) {
@@ -70,6 +73,16 @@ final class CommitRewriter {
 
     List<ErasureReceipt.Anchor> anchors() {
         return List.copyOf(anchors.values());
+    }
+
+    /**
+     * Charges for a commit that the step will rewrite. The voucher of one from before feature level 11 needs the previous commit's
+     * hash, and that commit may be far larger.
+     */
+    void reserve(JournalRecord record) {
+        if (record.isLegacy()) {
+            byte[] unused = chainHashBefore(record.commit().commitTs());
+        }
     }
 
     /** Erases a commit's events in a lane, and returns whether anything was left to erase. */
@@ -112,6 +125,7 @@ final class CommitRewriter {
     void eraseReads(CommitTs at) {
         JournalRecord record = JournalRecord.of(at, unit);
         budget.spend(record);
+        reserve(record);
         store(record, record.redact());
     }
 
@@ -138,9 +152,13 @@ final class CommitRewriter {
     }
 
     private byte[] chainHashBefore(CommitTs at) {
-        return at.value() == 1
-                ? new byte[Sha256.BYTES]
-                : JournalCodec.decodeChainHash(JournalCodec.rowOf(new CommitTs(at.value() - 1), unit));
+        return at.value() == 1 ? new byte[Sha256.BYTES] : chainHashesBefore.computeIfAbsent(at, this::readHashBefore);
+    }
+
+    private byte[] readHashBefore(CommitTs at) {
+        byte[] row = JournalCodec.rowOf(new CommitTs(at.value() - 1), unit);
+        budget.bytes().spend(row.length);
+        return JournalCodec.decodeChainHash(row);
     }
 
     private void store(JournalRecord record, JournalRedaction redaction) {

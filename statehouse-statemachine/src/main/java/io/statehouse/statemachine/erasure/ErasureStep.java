@@ -136,6 +136,7 @@ final class ErasureStep {
             List<Integer> covered = lane.covered(record.commit(), scope);
             covered.forEach(index -> addDelete(record.commit().events().get(index), deletes));
             if (!covered.isEmpty()) {
+                rewriter.reserve(record);
                 commits.add(next);
             }
             position = position.after(KeyCodec.ofNumber(next.value()));

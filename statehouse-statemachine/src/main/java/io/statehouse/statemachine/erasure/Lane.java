@@ -5,6 +5,7 @@ import io.statehouse.statemachine.Allowance;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
 import io.statehouse.statemachine.TimelineId;
+import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.command.ErasureScope;
 import io.statehouse.statemachine.command.ErasureTarget;
@@ -13,6 +14,7 @@ import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.journal.JournalIndex;
 import io.statehouse.statemachine.storage.Cursor;
 import io.statehouse.statemachine.storage.KeyRange;
+import io.statehouse.statemachine.storage.Row;
 import io.statehouse.statemachine.storage.Rows;
 import io.statehouse.statemachine.storage.Table;
 import io.statehouse.statemachine.view.Floors;
@@ -38,17 +40,28 @@ record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
     /** Reading such a row costs much less than processing an operation. */
     private static final int ROWS_PER_OPERATION = 5;
 
+    /** The most bytes of values in those rows. A row holds its value unless the value is most of its commit. */
+    private static final long VERSION_BYTES_MAX = 64L << 20;
+
+    /** For a larger value, a row holds only the list of its parts. */
+    private static final long INLINE_BYTES_MAX = 1 << 20;
+
+    /** Skipping a value costs much less than rewriting it. */
+    private static final int SKIPPED_BYTES_PER_BYTE = 16;
+
     static Lane of(ErasureScope scope, int timeline, String agentId, Rows rows, ErasureBudget budget) {
         Agent agent = new Agent(new TimelineId(timeline), scope.namespace(), agentId);
         List<ErasureTarget> targets = scope.targetsOf(agentId);
         Allowance read = Allowance.of(VERSION_ROWS_MAX);
-        NavigableSet<CommitTs> only = commitsOf(targets, agent, rows, read);
+        Allowance bytes = Allowance.of(VERSION_BYTES_MAX);
+        NavigableSet<CommitTs> only = commitsOf(targets, agent, rows, read, bytes);
+        budget.bytes().spend(bytes.spent() / SKIPPED_BYTES_PER_BYTE);
         budget.operations().spend((read.spent() + targets.size() / ROWS_PER_OPERATION) / ROWS_PER_OPERATION);
         return new Lane(agent, only);
     }
 
     private static @Nullable NavigableSet<CommitTs> commitsOf(
-            List<ErasureTarget> targets, Agent agent, Rows rows, Allowance read) {
+            List<ErasureTarget> targets, Agent agent, Rows rows, Allowance read, Allowance bytes) {
         NavigableSet<CommitTs> commits = new TreeSet<>();
         if (JournalIndex.next(agent, CommitTs.ZERO, rows) == null) {
             return commits;
@@ -65,22 +78,25 @@ record Lane(Agent agent, @Nullable NavigableSet<CommitTs> only) {
                 }
             } else if (!hasAllVersions
                     || !target.isOneKey()
-                    || !addCommits(agent.key(target.name()), commits, rows, read)) {
+                    || !addCommits(agent.key(target.name()), commits, rows, read, bytes)) {
                 return null;
             }
         }
         return commits;
     }
 
-    private static boolean addCommits(Key key, Set<CommitTs> commits, Rows rows, Allowance read) {
+    private static boolean addCommits(Key key, Set<CommitTs> commits, Rows rows, Allowance read, Allowance bytes) {
         read.spend(1);
         try (Cursor versions = rows.ascending(Table.VERSIONS, KeyRange.ofPrefix(KeyCodec.ofKey(key)))) {
-            while (read.hasRoom() && versions.advance()) {
+            while (read.hasRoom() && bytes.hasRoom() && versions.advance()) {
                 read.spend(1);
+                // Not the length of the row: replicas may store the same value in different places.
+                long size = EntryCodec.decodeValueBytes(new Row(versions.key(), versions.value()));
+                bytes.spend(Math.clamp(size, 0, INLINE_BYTES_MAX));
                 commits.add(KeyCodec.commitTsOfVersion(versions.key()));
             }
         }
-        return read.hasRoom();
+        return read.hasRoom() && bytes.hasRoom();
     }
 
     /** Returns the ranges of {@link Table#READERS} with the reads of the lane's keys in the scope, ascending. */
