@@ -27,7 +27,7 @@ final class Watchdog extends PeriodicTask {
     /** Consecutive checks allowed without apply progress while entries are committed. */
     private static final int APPLY_CHECKS_MAX = 10;
 
-    /** Additional checks allowed for a bulk commit. Encoding and writing its rows shows no activity, and a restart would repeat it. */
+    /** Additional checks allowed for a bulk commit or its erasure. Writing the rows shows no activity, and a restart would repeat it. */
     private static final int BULK_CHECKS_MAX = 300;
 
     /** Consecutive checks allowed without flush progress. A slow, busy disk may need many seconds. */
@@ -96,7 +96,8 @@ final class Watchdog extends PeriodicTask {
             apply.reset();
             lastActivity = activity;
         }
-        if (replica.isApplyingBulk() && !bulk.isFound(applied, committed)) {
+        boolean isLarge = replica.isApplyingBulk() || replica.query(StateMachine::isWritingLargeEntry);
+        if (isLarge && !bulk.isFound(applied, committed)) {
             apply.reset();
         }
         if (apply.isFound(applied, committed)) {

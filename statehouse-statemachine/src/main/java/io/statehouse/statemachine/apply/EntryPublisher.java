@@ -17,6 +17,9 @@ import java.util.function.Function;
 
 /** Writes each log entry's rows together with its position, and then publishes the position to readers. */
 final class EntryPublisher {
+    /** An erasure step reaches this when it rewrites a bulk commit, which it cannot split. */
+    private static final int LARGE_ENTRY_ROWS_MIN = 50_000;
+
     private final Store store;
     private final Execution.Memory memory;
     private final CountedRows counted;
@@ -29,6 +32,8 @@ final class EntryPublisher {
 
     /** Set while a batch is being applied. If it is still set when the next batch starts, the earlier one failed. */
     private boolean isInProgress;
+
+    private volatile boolean isWritingLargeEntry;
 
     EntryPublisher(Store store, Execution.Memory memory, Applied applied) {
         this.store = store;
@@ -43,6 +48,10 @@ final class EntryPublisher {
 
     long activity() {
         return counted.lookups();
+    }
+
+    boolean isWritingLargeEntry() {
+        return isWritingLargeEntry;
     }
 
     /** Returns the lock under which the store holds only whole entries. */
@@ -61,12 +70,14 @@ final class EntryPublisher {
             Execution execution = new Execution(memory, stamp, unit, rewrites, before, commits);
             result = work.apply(execution);
             Applied after = execution.applied().at(position);
+            isWritingLargeEntry = unit.rowCount() >= LARGE_ENTRY_ROWS_MIN;
             if (rewrites.hasDeferred() || !execution.deferredDeletions().isEmpty()) {
                 publishInUnits(after, unit, execution.deferredDeletions());
             } else {
                 publish(after, unit);
             }
         }
+        isWritingLargeEntry = false;
         isInProgress = false;
         return result;
     }

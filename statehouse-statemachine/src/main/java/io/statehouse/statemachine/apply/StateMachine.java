@@ -146,6 +146,11 @@ public final class StateMachine implements AutoCloseable {
         return publisher.activity();
     }
 
+    /** Returns whether an entry with very many rows is being written. {@link #activity} does not rise meanwhile. */
+    public boolean isWritingLargeEntry() {
+        return publisher.isWritingLargeEntry();
+    }
+
     /** Records the position of a log entry that carries no commands. */
     public void skip(LogPosition position) {
         publisher.skip(position);
