@@ -86,6 +86,9 @@ public final class FeatureLevel {
     /** Sessions whose latest payloads are pointers to events instead of copies. */
     public static final int PAYLOAD_POINTERS = 11;
 
+    /** A limit on the bytes that one log entry reads for retries and for failed conditions on agents. */
+    public static final int BOUNDED_REPLY_READS = 11;
+
     /** The highest level that this release supports. */
     public static final int LATEST = 11;
 

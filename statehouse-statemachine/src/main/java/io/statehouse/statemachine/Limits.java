@@ -87,6 +87,15 @@ public record Limits(
     /** The name of that limit. A refused caller may retry in the next log entry. */
     public static final String ENTRY_EDIT_WORK = "entryEditWorkBytesMax";
 
+    /**
+     * The bytes of earlier commits and replies that one log entry reads for retries, and again for failed conditions on agents. The
+     * last read may exceed it.
+     */
+    public static final long ENTRY_READ_BYTES_MAX = 32L << 20;
+
+    /** The name of that limit. A refused caller may retry in the next log entry. */
+    public static final String ENTRY_READS = "entryReadBytesMax";
+
     /** The number of keys that a transaction may delete by prefix, as a multiple of its operation limit. */
     private static final int PREFIX_DELETES_PER_OPERATION = 10;
 

@@ -249,7 +249,7 @@ public final class Refusals {
         if (exceeded.limit().equals(Limits.UPLOADED_PARTS)) {
             return CallerRefusals.partShareExceeded(exceeded.max(), exceeded.actual());
         }
-        if (exceeded.limit().equals(Limits.ENTRY_EDIT_WORK) || exceeded.limit().equals(Limits.RUNNING_ERASURES)) {
+        if (exceeded.isTransient()) {
             return overloaded(exceeded.limit(), exceeded.max(), exceeded.actual());
         }
         boolean isQuota =

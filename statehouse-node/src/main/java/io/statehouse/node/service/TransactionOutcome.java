@@ -51,6 +51,8 @@ public sealed interface TransactionOutcome {
             case Reply.Aborted aborted -> new Aborted();
             case Reply.RetentionSet set -> new Administered("retention or quota");
             case Reply.TokensChanged changed -> new Administered("tokens");
+            // This says nothing about the transaction, which may have committed.
+            case Reply.LimitExceeded limit when limit.isTransient() -> throw Refusals.of(id, limit);
             // Refusals.of handles the remaining replies exhaustively.
             case Reply refusal -> new Refused(Refusals.of(id, refusal));
         };

@@ -1,11 +1,14 @@
 package io.statehouse.node.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.statehouse.node.caller.AccessPolicy;
 import io.statehouse.node.caller.Authority;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.caller.Trace;
+import io.statehouse.node.error.ErrorKind;
+import io.statehouse.node.error.ServiceException;
 import io.statehouse.node.limit.DiskGauge;
 import io.statehouse.node.limit.LimitGuard;
 import io.statehouse.node.limit.WaitDeadlines;
@@ -92,6 +95,16 @@ class StateServiceTest {
 
         assertThat(late.isLate()).isTrue();
         assertThat(state.fate(late, new TxnId("t"))).isCompletedWithValue(new TransactionOutcome.Unknown());
+    }
+
+    @Test
+    void transientRefusalOfAResolveIsAnErrorAndNotTheOutcomeOfTheTransaction() {
+        Reply postponed = new Reply.LimitExceeded(Limits.ENTRY_READS, 1, 2);
+
+        assertThatThrownBy(() -> TransactionOutcome.of(new TxnId("t"), postponed))
+                .isInstanceOfSatisfying(
+                        ServiceException.class,
+                        error -> assertThat(error.kind()).isEqualTo(ErrorKind.OVERLOADED));
     }
 
     private CompletableFuture<CommitTs> read() {

@@ -69,6 +69,7 @@ final class Execution {
     private final PartUploads parts;
     private final WriteUnit unit;
     private final PendingHeads heads;
+    private final ReplyReads replyReads;
     private final CommitWriter writer;
     private final BackgroundSteps background;
 
@@ -103,6 +104,7 @@ final class Execution {
         this.parts = memory.parts();
         this.unit = unit;
         this.heads = new PendingHeads(unit, memory.cache(), applied.featureLevel());
+        this.replyReads = new ReplyReads(ledger, heads.agentChanges(), unit);
         this.writer = new CommitWriter(memory, stamp, unit, heads, rewrites, applied, commits);
         this.background = new BackgroundSteps(writer, memory.deadlines(), stamp, unit, heads);
     }
@@ -224,7 +226,7 @@ final class Execution {
             return unusable;
         }
         Fingerprint requested = Fingerprints.of(command);
-        Reply known = ledger.answer(command, requested, writer.applied(), unit);
+        Reply known = replyReads.replyToRetry(command, requested, writer.applied());
         if (known != null) {
             return known;
         }
@@ -250,6 +252,10 @@ final class Execution {
     }
 
     private Reply commit(CommitTransaction commit) {
+        Reply postponed = replyReads.refusalOfConditions(commit, writer.applied());
+        if (postponed != null) {
+            return postponed;
+        }
         CommitPoint point = writer.nextPoint();
         Decision decision = withParts(withinQuotas(decider.decide(commit, point, heads)));
         if (decision.reply() instanceof Reply.Committed) {
@@ -308,9 +314,7 @@ final class Execution {
 
     private static boolean isOfThisAttemptOnly(Reply reply) {
         return reply instanceof Reply.PartsMissing
-                || (reply instanceof Reply.LimitExceeded limit
-                        && (limit.limit().equals(Limits.ENTRY_EDIT_WORK)
-                                || limit.limit().equals(Limits.RUNNING_ERASURES)));
+                || (reply instanceof Reply.LimitExceeded limit && limit.isTransient());
     }
 
     private Decision withParts(Decision decision) {

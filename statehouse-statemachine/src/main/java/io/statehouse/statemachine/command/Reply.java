@@ -2,6 +2,7 @@ package io.statehouse.statemachine.command;
 
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Key;
+import io.statehouse.statemachine.Limits;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -76,6 +77,13 @@ public sealed interface Reply {
         /** Creates the reply for a limit that is not a quota. */
         public LimitExceeded(String limit, long max, long actual) {
             this(limit, max, actual, "");
+        }
+
+        /** Returns whether the limit depends on concurrent work. Such a reply is not stored, so a retry may succeed. */
+        public boolean isTransient() {
+            return limit.equals(Limits.ENTRY_EDIT_WORK)
+                    || limit.equals(Limits.ENTRY_READS)
+                    || limit.equals(Limits.RUNNING_ERASURES);
         }
     }
 

@@ -10,10 +10,8 @@ import io.statehouse.statemachine.StoreFailedException;
 import io.statehouse.statemachine.TimelineId;
 import io.statehouse.statemachine.codec.EntryCodec;
 import io.statehouse.statemachine.codec.HeadCodec;
-import io.statehouse.statemachine.codec.JournalCodec;
 import io.statehouse.statemachine.codec.KeyCodec;
 import io.statehouse.statemachine.event.CommittedTransaction;
-import io.statehouse.statemachine.event.CreatedVersion;
 import io.statehouse.statemachine.event.KeyEvent;
 import io.statehouse.statemachine.state.KeyHead;
 import io.statehouse.statemachine.state.KeyHeads;
@@ -32,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class PendingHeads implements KeyHeads {
     private final Rows rows;
     private final HeadCache cache;
+    private final AgentChanges agentChanges;
     private int featureLevel;
 
     public PendingHeads(Rows rows, HeadCache cache, int featureLevel) {
         this.rows = rows;
         this.cache = cache;
+        this.agentChanges = new AgentChanges(rows);
         this.featureLevel = featureLevel;
     }
 
@@ -130,40 +130,17 @@ public final class PendingHeads implements KeyHeads {
 
     @Override
     public @Nullable Change firstChangeAfter(CommitTs commitTs, Agent agent) {
-        for (Lineage.Span span : lineage(agent).spans().reversed()) {
-            Agent there = new Agent(span.timeline(), agent.namespace(), agent.id());
-            Row first = span.upTo().isAfter(commitTs) ? firstListedAfter(commitTs, there) : null;
-            CommitTs at = first == null ? null : KeyCodec.commitTsOfListed(first.key());
-            if (at != null && !at.isAfter(span.upTo())) {
-                CreatedVersion made = firstMade(at, there);
-                return new Change(agent.key(made.key().name()), made.version(), at);
-            }
-        }
-        return null;
+        return agentChanges.first(commitTs, agent);
     }
 
-    private @Nullable Row firstListedAfter(CommitTs commitTs, Agent agent) {
-        byte[] listed = KeyCodec.ofAgent(agent);
-        byte[] behind = KeyCodec.ofListed(listed, commitTs.next());
-        return rows.first(Table.AGENT_EVENTS, KeyRange.ofPrefix(listed).startingAt(behind));
-    }
-
-    private CreatedVersion firstMade(CommitTs at, Agent agent) {
-        byte[] row = rows.get(Table.JOURNAL, KeyCodec.ofNumber(at.value()));
-        if (row != null) {
-            for (CreatedVersion made : JournalCodec.decodeVersions(row)) {
-                if (made.key().agent().equals(agent)) {
-                    return made;
-                }
-            }
-        }
-        throw new StoreFailedException(
-                "commit " + at + " is listed under " + agent.id() + " and not in the journal; this replica must stop");
+    public AgentChanges agentChanges() {
+        return agentChanges;
     }
 
     /** Drops all cached heads and values. Call it after rows changed other than by a commit. */
     public void forgetAll() {
         cache.clear();
+        agentChanges.clear();
     }
 
     /** Updates the cache for a commit whose rows are in the unit. */
