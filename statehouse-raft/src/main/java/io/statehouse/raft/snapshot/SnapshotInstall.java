@@ -23,13 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs a checkpoint from the leader when the leader's log no longer has the entries that this member lacks.
+ * Installs a checkpoint from another member when the leader's log no longer has the entries that this member lacks.
  *
  * <p>The steps are: pull, verify, fsync, switch the pointer, and notify Ratis, which then reopens the state. The
  * pointer is switched first because Ratis drops its log immediately: a crash in between must find the new state, not
  * the old state without its log.
  *
- * <p>An interrupted copy stays on disk, and the next attempt fetches only what is missing.
+ * <p>An interrupted copy stays on disk, and the next attempt fetches only what is missing. {@link CopySource} chooses the
+ * member that it comes from.
  */
 public final class SnapshotInstall implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstall.class);
@@ -40,6 +41,12 @@ public final class SnapshotInstall implements AutoCloseable {
     private final SnapshotDirectory directory;
     private final DiskGuard guard;
     private final ScheduledExecutorService thread;
+
+    /** Used by the thread only. */
+    private final CopySource sender = new CopySource(System::nanoTime);
+
+    /** Used by the thread only: the last index of the latest installed snapshot. */
+    private long installedIndex = -1;
 
     /** Used by the thread only: the applied index when the last attempt ended, or when this member started. */
     private long appliedAtAttempt;
@@ -91,29 +98,35 @@ public final class SnapshotInstall implements AutoCloseable {
     }
 
     private TermIndex install(Member leader, TermIndex firstInLog) {
+        Member from = sender.choose(leader);
         try {
-            LOG.info("installing a snapshot leader={} first_index={}", leader.id(), firstInLog.getIndex());
+            LOG.info(
+                    "installing a snapshot leader={} from={} first_index={}",
+                    leader.id(),
+                    from.id(),
+                    firstInLog.getIndex());
             Path incoming = directory.incoming();
-            fetch(leader, incoming);
+            fetch(from, incoming);
             LogPosition installed = verify(incoming);
             switchTo(incoming, installed, firstInLog);
             isCopied = true;
-            LOG.info("snapshot installed leader={} term={} index={}", leader.id(), installed.term(), installed.index());
+            installedIndex = installed.index();
+            LOG.info("snapshot installed from={} term={} index={}", from.id(), installed.term(), installed.index());
             return TermIndex.valueOf(installed.term(), installed.index());
         } catch (IOException | StoreFailedException e) {
-            throw new LogException.Unavailable("cannot install a snapshot from " + leader.id(), e);
+            throw new LogException.Unavailable("cannot install a snapshot from " + from.id(), e);
         } finally {
             appliedAtAttempt = replica.entries().reached();
         }
     }
 
-    private void fetch(Member leader, Path incoming) throws IOException {
+    private void fetch(Member from, Path incoming) throws IOException {
         if (isCopied) {
             linkLiveFiles(incoming);
         }
         var fetch = new SnapshotFetch(incoming);
-        try (FrameTimeout frames = source.apply(leader, fetch.offer())) {
-            fetch.receive(frames);
+        try (FrameTimeout frames = source.apply(from, fetch.offer())) {
+            fetch.receive(sender.track(frames));
         } catch (SnapshotFetch.NoRoomException e) {
             directory.removeIncoming();
             throw e;
@@ -140,6 +153,7 @@ public final class SnapshotInstall implements AutoCloseable {
         try {
             return SnapshotFetch.verify(directory, incoming);
         } catch (StoreFailedException e) {
+            sender.forget();
             directory.removeIncoming();
             throw e;
         }
@@ -148,6 +162,9 @@ public final class SnapshotInstall implements AutoCloseable {
     /** A member that applies entries again is catching up from the log, and no longer needs an unfinished copy. */
     private void removeIfObsolete() {
         try {
+            if (replica.entries().reached() > Math.max(appliedAtAttempt, installedIndex)) {
+                sender.forget();
+            }
             if (replica.entries().reached() > appliedAtAttempt) {
                 directory.removeIncoming();
             }
@@ -169,6 +186,7 @@ public final class SnapshotInstall implements AutoCloseable {
             if (!isSwitched) {
                 replica.expectNoReload();
             }
+            sender.completed(!isSwitched);
         }
     }
 

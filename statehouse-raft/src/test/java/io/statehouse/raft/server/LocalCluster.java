@@ -109,10 +109,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts n1 as the only founder, listening on another port than the one it advertises. A second member, n2, can join.
+     * Starts n1 as the only founder, listening on another port than the one it advertises. The other members can join.
      */
-    static LocalCluster startAlone(Path root, UnaryOperator<RaftOptions> change, int listenPort) {
-        List<Member> members = newMembers(2);
+    static LocalCluster startAlone(Path root, int size, UnaryOperator<RaftOptions> change, int listenPort) {
+        List<Member> members = newMembers(size);
         int advertised = HostPort.parse(members.getFirst().raftAddress()).port();
         Consumer<RaftProperties> settings = properties -> {
             if (GrpcConfigKeys.Server.port(properties) == advertised) {
