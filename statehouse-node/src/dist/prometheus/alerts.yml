@@ -124,3 +124,49 @@ groups:
         annotations:
           summary: "A certificate of {{ $labels.instance }} ({{ $labels.setting }}) expires within 14 days, or the new one cannot be used"
           action: "Replace the certificate and key files. The node reloads them automatically, or logs why it cannot."
+      - alert: StatehouseArchiveBehind
+        expr: max by (job, cluster) (statehouse_archive_lag_seconds) > 60
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The archive of {{ or $labels.cluster $labels.job }} is more than a minute behind"
+          action: "statehousectl archive status shows the cause. Commits continue, but a disaster would lose them."
+      - alert: StatehouseArchiveFailing
+        expr: statehouse_archive_failing > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the archive"
+          action: "statehousectl doctor shows the error. A follower with this error cannot upload when it becomes the leader."
+      - alert: StatehouseArchiveNotOnAllMembers
+        expr: min by (job, cluster) (statehouse_archive_enabled) < max by (job, cluster) (statehouse_archive_enabled)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Some members of {{ or $labels.cluster $labels.job }} have no archive.url"
+          action: "Give all members the same archive settings. Nothing is uploaded while a member without them is the leader."
+      - alert: StatehouseArchiveGap
+        # A gap lasts until archive.keep has passed, so only a new one alerts. The hour also spans changes of leader.
+        expr: >-
+          max by (job, cluster) (statehouse_archive_gaps)
+          > max by (job, cluster) (max_over_time(statehouse_archive_gaps[1h] offset 1h))
+        labels: { severity: warning }
+        annotations:
+          summary: "The archive of {{ or $labels.cluster $labels.job }} has a new range that cannot be restored"
+          action: "statehousectl archive status lists the restorable ranges. The leader takes a new base as soon as it can."
+      - alert: StatehouseArchiveBaseOld
+        expr: >-
+          time() - max by (job, cluster) (statehouse_archive_base_timestamp_seconds > 0)
+          > 2 * max by (job, cluster) (statehouse_archive_base_interval_seconds)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The newest base of {{ or $labels.cluster $labels.job }} is older than two base intervals"
+          action: "Check the leader's log. Restores take longer and nothing expires until a base is uploaded."
+      - alert: StatehouseArchiveNotDrilled
+        expr: time() - max by (job, cluster) (statehouse_archive_drill_timestamp_seconds and statehouse_archive_enabled == 1) > 8 * 86400
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: "No drill of {{ or $labels.cluster $labels.job }}'s archive has passed in eight days"
+          action: "Run statehoused drill on another machine, or check the output of its timer or CronJob."

@@ -38,3 +38,55 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{cluster="a"}', value: 1 }
+  - name: a stalled archive alerts for its lag and its failing member
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_archive_lag_seconds{job="statehouse", cluster="a", instance="a1"}', values: 0+60x20 }
+      - { series: 'statehouse_archive_lag_seconds{job="statehouse", cluster="a", instance="a2"}', values: 0x20 }
+      - { series: 'statehouse_archive_lag_seconds{job="statehouse", cluster="b", instance="b1"}', values: 2x20 }
+      - { series: 'statehouse_archive_failing{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_archive_failing{job="statehouse", cluster="b", instance="b1"}', values: 1 1 0x18 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="a", instance="a1"}', values: 1x20 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="b", instance="b1"}', values: 1x20 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="b", instance="b2"}', values: 0x20 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="off", instance="o1"}', values: 0x20 }
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertname=~"StatehouseArchive.*", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="StatehouseArchiveBehind", cluster="a"}', value: 1 }
+          - { labels: '{alertname="StatehouseArchiveFailing", cluster="a"}', value: 1 }
+          - { labels: '{alertname="StatehouseArchiveNotOnAllMembers", cluster="b"}', value: 1 }
+  - name: a new gap alerts, but an old one does not after a change of leader
+    interval: 1m
+    input_series:
+      - { series: 'statehouse_archive_gaps{job="statehouse", cluster="a", instance="a1"}', values: 0x120 1x30 }
+      - { series: 'statehouse_archive_gaps{job="statehouse", cluster="b", instance="b1"}', values: 1x78 0x72 }
+      - { series: 'statehouse_archive_gaps{job="statehouse", cluster="b", instance="b2"}', values: 0x82 1x68 }
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="StatehouseArchiveGap", alertstate="firing"})
+        eval_time: 140m
+        exp_samples:
+          - { labels: '{cluster="a"}', value: 1 }
+  # Test time starts at 0, so drills of a week ago have negative timestamps.
+  - name: an old base and a missing drill alert only where the archive is on
+    interval: 5m
+    input_series:
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="a", instance="a1"}', values: 1x80 }
+      - { series: 'statehouse_archive_drill_timestamp_seconds{job="statehouse", cluster="a", instance="a1"}', values: -700000x80 }
+      - { series: 'statehouse_archive_base_timestamp_seconds{job="statehouse", cluster="a", instance="a1"}', values: 60x80 }
+      - { series: 'statehouse_archive_base_interval_seconds{job="statehouse", cluster="a", instance="a1"}', values: 3600x80 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="b", instance="b1"}', values: 1x80 }
+      - { series: 'statehouse_archive_drill_timestamp_seconds{job="statehouse", cluster="b", instance="b1"}', values: -600000x80 }
+      - { series: 'statehouse_archive_base_timestamp_seconds{job="statehouse", cluster="b", instance="b1"}', values: 20000x80 }
+      - { series: 'statehouse_archive_base_interval_seconds{job="statehouse", cluster="b", instance="b1"}', values: 3600x80 }
+      - { series: 'statehouse_archive_enabled{job="statehouse", cluster="off", instance="o1"}', values: 0x80 }
+      - { series: 'statehouse_archive_drill_timestamp_seconds{job="statehouse", cluster="off", instance="o1"}', values: -700000x80 }
+      - { series: 'statehouse_archive_base_timestamp_seconds{job="statehouse", cluster="off", instance="o1"}', values: 0x80 }
+      - { series: 'statehouse_archive_base_interval_seconds{job="statehouse", cluster="off", instance="o1"}', values: 0x80 }
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertname=~"StatehouseArchive.*", alertstate="firing"})
+        eval_time: 365m
+        exp_samples:
+          - { labels: '{alertname="StatehouseArchiveBaseOld", cluster="a"}', value: 1 }
+          - { labels: '{alertname="StatehouseArchiveNotDrilled", cluster="a"}', value: 1 }
