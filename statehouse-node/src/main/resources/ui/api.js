@@ -17,6 +17,7 @@ export const CALLS = /** @type {const} */ ({
     compare: "TimelineService/CompareTimeline",
     agentLayer: "AgentService/Query",
     agents: "StatehouseService/ListAgents",
+    archive: "ClusterService/GetArchiveStatus",
     caller: "CallerService/GetCaller",
     createTimeline: "TimelineService/CreateTimeline",
     diff: "HistoryService/Diff",

@@ -8,7 +8,7 @@ import { isReachable } from "../links.js";
 import { isHealthy, isOlderRelease, leaderOf } from "../members.js";
 import { zone } from "../preferences.js";
 import { shell } from "../shell.js";
-import { date, duration, plural } from "../time.js";
+import { bytes, date, digits, duration, plural, stamp } from "../time.js";
 import { caller } from "../token.js";
 import { html } from "../vendor/preact.js";
 
@@ -17,6 +17,9 @@ const GIB = 2 ** 30;
 
 /** A larger clock offset is reported. */
 const CLOCK_MS = 1_000;
+
+/** A larger lag of the archive is shown as a problem, as in the alert rules. */
+const ARCHIVE_LAG_MS = 60_000;
 
 /** Matches the problem text of an unreachable member. */
 const LOST = /^cannot reach |^no answer within |: UNAVAILABLE\b/;
@@ -64,6 +67,32 @@ function ThisNode() {
     }}<//></section>`;
 }
 
+/** @param {{ status: any }} props an ArchiveStatus message */
+function ArchiveFacts({ status }) {
+    const { location: url, windows, gaps, lastBase, failure } = status;
+    if (!url) {
+        return html`<p class="note">Continuous backup is off. Set <code class="mono">archive.url</code> on all members to enable it.</p>`;
+    }
+    const now = Number(status.clockMs);
+    const lag = Number(status.lagMs);
+    const age = (/** @type {string} */ ms) => `${duration(now - Number(ms))} ago`;
+    const point = (/** @type {string} */ commit, /** @type {string} */ ms) => `commit ${digits(commit)} (${stamp(Number(ms), zone.value, now)})`;
+    return html`<dl class="facts-list">
+        <dt>Location</dt><dd><span class="mono">${printable(url)}</span>${status.encrypted && ", encrypted"}</dd>
+        ${failure && html`<dt>Failing</dt><dd class="long"><span class="dot bad" /> ${printable(failure)}</dd>`}
+        <dt>Lag</dt><dd><span class=${`dot ${failure || lag > ARCHIVE_LAG_MS ? "bad" : ""}`} /> ${lag ? `${duration(lag)} behind` : "none"}</dd>
+        <dt>Restorable</dt><dd>${windows.length ? windows.map((/** @type {any} */ range) => html`<div>${point(range.firstCommitTs, range.firstMs)} to ${point(range.lastCommitTs, range.lastMs)}</div>`) : "unknown"}</dd>
+        <dt>Gaps</dt><dd>${gaps ? html`<span class="chip minus">${plural(gaps, "gap")}</span>` : "none"}</dd>
+        <dt>Last base</dt><dd>${lastBase ? `${age(lastBase.takenMs)}, sent ${bytes(Number(lastBase.sentBytes))} of ${bytes(Number(lastBase.bytes))}` : "none"}</dd>
+        <dt>Last drill</dt><dd>${Number(status.lastDrillMs) ? `passed ${age(status.lastDrillMs)}` : "none"}</dd></dl>`;
+}
+
+/** Shows the leader's view of the continuous backup. */
+function Archive() {
+    const response = useCall("archive", {}, LIVE_MS);
+    return html`<section class="card panel"><header><h2>Archive</h2></header><${Loaded} response=${response}>${(/** @type {any} */ { status }) => html`<${ArchiveFacts} status=${status} />`}<//></section>`;
+}
+
 /** Shows the caller's grants and their expiry. */
 function Caller() {
     const { asksForTokens, token } = caller.value ?? {};
@@ -83,6 +112,7 @@ export function Cluster() {
             const healthy = members.filter(isHealthy).length;
             const lagOf = (/** @type {any} */ member) => leader?.status?.members.find((/** @type {any} */ one) => one.nodeId === member.nodeId)?.lagEntries;
             return html`<p>${leader ? html`<span class="chip plus">leader ${leader.nodeId}</span>` : html`<span class="chip minus">no leader</span> Writes are blocked until a majority of members can reach each other.`} ${healthy} of ${plural(members.length, "member")} responding.</p>
-                <section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Lag</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>`;
+                <section class="card panel"><div class="scroll" tabindex="0"><table><thead><tr><th>Member</th><th>Role</th><th>Applied</th><th>Lag</th><th>Version</th><th>HTTP</th><th>State</th><th /></tr></thead><tbody>${members.map((/** @type {any} */ member) => html`<${Row} key=${member.nodeId} member=${member} lag=${lagOf(member)} here=${member.nodeId === nodeId} isLinked=${isReachable(member.httpAddress, addresses, location.host)} />`)}</tbody></table></div></section>
+                ${isOperator() && leader?.status && html`<${Archive} />`}`;
         }}<//><${ThisNode} /><${Caller} /></div><//>`;
 }

@@ -8,6 +8,7 @@ import io.statehouse.cli.agent.SessionCommand;
 import io.statehouse.cli.agent.SessionsCommand;
 import io.statehouse.cli.agent.ToolCommand;
 import io.statehouse.cli.bench.BenchCommand;
+import io.statehouse.cli.cluster.ArchiveCommand;
 import io.statehouse.cli.cluster.BackupCommand;
 import io.statehouse.cli.cluster.ClusterCommand;
 import io.statehouse.cli.cluster.HealthCommand;
@@ -86,6 +87,7 @@ public final class Commands {
         ALL.put("export", ExportCommand::new);
         ALL.put("import", ImportCommand::new);
         ALL.put("backup", BackupCommand::new);
+        ALL.put("archive", ArchiveCommand::new);
         ALL.put("inspect", InspectCommand::new);
         ALL.put("agents", AgentsCommand::new);
         ALL.put("namespaces", NamespacesCommand::new);

@@ -5,12 +5,14 @@ import io.statehouse.proto.v1.ChangeMembersRequest;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ExamineNodeRequest;
 import io.statehouse.proto.v1.ExamineNodeResponse;
+import io.statehouse.proto.v1.GetArchiveStatusRequest;
 import io.statehouse.proto.v1.GetCallerRequest;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
 import io.statehouse.proto.v1.HistoryServiceGrpc;
 import io.statehouse.proto.v1.RemoveMember;
 import io.statehouse.proto.v1.ReplaceMember;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
+import io.statehouse.proto.v1.SyncArchiveRequest;
 import io.statehouse.proto.v1.TakeSnapshotRequest;
 import io.statehouse.proto.v1.TransferLeadershipRequest;
 import io.statehouse.proto.v1.TransferLeadershipResponse;
@@ -277,5 +279,33 @@ public final class AdminClient {
      */
     public Backup backup(String endpoint, Path directory, BiConsumer<Long, Long> progress) throws IOException {
         return new BackupCall(caller, node(endpoint)).run(directory, progress);
+    }
+
+    /** {@return the leader's view of the continuous backup} The call does not contact the archive. */
+    public ArchiveStatus archiveStatus() {
+        var method = ClusterServiceGrpc.getGetArchiveStatusMethod();
+        return ArchiveStatus.of(caller.await(caller.call(method, GetArchiveStatusRequest.getDefaultInstance(), null))
+                .getStatus());
+    }
+
+    /**
+     * Uploads immediately, and waits until every commit acknowledged before this call can be restored from the archive.
+     *
+     * @return the leader's view after the upload
+     * @throws StatehouseException.Refused if the leader has no archive
+     * @throws StatehouseException.Unavailable if the upload did not finish before the call timeout; it continues
+     */
+    public ArchiveStatus syncArchive() {
+        var method = ClusterServiceGrpc.getSyncArchiveMethod();
+        var response = caller.await(caller.longPoll(method, SyncArchiveRequest.getDefaultInstance()));
+        ArchiveStatus status = ArchiveStatus.of(response.getStatus());
+        if (!response.getSynced()) {
+            throw new StatehouseException.Unavailable(
+                    "the archive did not catch up in time: it is "
+                            + status.lag().toSeconds() + " s behind"
+                            + (status.failure().isEmpty() ? "" : "; " + status.failure()),
+                    null);
+        }
+        return status;
     }
 }

@@ -110,6 +110,12 @@ record CallSender(Failover failover, ClientOptions options, int timeline, boolea
         return failover.start(call, options.callTimeout(), tryTimeout);
     }
 
+    /** Sends an idempotent request to the leader, which may hold it for the whole call timeout. */
+    <Q, R> CompletableFuture<R> longPoll(MethodDescriptor<Q, R> method, Q request) {
+        var call = UnaryCall.of(method, placed(request), UnaryCall.Repeating.READ, UnaryCall.Route.LEADER);
+        return startWaiting(call, options.callTimeout());
+    }
+
     /** Sends a write that has no transaction id. */
     <Q, R> CompletableFuture<R> change(MethodDescriptor<Q, R> method, Q request, boolean atMostOnce) {
         var repeating = atMostOnce ? UnaryCall.Repeating.ONCE : UnaryCall.Repeating.READ;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param sharedParts how often a part of a large value stayed because a value outside the erasure has the same content
  * @param members the state of each member's disk
  * @param clean whether the erasure has finished and all members have removed the bytes from their disks
+ * @param archive the state of the erasure in the continuous backup, which does not affect {@code clean}
  */
 public record Erasure(
         long number,
@@ -35,7 +36,8 @@ public record Erasure(
         long legacyCommits,
         long sharedParts,
         List<Disk> members,
-        boolean clean) {
+        boolean clean,
+        Archive archive) {
     /** Copies the list of members. */
     public Erasure {
         members = List.copyOf(members);
@@ -55,6 +57,18 @@ public record Erasure(
      * @param waitingFor why it is not clean yet; may be empty
      */
     public record Disk(String nodeId, @Nullable Instant cleanAt, boolean removed, String waitingFor) {}
+
+    /** The state of an erasure in the continuous backup. A follower's may be a minute old. */
+    public enum Archive {
+        /** The responding node has no archive. */
+        NONE,
+        /** A restore from the archive would bring the data back. */
+        PENDING,
+        /** Every restore erases the data, but the archive still holds its bytes. */
+        RECORDED,
+        /** The objects that held the data have expired. */
+        EXPIRED
+    }
 
     static Erasure of(ErasureReceipt wire) {
         List<Disk> members = wire.getMembersList().stream()
@@ -77,6 +91,12 @@ public record Erasure(
                 wire.getLegacyCommits(),
                 wire.getSharedParts(),
                 members,
-                wire.getClean());
+                wire.getClean(),
+                switch (wire.getArchive()) {
+                    case ARCHIVE_UNSPECIFIED -> Archive.NONE;
+                    case ARCHIVE_PENDING, UNRECOGNIZED -> Archive.PENDING;
+                    case ARCHIVE_RECORDED -> Archive.RECORDED;
+                    case ARCHIVE_EXPIRED -> Archive.EXPIRED;
+                });
     }
 }

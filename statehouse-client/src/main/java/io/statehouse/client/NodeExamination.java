@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The diagnostics of one node, returned by {@link AdminClient#examine}.
@@ -23,6 +24,7 @@ import java.util.TreeMap;
  *     release
  * @param uncleanErasure the number of the earliest finished erasure that some member has not removed from its disk, or 0
  * @param uncleanErasureAge how long ago that erasure finished
+ * @param archive the node's own view of the continuous backup, or null from a node of an earlier release
  */
 public record NodeExamination(
         ClusterStatus status,
@@ -37,7 +39,8 @@ public record NodeExamination(
         Map<String, Long> certificateEndsMillis,
         long diskCompactionRoomBytes,
         long uncleanErasure,
-        Duration uncleanErasureAge) {
+        Duration uncleanErasureAge,
+        @Nullable ArchiveStatus archive) {
     /** Creates an instance with immutable copies of the given collections. */
     public NodeExamination {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
@@ -45,7 +48,7 @@ public record NodeExamination(
     }
 
     /**
-     * Creates an instance whose {@code diskCompactionRoomBytes} and {@code uncleanErasure} are 0.
+     * Creates an instance whose {@code diskCompactionRoomBytes} and {@code uncleanErasure} are 0, without an archive status.
      *
      * @param status the cluster's status as seen by the node
      * @param notReadyReason why the node cannot serve requests, or empty if it is ready
@@ -83,7 +86,8 @@ public record NodeExamination(
                 certificateEndsMillis,
                 0,
                 0,
-                Duration.ZERO);
+                Duration.ZERO,
+                null);
     }
 
     /**

@@ -333,7 +333,8 @@ final class ResponseMapper {
                 certificates,
                 answer.getDiskCompactionRoomBytes(),
                 answer.getUncleanErasure(),
-                Duration.ofMillis(answer.getUncleanErasureAgeMs()));
+                Duration.ofMillis(answer.getUncleanErasureAgeMs()),
+                answer.hasArchive() ? ArchiveStatus.of(answer.getArchive()) : null);
     }
 
     static VerifyResult verifyResult(long verifiedTs, VerifyVerdict verdict) {

@@ -1,5 +1,6 @@
 package io.statehouse.node;
 
+import io.statehouse.node.config.ConfigException;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
@@ -23,6 +24,9 @@ final class StartFailure {
     static @Nullable StartRefusedException explain(NodeConfig config, Exception failure) {
         if (failure instanceof StartRefusedException refusal) {
             return refusal;
+        }
+        if (failure instanceof ConfigException) {
+            return new StartRefusedException(ExitCode.BAD_CONFIGURATION, String.valueOf(failure.getMessage()), failure);
         }
         if (isCausedBy(failure, BindException.class) || isCausedBy(failure, UnresolvedAddressException.class)) {
             return new StartRefusedException(ExitCode.ALREADY_RUNNING, whyNotBound(config, failure), failure);

@@ -1,5 +1,6 @@
 package io.statehouse.node;
 
+import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.BackupService;
 import io.statehouse.node.admin.ClusterService;
 import io.statehouse.node.admin.DiskWatch;
@@ -8,7 +9,9 @@ import io.statehouse.node.admin.TokenService;
 import io.statehouse.node.admin.VerifyService;
 import io.statehouse.node.agent.AgentEngine;
 import io.statehouse.node.agent.session.Reducers;
+import io.statehouse.node.archive.ArchiveStores;
 import io.statehouse.node.caller.AccessPolicy;
+import io.statehouse.node.config.NodeArchive;
 import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.NodeLimits;
 import io.statehouse.node.config.NodeSecurity;
@@ -161,6 +164,7 @@ public final class StatehouseNode implements AutoCloseable {
                 past(state, core, config.limits()),
                 new ClusterService(core, config, health, Clock.systemUTC()),
                 new BackupService(state, core),
+                new ArchiveService(core, config.archive(), Clock.systemUTC()),
                 new TokenService(state, core),
                 new Services.AgentLayer(engine, threads.waiters()),
                 health);
@@ -179,6 +183,8 @@ public final class StatehouseNode implements AutoCloseable {
     private void observe(BuildInfo build, DiskGauge gauge) {
         metrics.showBuild(build.version(), build.gitSha());
         metrics.watchLog(log);
+        NodeArchive archive = config.archive();
+        metrics.watchArchive(log, archive == null ? null : archive.baseInterval());
         metrics.watchDisk(
                 () -> gauge.space().freeBytes(),
                 () -> gauge.space().totalBytes(),
@@ -218,7 +224,9 @@ public final class StatehouseNode implements AutoCloseable {
             StateMachine state = StateMachine.open(new TreeStore(), Limits.DEFAULT);
             return SoloLog.open(config.self(), state, Clock.systemUTC(), new SecureRandom());
         }
-        return RatisLog.open(raftOptions(config), metrics.logMetrics());
+        NodeArchive archive = config.archive();
+        return RatisLog.open(
+                raftOptions(config), metrics.logMetrics(), archive == null ? null : ArchiveStores.options(archive));
     }
 
     private static RaftOptions raftOptions(NodeConfig config) {

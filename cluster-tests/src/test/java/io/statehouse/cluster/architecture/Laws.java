@@ -204,7 +204,7 @@ final class Laws {
                     soleImporter("io.opentelemetry..", "io.statehouse.node.tracing.."),
                     "package io.statehouse.node.service; class A { io.opentelemetry.api.trace.Span span; }"),
             new Law(
-                    "only the node's archive package uses the AWS SDK, which some distributions omit",
+                    "only the node's archive package uses the AWS SDK, which is an optional dependency",
                     soleImporter("software.amazon..", "io.statehouse.node.archive.."),
                     "package io.statehouse.node.service; class A { software.amazon.awssdk.regions.Region region; }"),
             new Law(

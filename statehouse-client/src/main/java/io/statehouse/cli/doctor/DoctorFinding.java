@@ -40,6 +40,8 @@ record DoctorFinding(Severity severity, String about, Check check, String what, 
         /** Tool calls whose outcome is unknown. */
         TOOLS,
         /** Erased data that is still on a disk. */
-        ERASURE
+        ERASURE,
+        /** The continuous backup. */
+        ARCHIVE
     }
 }

@@ -2,6 +2,7 @@ package io.statehouse.cli.doctor;
 
 import io.statehouse.cli.doctor.DoctorFinding.Check;
 import io.statehouse.cli.doctor.DoctorFinding.Severity;
+import io.statehouse.client.ArchiveStatus;
 import io.statehouse.client.ClusterMember;
 import io.statehouse.client.MemberRole;
 import io.statehouse.client.NodeExamination;
@@ -40,6 +41,10 @@ final class NodeChecks {
         checks.applying();
         checks.members();
         checks.certificates();
+        ArchiveStatus archive = node.archive();
+        if (archive != null) {
+            checks.findings.addAll(ArchiveChecks.of(archive, node.status().role() == MemberRole.LEADER));
+        }
         return List.copyOf(checks.findings);
     }
 

@@ -5,6 +5,7 @@ import io.statehouse.cli.output.Plural;
 import io.statehouse.client.Erasure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
@@ -45,6 +46,12 @@ final class ReceiptText {
 
     static List<String> caveats(Erasure erasure) {
         List<String> lines = new ArrayList<>();
+        switch (erasure.archive()) {
+            case NONE -> {}
+            case PENDING -> lines.add("Archive: not recorded yet, so a restore would bring the data back");
+            case RECORDED -> lines.add("Archive: every restore erases the data; its bytes remain until they expire");
+            case EXPIRED -> lines.add("Archive: the data has expired");
+        }
         if (erasure.legacyCommits() > 0) {
             lines.add(legacy(erasure.legacyCommits()));
         }
@@ -88,6 +95,7 @@ final class ReceiptText {
                 .number("legacy_commits", erasure.legacyCommits())
                 .number("shared_parts", erasure.sharedParts())
                 .array("members", members)
-                .truth("clean", erasure.clean());
+                .truth("clean", erasure.clean())
+                .text("archive", erasure.archive().name().toLowerCase(Locale.ROOT));
     }
 }

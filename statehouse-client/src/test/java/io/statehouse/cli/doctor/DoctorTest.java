@@ -110,7 +110,8 @@ class DoctorTest {
                 well.certificateEndsMillis(),
                 0,
                 7,
-                age);
+                age,
+                null);
         return Doctor.findings(List.of(NodeReport.responded("n1:1", unclean), other), true).stream()
                 .filter(finding -> finding.check() == Check.ERASURE)
                 .findAny()
@@ -236,7 +237,8 @@ class DoctorTest {
                 Map.of("tls.cert", certificateEnd),
                 20 * GIB,
                 0,
-                Duration.ZERO);
+                Duration.ZERO,
+                null);
         return NodeReport.responded(id + ":1", heard);
     }
 

@@ -26,16 +26,16 @@ public final class ArchiveStores {
     /**
      * Returns a store that the caller must close.
      *
-     * @throws ConfigException for a bucket, if this distribution does not include the AWS SDK
+     * @throws ConfigException for a bucket, if the node is embedded in a program that lacks the AWS SDK
      */
     public static ObjectStore open(ArchiveLocation location) {
         return switch (location) {
             case ArchiveLocation.Directory directory -> new DirectoryStore(directory.path());
             case ArchiveLocation.Bucket bucket -> {
                 if (ArchiveStores.class.getClassLoader().getResource(SDK_CLASS) == null) {
-                    throw new ConfigException(bucket.url() + " requires the AWS SDK, which the Python and npm packages"
-                            + " and embedded nodes do not include; use the tarball or the container image, or archive"
-                            + " to a directory");
+                    throw new ConfigException(
+                            bucket.url() + " requires the AWS SDK, which is not on the class path; add"
+                                    + " s3 and url-connection-client from software.amazon.awssdk, or archive to a directory");
                 }
                 yield S3Store.open(bucket);
             }

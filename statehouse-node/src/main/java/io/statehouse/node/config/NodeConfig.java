@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param apiAddress the gRPC listen address; the address that other members use is in {@code self}
  * @param advertisedAddresses host:port by node id, for nodes that clients and members reach at different addresses
  * @param spans the span export target, or null if spans are not exported
+ * @param archive null if continuous backup is off
  * @param warnings messages to log once at startup
  * @param shown the value of each setting by name, with secrets masked
  */
@@ -53,6 +54,7 @@ public record NodeConfig(
         NodeLimits limits,
         NodeSecurity security,
         NodeAgents agents,
+        @Nullable NodeArchive archive,
         List<String> warnings,
         Map<String, String> shown) {
     private static final int LOG_SEGMENT_BYTES_MIN = 64 << 10;
@@ -145,6 +147,7 @@ public record NodeConfig(
                 NodeLimits.from(settings),
                 security,
                 NodeAgents.from(settings),
+                NodeArchive.from(settings),
                 warnings(settings, members, self),
                 settings.shown());
     }
@@ -258,6 +261,7 @@ public record NodeConfig(
         List<String> warnings = new ArrayList<>(settings.warnings());
         warnings.addAll(NodeAgents.warnings(settings));
         warnings.addAll(NodeSecurity.warnings(settings));
+        warnings.addAll(NodeArchive.warnings(settings));
         warnings.addAll(unreachableAddressWarnings(settings, members));
         warnings.addAll(listenAddressWarnings(settings, members, self));
         Set<String> advertised = new TreeSet<>(advertisedAddresses(settings).keySet());

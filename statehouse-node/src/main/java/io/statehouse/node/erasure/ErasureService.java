@@ -159,7 +159,7 @@ public final class ErasureService {
             List<ErasureReceipt> all = past.machine().erasures().list(after, PAGE_RECEIPTS);
             List<Receipts.Receipt> own = all.stream()
                     .filter(erasure -> erasure.request().namespace().equals(namespace))
-                    .map(erasure -> Receipts.of(past.machine(), erasure))
+                    .map(erasure -> Receipts.of(past.machine(), erasure, log.archiveStatus()))
                     .toList();
             return new Page(own, all.size() < PAGE_RECEIPTS ? 0 : all.getLast().number());
         });
@@ -204,7 +204,7 @@ public final class ErasureService {
         }
     }
 
-    private static Receipts.Receipt require(StateMachine machine, String namespace, long number) {
+    private Receipts.Receipt require(StateMachine machine, String namespace, long number) {
         ErasureReceipt found = machine.erasures().find(number);
         if (found == null || !found.request().namespace().equals(namespace)) {
             throw new ServiceException(
@@ -212,6 +212,6 @@ public final class ErasureService {
                     "namespace " + namespace + " has no erasure " + number,
                     Map.of("thing", "erasure"));
         }
-        return Receipts.of(machine, found);
+        return Receipts.of(machine, found, log.archiveStatus());
     }
 }

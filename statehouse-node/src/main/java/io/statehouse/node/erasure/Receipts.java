@@ -1,13 +1,15 @@
 package io.statehouse.node.erasure;
 
+import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.raft.Members;
 import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.apply.StateMachine;
 import io.statehouse.statemachine.command.CleanupProgress;
 import io.statehouse.statemachine.state.ErasureReceipt;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Joins the record of an erasure with the state of the members' disks. */
+/** Joins the record of an erasure with the state of the members' disks and of the archive. */
 public final class Receipts {
     private Receipts() {}
 
@@ -16,7 +18,7 @@ public final class Receipts {
      *
      * @param isClean whether it has finished and all members have removed the bytes
      */
-    public record Receipt(ErasureReceipt erasure, List<Member> members, boolean isClean) {
+    public record Receipt(ErasureReceipt erasure, List<Member> members, boolean isClean, Archive archive) {
         public Receipt {
             members = List.copyOf(members);
         }
@@ -30,9 +32,20 @@ public final class Receipts {
      */
     public record Member(String nodeId, long cleanMillis, boolean isRemoved, String waitingFor) {}
 
-    static Receipt of(StateMachine machine, ErasureReceipt erasure) {
+    /** The state of an erasure in the continuous backup. */
+    public enum Archive {
+        /** This node has no archive. */
+        NONE,
+        /** A restore would bring the data back. */
+        PENDING,
+        /** Every restore erases the data, but the archive still holds its bytes. */
+        RECORDED,
+        EXPIRED
+    }
+
+    static Receipt of(StateMachine machine, ErasureReceipt erasure, @Nullable ArchiveStatus archive) {
         if (!erasure.isFinished()) {
-            return new Receipt(erasure, List.of(), false);
+            return new Receipt(erasure, List.of(), false, archive == null ? Archive.NONE : Archive.PENDING);
         }
         CommitTs at = erasure.finished().commitTs();
         CleanupProgress progress = machine.cleanups().of(at);
@@ -44,6 +57,13 @@ public final class Receipts {
                         member.isRemoved(),
                         isClean ? "" : member.waitingFor()))
                 .toList();
-        return new Receipt(erasure, members, isClean);
+        return new Receipt(erasure, members, isClean, archive == null ? Archive.NONE : stateIn(archive.erasures(), at));
+    }
+
+    private static Archive stateIn(ArchiveStatus.ErasureMarks marks, CommitTs finished) {
+        if (finished.value() <= marks.expiredThrough().value()) {
+            return Archive.EXPIRED;
+        }
+        return finished.value() <= marks.recordedThrough().value() ? Archive.RECORDED : Archive.PENDING;
     }
 }

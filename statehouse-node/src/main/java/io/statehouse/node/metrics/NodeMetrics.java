@@ -52,6 +52,7 @@ public final class NodeMetrics implements AutoCloseable {
             .register(registry);
     private volatile Supplier<Map<String, @Nullable Instant>> certificateEnds = Map::of;
     private volatile @Nullable ClusterMetrics cluster;
+    private volatile @Nullable ArchiveMetrics archive;
     private volatile @Nullable NamespaceMetrics namespaces;
 
     public NodeMetrics() {
@@ -150,6 +151,11 @@ public final class NodeMetrics implements AutoCloseable {
         namespaces = new NamespaceMetrics(log);
     }
 
+    /** Registers the metrics of the continuous backup. The interval is null if the node has no archive. */
+    public void watchArchive(ReplicatedLog log, @Nullable Duration baseInterval) {
+        archive = new ArchiveMetrics(registry, log, baseInterval);
+    }
+
     public void showBuild(String version, String gitSha) {
         Gauge.builder("statehouse.build", () -> 1)
                 .description("Always 1; the labels identify the build")
@@ -221,6 +227,10 @@ public final class NodeMetrics implements AutoCloseable {
         ClusterMetrics watched = cluster;
         if (watched != null) {
             watched.refresh();
+        }
+        ArchiveMetrics archived = archive;
+        if (archived != null) {
+            archived.refresh();
         }
         List<MultiGauge.Row<?>> ends = new ArrayList<>();
         certificateEnds

@@ -1,10 +1,12 @@
 package io.statehouse.node.grpc.endpoint;
 
 import io.grpc.stub.StreamObserver;
+import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.ClusterService;
 import io.statehouse.node.caller.CallContext;
 import io.statehouse.node.grpc.call.Calls;
 import io.statehouse.node.grpc.forward.LeaderCalls;
+import io.statehouse.node.grpc.mapping.ArchiveMapper;
 import io.statehouse.node.grpc.mapping.MembershipMapper;
 import io.statehouse.proto.v1.ChangeMembersRequest;
 import io.statehouse.proto.v1.ChangeMembersResponse;
@@ -12,6 +14,8 @@ import io.statehouse.proto.v1.ClusterMember;
 import io.statehouse.proto.v1.ClusterServiceGrpc;
 import io.statehouse.proto.v1.ExamineNodeRequest;
 import io.statehouse.proto.v1.ExamineNodeResponse;
+import io.statehouse.proto.v1.GetArchiveStatusRequest;
+import io.statehouse.proto.v1.GetArchiveStatusResponse;
 import io.statehouse.proto.v1.GetClusterStatusRequest;
 import io.statehouse.proto.v1.GetClusterStatusResponse;
 import io.statehouse.proto.v1.MemberRole;
@@ -19,6 +23,8 @@ import io.statehouse.proto.v1.NodeCertificate;
 import io.statehouse.proto.v1.NodeSetting;
 import io.statehouse.proto.v1.ResetLogTimeRequest;
 import io.statehouse.proto.v1.ResetLogTimeResponse;
+import io.statehouse.proto.v1.SyncArchiveRequest;
+import io.statehouse.proto.v1.SyncArchiveResponse;
 import io.statehouse.proto.v1.TakeSnapshotRequest;
 import io.statehouse.proto.v1.TakeSnapshotResponse;
 import io.statehouse.proto.v1.TransferLeadershipRequest;
@@ -28,7 +34,7 @@ import io.statehouse.raft.Member;
 import java.util.TreeMap;
 
 /** Handles the cluster administration RPCs. */
-record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, String version)
+record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, ArchiveService archive, String version)
         implements ClusterServiceGrpc.AsyncService {
     @Override
     public void getClusterStatus(GetClusterStatusRequest request, StreamObserver<GetClusterStatusResponse> observer) {
@@ -91,10 +97,36 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
 
     @Override
     public void examineNode(ExamineNodeRequest request, StreamObserver<ExamineNodeResponse> observer) {
-        calls.respondNow(observer, () -> examined(cluster.examine(Calls.caller())));
+        calls.respondNow(observer, () -> examined(cluster.examine(Calls.caller()), archive.local(Calls.caller())));
     }
 
-    private ExamineNodeResponse examined(ClusterService.Examined node) {
+    @Override
+    public void getArchiveStatus(GetArchiveStatusRequest request, StreamObserver<GetArchiveStatusResponse> observer) {
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getGetArchiveStatusMethod(),
+                request,
+                () -> archive.status(Calls.caller())
+                        .thenApply(report -> GetArchiveStatusResponse.newBuilder()
+                                .setStatus(ArchiveMapper.status(report))
+                                .build()));
+    }
+
+    @Override
+    public void syncArchive(SyncArchiveRequest request, StreamObserver<SyncArchiveResponse> observer) {
+        CallContext caller = Calls.caller();
+        leader.respond(
+                observer,
+                ClusterServiceGrpc.getSyncArchiveMethod(),
+                request,
+                () -> archive.sync(caller)
+                        .thenApply(isSynced -> SyncArchiveResponse.newBuilder()
+                                .setSynced(isSynced)
+                                .setStatus(ArchiveMapper.status(archive.local(caller)))
+                                .build()));
+    }
+
+    private ExamineNodeResponse examined(ClusterService.Examined node, ArchiveService.Report archived) {
         String reason = node.whyNotReady();
         ExamineNodeResponse.Builder response = ExamineNodeResponse.newBuilder()
                 .setStatus(status(node.cluster()))
@@ -105,7 +137,8 @@ record ClusterEndpoint(Calls calls, LeaderCalls leader, ClusterService cluster, 
                 .setDiskReserveBytes(node.disk().reserveBytes())
                 .setDiskCompactionRoomBytes(node.compactionRoomBytes())
                 .setUncleanErasure(node.uncleanErasure().number())
-                .setUncleanErasureAgeMs(node.uncleanErasure().ageMillis());
+                .setUncleanErasureAgeMs(node.uncleanErasure().ageMillis())
+                .setArchive(ArchiveMapper.status(archived));
         new TreeMap<>(node.settings())
                 .forEach((name, value) -> response.addSettings(
                         NodeSetting.newBuilder().setName(name).setValue(value)));

@@ -1,5 +1,6 @@
 package io.statehouse.node.grpc.endpoint;
 
+import io.statehouse.node.admin.ArchiveService;
 import io.statehouse.node.admin.BackupService;
 import io.statehouse.node.admin.ClusterService;
 import io.statehouse.node.admin.NamespaceService;
@@ -26,6 +27,7 @@ public record Services(
         Past past,
         ClusterService cluster,
         BackupService backups,
+        ArchiveService archive,
         TokenService tokens,
         AgentLayer agents,
         NodeHealth health) {

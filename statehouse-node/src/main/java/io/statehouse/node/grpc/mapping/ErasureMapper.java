@@ -113,7 +113,14 @@ public final class ErasureMapper {
                 .setCommits(tally.commits())
                 .setLegacyCommits(tally.legacyCommits())
                 .setSharedParts(tally.sharedParts())
-                .setClean(receipt.isClean());
+                .setClean(receipt.isClean())
+                .setArchive(
+                        switch (receipt.archive()) {
+                            case NONE -> ErasureReceipt.Archive.ARCHIVE_UNSPECIFIED;
+                            case PENDING -> ErasureReceipt.Archive.ARCHIVE_PENDING;
+                            case RECORDED -> ErasureReceipt.Archive.ARCHIVE_RECORDED;
+                            case EXPIRED -> ErasureReceipt.Archive.ARCHIVE_EXPIRED;
+                        });
         for (Receipts.Member member : receipt.members()) {
             wire.addMembers(MemberCleanup.newBuilder()
                     .setNodeId(member.nodeId())

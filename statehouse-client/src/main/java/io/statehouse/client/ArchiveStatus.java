@@ -1,0 +1,98 @@
+package io.statehouse.client;
+
+import io.statehouse.proto.v1.ArchiveBase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's view of the continuous backup. Only the leader reports {@code lag}, {@code windows} and {@code gaps}.
+ *
+ * @param nodeId the reporting node
+ * @param reportedAt that node's clock when it responded
+ * @param location the archive's URL or path, or empty if the node has no archive
+ * @param encrypted whether the node encrypts what it uploads
+ * @param lag the age of the oldest log entry that a restore would not reach, or zero
+ * @param windows the ranges that can be restored, oldest first
+ * @param gaps the number of ranges that cannot be restored, between the windows or after the last one
+ * @param lastBase the newest uploaded checkpoint, or null if none is known
+ * @param baseInterval the configured time between bases
+ * @param lastDrill when a drill last passed, or null if none has
+ * @param failure why the archive is failing now, or empty if it works
+ */
+public record ArchiveStatus(
+        String nodeId,
+        Instant reportedAt,
+        String location,
+        boolean encrypted,
+        Duration lag,
+        List<Window> windows,
+        int gaps,
+        @Nullable Base lastBase,
+        Duration baseInterval,
+        @Nullable Instant lastDrill,
+        String failure) {
+    /** Copies the list of windows. */
+    public ArchiveStatus {
+        windows = List.copyOf(windows);
+    }
+
+    /**
+     * A range in which every commit can be restored, including both ends.
+     *
+     * @param firstCommitTs the first commit
+     * @param from the earliest time
+     * @param lastCommitTs the last commit
+     * @param to the latest time
+     */
+    public record Window(long firstCommitTs, Instant from, long lastCommitTs, Instant to) {}
+
+    /**
+     * An uploaded checkpoint.
+     *
+     * @param commitTs its last commit
+     * @param takenAt when it was taken
+     * @param bytes the size of its files
+     * @param sentBytes the part of them that had to be uploaded
+     */
+    public record Base(long commitTs, Instant takenAt, long bytes, long sentBytes) {}
+
+    /** {@return whether the node has an archive} */
+    public boolean enabled() {
+        return !location.isEmpty();
+    }
+
+    /** {@return the last commit that can be restored, or 0 if none is known} */
+    public long archivedCommitTs() {
+        return windows.isEmpty() ? 0 : windows.get(windows.size() - 1).lastCommitTs();
+    }
+
+    static ArchiveStatus of(io.statehouse.proto.v1.ArchiveStatus wire) {
+        ArchiveBase base = wire.getLastBase();
+        return new ArchiveStatus(
+                wire.getNodeId(),
+                Instant.ofEpochMilli(wire.getClockMs()),
+                wire.getLocation(),
+                wire.getEncrypted(),
+                Duration.ofMillis(wire.getLagMs()),
+                wire.getWindowsList().stream()
+                        .map(window -> new Window(
+                                window.getFirstCommitTs(),
+                                Instant.ofEpochMilli(window.getFirstMs()),
+                                window.getLastCommitTs(),
+                                Instant.ofEpochMilli(window.getLastMs())))
+                        .toList(),
+                wire.getGaps(),
+                wire.hasLastBase()
+                        ? new Base(
+                                base.getCommitTs(),
+                                Instant.ofEpochMilli(base.getTakenMs()),
+                                base.getBytes(),
+                                base.getSentBytes())
+                        : null,
+                Duration.ofMillis(wire.getBaseIntervalMs()),
+                wire.getLastDrillMs() == 0 ? null : Instant.ofEpochMilli(wire.getLastDrillMs()),
+                wire.getFailure());
+    }
+}
