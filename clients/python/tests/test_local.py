@@ -87,6 +87,15 @@ def test_second_client_joins_the_node_and_leaves_it_running(shared):
 
 
 @pytest.mark.long
+def test_log_is_configured_and_holds_no_requests(shared):
+    shared.put("ada", "note", "private")
+    log = (shared.directory / "local" / "node.log").read_text()
+    assert "node serves" in log
+    assert "DEBUG" not in log
+    assert announced(shared.directory)["token"] not in log
+
+
+@pytest.mark.long
 def test_every_port_refuses_callers_without_the_token(shared):
     node = announced(shared.directory)
     for token in ("", "0" * 64):

@@ -61,6 +61,7 @@ final class LocalMode {
      * @throws StartRefusedException if the node cannot start
      */
     void serveOnDemand(Path data) throws InterruptedException {
+        NodeLogging.startLocal();
         try {
             LocalDirectory directory = LocalDirectory.open(data);
             if (!lock(directory, LOCK_WAIT)) {
@@ -80,6 +81,7 @@ final class LocalMode {
      * @throws StartRefusedException if the node cannot start
      */
     void serveInForeground(Flags.Action.Dev dev, PrintStream out) throws InterruptedException {
+        NodeLogging.startLocal();
         Path data = dev.directory();
         NodeConfig config = LocalSettings.of(data, dev.addresses(), environment, "");
         try {
@@ -140,7 +142,7 @@ final class LocalMode {
     }
 
     private static void begin(LocalDirectory directory) throws IOException {
-        NodeLogging.startInFile(directory.log());
+        NodeLogging.redirectTo(directory.log());
         // This thread also keeps the lock's channel from being closed by the garbage collector.
         Thread.ofPlatform().name("statehouse-directory").daemon().start(() -> {
             while (true) {

@@ -24,14 +24,18 @@ final class NodeLogging {
                 });
     }
 
-    /** Redirects stdout to a new log file, keeps the previous one with the suffix {@code .1}, and repeats errors on stderr. */
-    static void startInFile(Path file) throws IOException {
+    /** Logs to stdout, and repeats errors on stderr. */
+    static void startLocal() {
+        configure("logback-local.xml");
+    }
+
+    /** Redirects stdout to a new log file, and keeps the previous one with the suffix {@code .1}. */
+    static void redirectTo(Path file) throws IOException {
         if (Files.exists(file)) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
         // Logback's file appenders would interpret ${...} and % in the path.
         System.setOut(new PrintStream(file.toFile(), StandardCharsets.UTF_8));
-        configure("logback-local.xml");
     }
 
     private static void configure(String resource) {
