@@ -40,6 +40,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return propose(caller, command);
     }
 
+    /** Runs an action that proposes several commands on this thread, so that they can share one log entry. */
+    default void proposeTogether(Runnable proposals) {
+        proposals.run();
+    }
+
     /**
      * Completes when this replica has applied every commit that was acknowledged anywhere before this call. Works on
      * any member; a follower gets a read index from the leader. Callbacks run on a log thread and must be short.

@@ -24,6 +24,9 @@ public final class CommandQueue {
 
     private static final int TIMES_FREE = 3;
 
+    /** True on a thread that is in {@link #addTogether}. */
+    private static final ThreadLocal<Boolean> IS_ADDING_MORE = ThreadLocal.withInitial(() -> false);
+
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasBatch = lock.newCondition();
@@ -71,6 +74,25 @@ public final class CommandQueue {
         }
     }
 
+    /**
+     * Runs an action that adds several commands, and wakes the proposer only after the last. Other threads are not
+     * delayed, and may wake it earlier.
+     */
+    void addTogether(Runnable additions) {
+        IS_ADDING_MORE.set(true);
+        try {
+            additions.run();
+        } finally {
+            IS_ADDING_MORE.set(false);
+            lock.lock();
+            try {
+                signalIfBatchIsReady();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
     private @Nullable LogException tryAdd(PendingCommand command) {
         lock.lock();
         try {
@@ -91,7 +113,9 @@ public final class CommandQueue {
             line.bytes += command.bytes();
             bytes += command.bytes();
             size++;
-            signalIfBatchIsReady();
+            if (!IS_ADDING_MORE.get()) {
+                signalIfBatchIsReady();
+            }
             return null;
         } finally {
             lock.unlock();

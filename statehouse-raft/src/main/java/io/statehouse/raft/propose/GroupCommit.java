@@ -108,6 +108,11 @@ public final class GroupCommit implements AutoCloseable {
         return command.reply();
     }
 
+    /** Runs an action that proposes several commands, and wakes the proposer only after the last. */
+    public void proposeTogether(Runnable proposals) {
+        queue.addTogether(proposals);
+    }
+
     private void proposeUntilClosed() {
         try {
             for (long batchId = 1; ; batchId++) {

@@ -179,6 +179,16 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public void proposeTogether(Runnable proposals) {
+        var member = running;
+        if (member == null) {
+            proposals.run();
+        } else {
+            member.proposals.proposeTogether(proposals);
+        }
+    }
+
+    @Override
     public CompletableFuture<Void> awaitReadable() {
         return orFailed(() -> running().reads.awaitReadable());
     }

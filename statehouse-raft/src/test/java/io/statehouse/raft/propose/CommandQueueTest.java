@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.statehouse.raft.LogCommands;
 import io.statehouse.raft.LogException;
 import io.statehouse.statemachine.command.StorePart;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
@@ -39,6 +41,24 @@ class CommandQueueTest {
 
         queue.settled();
         assertThat(queue.isBetween()).isFalse();
+    }
+
+    @Test
+    void commandsAddedTogetherFormOneBatch() {
+        queue.open();
+        var batch = new FutureTask<>(() -> queue.take(100, 1_000));
+        Thread proposer = Thread.ofPlatform().daemon().start(batch);
+        while (proposer.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+        }
+
+        queue.addTogether(() -> {
+            queue.add(command(10));
+            assertThat(batch).failsWithin(Duration.ofMillis(50));
+            queue.add(command(10));
+        });
+
+        assertThat(batch).succeedsWithin(Duration.ofSeconds(30)).matches(commands -> commands.size() == 2);
     }
 
     @Test

@@ -16,13 +16,14 @@ import io.statehouse.proto.v1.CommitResponse;
 import io.statehouse.proto.v1.CommitStreamServiceGrpc;
 import io.statehouse.proto.v1.StreamedAnswer;
 import io.statehouse.proto.v1.StreamedCommit;
+import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.command.CommitTransaction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the bidirectional stream that multiplexes commits. */
-record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams streams)
+record CommitStreamEndpoint(StateService state, ReplicatedLog log, ApiMapper api, OpenStreams streams)
         implements CommitStreamServiceGrpc.AsyncService {
     private static final int BATCH_MAX = 32;
 
@@ -42,7 +43,7 @@ record CommitStreamEndpoint(StateService state, ApiMapper api, OpenStreams strea
             serve(caller, message, stream);
         } else {
             stream.expectMoreResponses(batch.size() - 1);
-            batch.forEach(request -> serve(caller, request, stream));
+            log.proposeTogether(() -> batch.forEach(request -> serve(caller, request, stream)));
         }
     }
 

@@ -67,7 +67,7 @@ public record Endpoints(
                 StatehouseServiceGrpc.bindService(new StateEndpoint(calls, services, reads, api, homes, version)),
                 HistoryServiceGrpc.bindService(new HistoryEndpoint(calls, leader, past, limits, threads, starts)),
                 WatchServiceGrpc.bindService(watches),
-                CommitStreamServiceGrpc.bindService(new CommitStreamEndpoint(state, api, streams)),
+                CommitStreamServiceGrpc.bindService(new CommitStreamEndpoint(state, log, api, streams)),
                 ReadStreamServiceGrpc.bindService(new ReadStreamEndpoint(state, reads, streams)),
                 ClusterServiceGrpc.bindService(cluster),
                 AdminServiceGrpc.bindService(new AdminEndpoint(services.backups(), limits, threads)),
