@@ -2,6 +2,7 @@ package io.statehouse.raft;
 
 import java.time.Duration;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +26,15 @@ public abstract class PeriodicTask implements AutoCloseable {
     public final void start() {
         var unused =
                 thread.scheduleWithFixedDelay(this::poll, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs the task once more, as soon as its thread is free. Does nothing after {@link #close}. */
+    public final void pollNow() {
+        try {
+            thread.execute(this::poll);
+        } catch (RejectedExecutionException e) {
+            // Closed.
+        }
     }
 
     @Override

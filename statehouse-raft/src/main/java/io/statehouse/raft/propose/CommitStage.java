@@ -4,8 +4,11 @@ import jdk.jfr.Category;
 import jdk.jfr.DataAmount;
 import jdk.jfr.Description;
 import jdk.jfr.Event;
+import jdk.jfr.FlightRecorder;
+import jdk.jfr.FlightRecorderListener;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
+import jdk.jfr.Registered;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
@@ -20,12 +23,24 @@ import jdk.jfr.Timespan;
 @Category("Statehouse")
 @Description("A stage of a batch of commits on its way through this member")
 @StackTrace(false)
+@Registered(false)
 public final class CommitStage extends Event {
     static final String PROPOSE = "propose";
     static final String REPLICATE = "replicate";
     static final String ANSWER = "answer";
     public static final String APPLY = "apply";
     public static final String FLUSH = "flush";
+
+    static {
+        // Registration loads much of the recorder, which would delay the first commit, so it waits for the first
+        // recording.
+        FlightRecorder.addListener(new FlightRecorderListener() {
+            @Override
+            public void recorderInitialized(FlightRecorder recorder) {
+                FlightRecorder.register(CommitStage.class);
+            }
+        });
+    }
 
     @Label("Stage")
     final String stage;

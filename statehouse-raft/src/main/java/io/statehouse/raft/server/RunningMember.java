@@ -322,6 +322,7 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
             if (archiver != null) {
                 archiver.wake();
             }
+            features.pollNow();
         }
     }
 
