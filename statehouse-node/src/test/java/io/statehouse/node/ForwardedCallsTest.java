@@ -26,7 +26,9 @@ import io.statehouse.proto.v1.TransactionOperation;
 import io.statehouse.proto.v1.TransactionStatus;
 import io.statehouse.raft.ClusterView;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +78,19 @@ class ForwardedCallsTest {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("statehouse-no-forward", Metadata.ASCII_STRING_MARSHALLER), "1");
         return client.stub().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    @Test
+    void onlyFollowersNameTheLeaderInHttpResponses() {
+        Function<TestNode, Optional<String>> hint = node -> HttpProbe.send(
+                        node.httpPort(), "GET", "/statehouse.v1.StatehouseService/Version?encoding=json&message=%7B%7D")
+                .headers()
+                .firstValue("statehouse-leader");
+        TestNode leader = cluster.leader();
+
+        assertThat(hint.apply(leader)).isEmpty();
+        assertThat(hint.apply(cluster.followers().get(0)))
+                .contains(leader.node().cluster().self().id());
     }
 
     private CommitRequest conditional(String key, long version) {

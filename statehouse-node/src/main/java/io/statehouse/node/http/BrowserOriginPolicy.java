@@ -27,7 +27,8 @@ record BrowserOriginPolicy(List<String> hosts, List<String> origins) {
     private static final String ANY = "*";
 
     /** Response headers that cross-origin pages may read. */
-    private static final String EXPOSED_HEADERS = "connect-content-encoding, retry-after, trailer-statehouse-trace";
+    private static final String EXPOSED_HEADERS =
+            "connect-content-encoding, retry-after, statehouse-leader, trailer-statehouse-trace";
 
     /** Adds CORS headers to an allowed request and returns true, or responds with 403 and returns false. */
     boolean admit(Request request, Response response, Callback callback) {

@@ -15,7 +15,9 @@ import io.statehouse.node.limit.FairShareLimiter;
 import io.statehouse.node.metrics.NodeMetrics;
 import io.statehouse.node.security.ApiTls;
 import io.statehouse.node.security.ProtoAccessRules;
+import io.statehouse.raft.Leadership;
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.Member;
 import io.statehouse.statemachine.Grant;
 import io.statehouse.statemachine.Role;
 import java.time.Duration;
@@ -49,6 +51,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int ACCEPT_QUEUE_MAX = 64;
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
     private static final Set<String> OWN_PAGES = Set.of("/healthz", "/readyz", "/health", "/metrics");
+    private static final String LEADER_HEADER = "statehouse-leader";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     private final Server server;
@@ -183,6 +186,7 @@ public final class HttpServer implements AutoCloseable {
                         HttpStatus.FORBIDDEN_403,
                         "the dashboard is read-only (http.dashboard.readonly); use statehousectl or a client\n");
             } else if (connect.handles(path)) {
+                nameOtherLeader(response);
                 connect.handle(request, response, callback);
             } else if (!path.equals(McpCalls.PATH)) {
                 rpc.handle(request, response, callback);
@@ -194,6 +198,19 @@ public final class HttpServer implements AutoCloseable {
                         callback,
                         HttpStatus.NOT_FOUND_404,
                         "MCP is not served here; http.mcp=true (STATEHOUSE_HTTP_MCP) turns it on\n");
+            }
+        }
+
+        /** Tells the client that another node is the leader, so that it can try its other addresses. */
+        private void nameOtherLeader(Response response) {
+            try {
+                Leadership known = node.log().leadership();
+                Member leader = known.leader();
+                if (leader != null && !leader.id().equals(known.self().id())) {
+                    response.getHeaders().put(LEADER_HEADER, leader.id());
+                }
+            } catch (LogException e) {
+                // The log is not running, so no leader is known.
             }
         }
 
