@@ -8,7 +8,12 @@ public abstract sealed class LogException extends RuntimeException {
         super(message, cause);
     }
 
-    /** This member is not the leader. Nothing was proposed. */
+    /** Creates an exception without a stack trace, for a failure that is part of normal operation. */
+    private LogException(String message) {
+        super(message, null, true, false);
+    }
+
+    /** This member is not the leader. Nothing was proposed. Every forwarded write begins with this exception. */
     public static final class NotLeader extends LogException {
         public static final String UNKNOWN = "no leader is known";
 
@@ -19,7 +24,7 @@ public abstract sealed class LogException extends RuntimeException {
         }
 
         public NotLeader(@Nullable Member leader, String message) {
-            super(message, null);
+            super(message);
             this.leader = leader;
         }
 

@@ -57,6 +57,11 @@ public record CallContext(Authority authority, Hop hop, long deadlineNanos, Hang
         METHOD_AT_LEADER
     }
 
+    /** Returns this context with tasks that run on the submitting thread. */
+    public CallContext inline() {
+        return new CallContext(authority, hop, deadlineNanos, hangUp, Runnable::run);
+    }
+
     /** Returns whether this node may forward the call to the leader. */
     public boolean mayForward() {
         return hop == Hop.FREE || hop == Hop.AT_HOME;

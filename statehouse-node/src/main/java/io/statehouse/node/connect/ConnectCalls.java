@@ -220,7 +220,7 @@ public final class ConnectCalls implements AutoCloseable {
         var requests = new RequestReader.Form(
                 body.reader(), head.isEnveloped(), head.isCompressed(), served.requestBytesMax());
         var intake = new RequestReader(
-                exchange, call, requests, bytes, waiters.of(served.accounts().apply(call, headers)));
+                exchange, call, requests, bytes, waiters, served.accounts().apply(call, headers));
         if (head.message() == null) {
             intake.start();
         } else {

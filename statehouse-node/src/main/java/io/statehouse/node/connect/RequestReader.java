@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.statehouse.node.decision.WaiterThreads;
 import io.statehouse.node.error.Refusals;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,7 +31,8 @@ final class RequestReader implements Runnable {
     private final HttpCall<?, ?> call;
     private final Form form;
     private final ServerStreamTracer bytes;
-    private final Executor executor;
+    private final WaiterThreads waiters;
+    private final String account;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private long discardedBytes;
     private long discardingSinceNanos;
@@ -47,14 +49,21 @@ final class RequestReader implements Runnable {
     /**
      * Creates the reader.
      *
-     * @param executor parses and dispatches the request, and must allow blocking
+     * @param waiters parse and dispatch the request, under a permit of the account
      */
-    RequestReader(Exchange exchange, HttpCall<?, ?> call, Form form, ServerStreamTracer bytes, Executor executor) {
+    RequestReader(
+            Exchange exchange,
+            HttpCall<?, ?> call,
+            Form form,
+            ServerStreamTracer bytes,
+            WaiterThreads waiters,
+            String account) {
         this.exchange = exchange;
         this.call = call;
         this.form = form;
         this.bytes = bytes;
-        this.executor = executor;
+        this.waiters = waiters;
+        this.account = account;
     }
 
     /** Dispatches a message that arrived in the URL. */
@@ -66,7 +75,7 @@ final class RequestReader implements Runnable {
         }
     }
 
-    /** Starts reading the body. */
+    /** Starts reading the body. Must be called on a waiter thread, which also dispatches a body that has already arrived. */
     void start() {
         long length = exchange.request().getLength();
         if (!call.isClosed() && length > form.bytesMax() + AROUND_BYTES_MAX) {
@@ -77,12 +86,17 @@ final class RequestReader implements Runnable {
             exchange.readOver();
             return;
         }
-        run();
+        read(task -> waiters.work(account, task));
+    }
+
+    /** Continues on one of Jetty's threads, when more of the body has arrived. */
+    @Override
+    public void run() {
+        read(waiters.of(account));
     }
 
     /** Reads the available chunks, and registers to run again when more arrive. */
-    @Override
-    public void run() {
+    private void read(Executor executor) {
         while (true) {
             Content.Chunk chunk = exchange.request().read();
             if (chunk == null) {

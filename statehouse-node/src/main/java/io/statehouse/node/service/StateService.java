@@ -97,12 +97,15 @@ public final class StateService {
 
     /** Commits all operations atomically. A rejection fails the future. */
     public CompletableFuture<Reply.Committed> commit(CallContext caller, CommitTransaction transaction) {
-        return commit(caller, transaction, access.sourceOf(caller), log::propose);
+        return commit(caller, transaction, access.sourceOf(caller), log::propose, caller);
     }
 
-    /** Commits for a caller whose continuation only sends the response; see {@link ReplicatedLog#proposeInline}. */
+    /**
+     * Commits for a caller whose continuation only sends the response. It may run on the apply thread (see {@link
+     * ReplicatedLog#proposeInline}), or on the thread of the connection to the leader.
+     */
     public CompletableFuture<Reply.Committed> commitInline(CallContext caller, CommitTransaction transaction) {
-        return commit(caller, transaction, access.sourceOf(caller), log::proposeInline);
+        return commit(caller, transaction, access.sourceOf(caller), log::proposeInline, caller.inline());
     }
 
     /** Puts a checked transaction into the log. */
@@ -110,13 +113,18 @@ public final class StateService {
         CompletableFuture<Reply> propose(String account, CommitTransaction transaction);
     }
 
+    /** Commits here, or forwards the commit in the context {@code forwarder}, whose executor receives the response. */
     private CompletableFuture<Reply.Committed> commit(
-            CallContext caller, CommitTransaction transaction, CommitSource source, Proposal proposal) {
+            CallContext caller,
+            CommitTransaction transaction,
+            CommitSource source,
+            Proposal proposal,
+            CallContext forwarder) {
         admit(caller, transaction, source);
         return repeatedOnLeader(
                         caller,
                         () -> propose(caller, transaction, proposal),
-                        peer -> forward(peer, caller, transaction, source))
+                        peer -> forward(peer, forwarder, transaction, source))
                 .whenComplete((committed, failure) -> {
                     // Only the node that the client called counts the commit.
                     if (!caller.isAtLeader()) {
@@ -209,7 +217,7 @@ public final class StateService {
     public CompletableFuture<Reply.Committed> commitInTime(
             CallContext caller, CommitTransaction transaction, CommitSource source) {
         guard.checkSendable(transaction);
-        return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction, source, log::propose));
+        return deadlines.committedWithin(caller.timeLeft(), commit(caller, transaction, source, log::propose, caller));
     }
 
     private void requireRoom(CommitTransaction transaction) {

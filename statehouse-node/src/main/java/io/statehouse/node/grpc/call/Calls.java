@@ -315,6 +315,14 @@ public final class Calls implements ServerInterceptor {
         return unaryInFlight.get() <= FEW ? Runnable::run : threads;
     }
 
+    /**
+     * Returns whether the current unary call may be answered on a thread of the log or of a connection. This requires
+     * that few calls are in flight and that the caller is not in this JVM, where its callbacks could run on that thread.
+     */
+    public boolean isQuiet() {
+        return unaryInFlight.get() <= FEW && CallBytes.current() != null;
+    }
+
     public <R extends MessageLite> void respondNow(StreamObserver<R> observer, Supplier<R> work) {
         respond(observer, () -> CompletableFuture.completedFuture(work.get()));
     }

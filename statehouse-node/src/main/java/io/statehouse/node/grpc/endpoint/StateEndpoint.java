@@ -48,6 +48,8 @@ import io.statehouse.proto.v1.VersionResponse;
 import io.statehouse.proto.v1.WriteRequest;
 import io.statehouse.proto.v1.WriteResponse;
 import io.statehouse.statemachine.TxnId;
+import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -109,11 +111,7 @@ record StateEndpoint(
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> observer) {
         if (request.hasTransaction()) {
-            calls.respond(
-                    observer,
-                    () -> services.state()
-                            .commit(Calls.caller(), api.transaction(request))
-                            .thenApply(ResultMapper::commit));
+            calls.respond(observer, () -> commit(api.transaction(request)), ResultMapper::commit);
             return;
         }
         var call = staged(StatehouseServiceGrpc.getCommitMethod(), request, request.getTxnId());
@@ -126,6 +124,12 @@ record StateEndpoint(
                             .commit(caller, new TxnId(request.getTxnId()))
                             .thenApply(ResultMapper::commit));
         });
+    }
+
+    private CompletableFuture<Reply.Committed> commit(CommitTransaction transaction) {
+        return calls.isQuiet()
+                ? services.state().commitInline(Calls.caller(), transaction)
+                : services.state().commit(Calls.caller(), transaction);
     }
 
     @Override

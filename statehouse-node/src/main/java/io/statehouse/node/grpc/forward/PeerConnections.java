@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -169,8 +170,10 @@ public final class PeerConnections implements AutoCloseable {
 
     private Channel channel(Destination destination, CallContext caller) {
         ManagedChannel channel = channels.computeIfAbsent(destination.peer().apiAddress(), this::connect);
-        // Reconnect to a restarted peer immediately instead of waiting out the backoff.
-        channel.resetConnectBackoff();
+        if (channel.getState(false) != ConnectivityState.READY) {
+            // Reconnect to a restarted peer immediately instead of waiting out the backoff.
+            channel.resetConnectBackoff();
+        }
         Metadata headers = new Metadata();
         headers.put(destination.reason(), self);
         destination
