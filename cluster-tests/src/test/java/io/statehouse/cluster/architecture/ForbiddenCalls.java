@@ -39,6 +39,8 @@ final class ForbiddenCalls extends ArchCondition<JavaClass> {
             "io.statehouse.node.LocalMode",
             // The entry point of the offline commands, which resolves a time such as "1h ago".
             "io.statehouse.node.config.OfflineFlags",
+            // Transaction ids of the training load, which is a client in its own process.
+            "io.statehouse.node.grpc.training.Requests",
             "io.statehouse.node.StatehouseNode",
             "io.statehouse.node.EmbeddedStatehouse",
             "io.statehouse.raft.server.RatisLog",
