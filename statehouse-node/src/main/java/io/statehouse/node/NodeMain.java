@@ -6,6 +6,7 @@ import io.statehouse.node.config.NodeConfig;
 import io.statehouse.node.config.OfflineCommand;
 import io.statehouse.node.config.Setting;
 import io.statehouse.node.config.Settings;
+import io.statehouse.node.local.ClassPreloader;
 import io.statehouse.proto.text.Printable;
 import io.statehouse.proto.text.TypedText;
 import io.statehouse.raft.ExitCode;
@@ -52,6 +53,7 @@ public final class NodeMain {
     }
 
     public static void main(String[] arguments) {
+        ClassPreloader.start();
         HostNames.resolveAgainSoon();
         exitWithStdinIfRequested();
         NodeMain main = new NodeMain(System.out, System.err);
