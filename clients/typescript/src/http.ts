@@ -3,6 +3,7 @@
 import { onAbort } from "./aborts.js";
 import { decode, type JsonText } from "./json.js";
 import type { Options } from "./options.js";
+import { type Posting, type Reply, replyOf } from "./post.js";
 import { LOST_AFTER_MS, onLost } from "./presence.js";
 import { judge, unsent, type Verdict } from "./verdict.js";
 import type { StatehouseError as WireError } from "./wire.js";
@@ -46,13 +47,13 @@ const UNHEARD: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED|ConnectionRefused|Connection refused/i, "connection refused; is a node listening there?"],
   [/ENOTFOUND|EAI_AGAIN|dns error/i, "the host name does not resolve"],
   // Without the `connect` prefix, the error is from an established connection that carried the request.
-  [/connect (EHOSTUNREACH|ENETUNREACH)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
+  [/connect (EHOSTUNREACH|ENETUNREACH|ETIMEDOUT)|UND_ERR_CONNECT_TIMEOUT|FailedToOpenSocket/, "the host cannot be reached"],
   [
     /HPE_INVALID_CONSTANT|Malformed_HTTP_Response|invalid HTTP version/i,
     "the server does not speak HTTP; use the HTTP port (http.addr, 3030 by default)",
   ],
   [
-    /WRONG_VERSION_NUMBER|InvalidContentType|Does the server speak TLS/,
+    /WRONG_VERSION_NUMBER|wrong version number|InvalidContentType|Does the server speak TLS/,
     "the node does not use TLS; prefix its address with http://",
   ],
   [
@@ -66,21 +67,18 @@ const UNEXPLAINED = /Failed to fetch|NetworkError when|Load failed/;
 
 /** Aborts a request when the node times out or the caller's signal aborts. */
 class Guard {
-  private readonly aborter = new AbortController();
-  /** Aborts the request if it is still in flight. */
-  readonly cancel = (): void => this.aborter.abort();
   private readonly leave: () => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private leaveNode: (() => void) | undefined;
   private failure: Verdict | undefined;
 
-  constructor(private readonly caller: AbortSignal | undefined) {
+  /** `cancel` aborts the request if it is still in flight. */
+  constructor(
+    private readonly caller: AbortSignal | undefined,
+    private readonly cancel: () => void,
+  ) {
     caller?.throwIfAborted();
-    this.leave = onAbort(caller, this.cancel);
-  }
-
-  get signal(): AbortSignal {
-    return this.aborter.signal;
+    this.leave = onAbort(caller, cancel);
   }
 
   /** Starts or restarts the timeout. */
@@ -154,30 +152,26 @@ export async function unary(
   decimals: boolean,
 ): Promise<unknown> {
   const end = performance.now() + wholeMs;
-  const guard = new Guard(signal);
+  let posting: Posting | undefined;
+  const guard = new Guard(signal, () => posting?.cancel());
   try {
     guard.expect(timeoutMs);
     if (timeoutMs > LOST_AFTER_MS) {
       guard.expectPresence(options, address);
     }
-    const response = await options.fetch(`${address}/statehouse.v1.${method}`, {
-      method: "POST",
-      headers: {
-        ...options.headers(),
-        "content-type": "application/json",
-        // Slightly shorter than the client's timeout, so that the node's more informative timeout error still arrives.
-        "connect-timeout-ms": String(Math.ceil(Math.min(timeoutMs, TIMER_MS_MAX) * 0.95)),
-      },
-      body: sentOnce(request.text),
-      signal: guard.signal,
-      redirect: "manual",
-    });
-    guard.expect(end - performance.now());
-    const text = await response.text();
+    const headers = {
+      ...options.headers(),
+      "content-type": "application/json",
+      // Slightly shorter than the client's timeout, so that the node's more informative timeout error still arrives.
+      "connect-timeout-ms": String(Math.ceil(Math.min(timeoutMs, TIMER_MS_MAX) * 0.95)),
+    };
+    const onStart = (): void => guard.expect(end - performance.now());
+    posting = options.post(`${address}/statehouse.v1.${method}`, headers, request.text, onStart);
+    const response = await posting.reply;
     if (!response.ok) {
-      throw new FailedAttempt(ofResponse(response, text));
+      throw new FailedAttempt(ofResponse(response));
     }
-    const reply = decode(text, decimals);
+    const reply = decode(response.text, decimals);
     if (reply instanceof Object && "jsonrpc" in reply) {
       // Nodes treat a request to any other path as a JSON-RPC call of the agent engine.
       throw new FailedAttempt(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
@@ -190,12 +184,6 @@ export async function unary(
   }
 }
 
-/**
- * Returns a body that the platform does not resend. When a reused connection breaks, Deno resends a string body and
- * reports only the second attempt, so a write that a dying node had applied would appear to be unsent.
- */
-const sentOnce = (text: string): string | Blob => ("Deno" in globalThis ? new Blob([text]) : text);
-
 /** Starts a server-streaming call. `silenceMs` is the timeout for each message. */
 export async function* stream(
   options: Options,
@@ -205,7 +193,8 @@ export async function* stream(
   silenceMs: number,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<unknown, void, undefined> {
-  const guard = new Guard(signal);
+  const aborter = new AbortController();
+  const guard = new Guard(signal, () => aborter.abort());
   const credentials = options.headers();
   try {
     guard.expect(silenceMs);
@@ -213,11 +202,11 @@ export async function* stream(
       method: "POST",
       headers: { ...credentials, "content-type": "application/connect+json" },
       body: envelope(request.text),
-      signal: guard.signal,
+      signal: aborter.signal,
       redirect: "manual",
     });
     if (!response.ok || response.body === null) {
-      throw new FailedAttempt(ofResponse(response, await response.text()));
+      throw new FailedAttempt(ofResponse(await replyOf(response)));
     }
     const bytes = new Bytes(response.body.getReader());
     while (true) {
@@ -236,14 +225,14 @@ export async function* stream(
       }
       yield decode(message);
       // Buffered messages would otherwise be read without checking the signal.
-      guard.signal.throwIfAborted();
+      aborter.signal.throwIfAborted();
       guard.expect(silenceMs);
     }
   } catch (error) {
     throw guard.explain(error);
   } finally {
     guard.end();
-    guard.cancel();
+    aborter.abort();
   }
 }
 
@@ -285,10 +274,10 @@ class Bytes {
   }
 }
 
-function ofResponse({ status, type, headers }: Response, text: string): Verdict {
-  if (type === "opaqueredirect" || (status >= 300 && status < 400)) {
+function ofResponse({ status, header, text }: Reply): Verdict {
+  if (status >= 300 && status < 400) {
     // Following a redirect could drop the body and leak the token to another address. Browsers hide the target.
-    const target = headers.get("location") ?? "another address";
+    const target = header("location") ?? "another address";
     return judge("FAILED_PRECONDITION", `the server redirects to ${target}; use the address of a node`);
   }
   let error: ConnectError = {};

@@ -47,6 +47,7 @@ export { newId } from "./ids.js";
 export type { Json } from "./json.js";
 export type { LeaseOptions, Leases } from "./leases.js";
 export type { StatehouseOptions, ViewOptions } from "./options.js";
+export type { Fetch } from "./post.js";
 export type { ReadingOptions, ScanOptions } from "./reads.js";
 export type { FieldCondition, Fresh, Listing, Moment } from "./requests.js";
 export type {
@@ -61,7 +62,7 @@ export type {
   Sessions,
 } from "./sessions.js";
 export type { KeyOfAgent, MergeOptions, NewTimeline, Timeline, TimelineChange, Timelines } from "./timelines.js";
-export type { Fetch, TlsFiles } from "./tls.js";
+export type { TlsFiles } from "./tls.js";
 export type { OnceOptions, ToolStatus, Tools } from "./tools.js";
 export type { Transaction } from "./transaction.js";
 export type {

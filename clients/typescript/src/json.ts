@@ -63,7 +63,11 @@ function writeObject(value: object, place: string, above: Set<object>): string {
 
 function writeParts(value: object, place: string, above: Set<object>): string {
   if (Array.isArray(value)) {
-    return `[${Array.from(value, (item, index) => write(item, `${place}[${index}]`, above)).join(",")}]`;
+    let items = "";
+    for (let index = 0; index < value.length; index++) {
+      items += (index === 0 ? "" : ",") + write(value[index], `${place}[${index}]`, above);
+    }
+    return `[${items}]`;
   }
   if (value instanceof Date && Number.isNaN(value.getTime())) {
     throw new UnserializableValue(`${place} is an invalid Date, which JSON cannot represent`);
@@ -72,21 +76,26 @@ function writeParts(value: object, place: string, above: Set<object>): string {
   if (!(value instanceof Uint8Array) && "toJSON" in value && typeof value.toJSON === "function") {
     return write(value.toJSON(), place, above);
   }
-  const kind = Object.prototype.toString.call(value).slice(8, -1);
-  if (kind !== "Object") {
+  const tag = Object.prototype.toString.call(value);
+  if (tag !== "[object Object]") {
+    const kind = tag.slice(8, -1);
     throw new UnserializableValue(
       `${place} is a ${kind}, which JSON cannot represent; ${REMEDIES[kind] ?? "convert it first"}`,
     );
   }
-  const members = Object.entries(value)
+  let members = "";
+  for (const key of Object.keys(value)) {
+    const member = (value as Record<string, unknown>)[key];
     // Undefined members are omitted, as in `JSON.stringify`.
-    .filter(([, member]) => member !== undefined)
-    .map(([key, member]) => `${write(key, `a name in ${place}`, above)}:${write(member, `${place}.${key}`, above)}`);
-  return `{${members.join(",")}}`;
+    if (member !== undefined) {
+      members += `${members === "" ? "" : ","}${JSON.stringify(key)}:${write(member, `${place}.${key}`, above)}`;
+    }
+  }
+  return `{${members}}`;
 }
 
-/** Only text with this many consecutive digits can contain an unsafe integer. */
-const LONG = /\d{16}/;
+/** An unsafe integer has at least 16 digits, which follow neither a decimal point nor a letter. */
+const LONG = /(?:^|[^\w.])\d{16}/;
 
 const NUMBER = /-?\d+(\.\d+)?([eE][-+]?\d+)?/g;
 

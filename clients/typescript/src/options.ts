@@ -4,8 +4,10 @@ import type { Role } from "./ambient.js";
 import { Nodes, type Retry } from "./attempts.js";
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
+import { platformPost } from "./node-http.js";
 import { MAIN } from "./placing.js";
-import { defaultAuthorities, type Fetch, type TlsFiles, tlsFetch } from "./tls.js";
+import { type Fetch, fetchPost, type Post } from "./post.js";
+import { defaultAuthorities, type TlsFiles, tlsTransport } from "./tls.js";
 
 /** Client options. Omitted options are read from the environment, if there is one, or take their defaults. */
 export interface StatehouseOptions {
@@ -32,7 +34,7 @@ export interface StatehouseOptions {
   /** The actor name recorded with each commit. */
   actor?: string | undefined;
   retry?: { [Name in keyof Retry]?: Retry[Name] | undefined } | undefined;
-  /** Sends the requests. Default: the platform's `fetch`. */
+  /** Sends the requests. Default: the platform's `fetch`; in Node, its `http` module unless `fetch` has been customized. */
   fetch?: Fetch | undefined;
 }
 
@@ -46,7 +48,10 @@ export interface Options {
   readonly retry: Retry;
   /** Returns the authorization header for the next request. */
   readonly headers: () => Readonly<Record<string, string>>;
+  /** Sends streaming calls and health probes. */
   readonly fetch: Fetch;
+  /** Sends unary calls. */
+  readonly post: Post;
   /** The known state of the nodes, shared by all views of the client. */
   readonly nodes: Nodes;
 }
@@ -82,7 +87,7 @@ export function readOptions(given: StatehouseOptions): Options {
     role: "application",
     retry: readRetry(given.retry),
     headers: authorization(given, addresses),
-    fetch: given.fetch ?? transport(given.tls, addresses),
+    ...transport(given, addresses),
     nodes: new Nodes([...new Set(addresses.map((url) => url.href.replace(/\/$/, "")))]),
   };
 }
@@ -149,21 +154,24 @@ export function parsed(text: string): URL | undefined {
   }
 }
 
-function transport(given: TlsFiles | undefined, addresses: readonly URL[]): Fetch {
-  if (given !== undefined) {
+function transport(given: StatehouseOptions, addresses: readonly URL[]): Pick<Options, "fetch" | "post"> {
+  if (given.fetch) {
+    return { fetch: given.fetch, post: fetchPost(given.fetch) };
+  }
+  if (given.tls !== undefined) {
     const plain = addresses.find((url) => url.protocol !== "https:");
     if (plain !== undefined) {
       throw new TypeError(`tls is given, but ${plain.origin} is not encrypted; use https://${plain.host}`);
     }
-    return tlsFetch(given, []);
+    return tlsTransport(given.tls, []);
   }
   const [ca, certificate, key] = ["CA", "CERT", "KEY"].map((name) => variable(`STATEHOUSE_TLS_${name}`) || undefined);
   if ((ca ?? certificate) !== undefined && hasFiles() && addresses.some((url) => url.protocol === "https:")) {
     // The variable may be meant for gRPC clients, while HTTP goes through a proxy with a public certificate.
-    return tlsFetch({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")));
+    return tlsTransport({ ca, certificate, key }, defaultAuthorities(variable("NODE_EXTRA_CA_CERTS")));
   }
   // Wrapped because browsers reject a `fetch` that is called with another object as `this`.
-  return (input, init) => fetch(input, init);
+  return { fetch: (input, init) => fetch(input, init), post: platformPost };
 }
 
 /** Returns the source of the authorization header. Options override variables, and a token overrides a token file. */

@@ -1,9 +1,8 @@
-/** A `fetch` that takes its CA and client certificate from files. Node's own reads `NODE_EXTRA_CA_CERTS` only at startup. */
+/** Transports that take their CA and client certificate from files. Node reads `NODE_EXTRA_CA_CERTS` only at startup. */
 
 import { builtin, readText, reloading } from "./files.js";
-
-/** The subset of `fetch` that the client needs, without platform extensions. */
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+import { type HttpModule, type Incoming, nodePost, POOLING, platformPost } from "./node-http.js";
+import type { Fetch, Post } from "./post.js";
 
 /** Paths of PEM files, which are reloaded when they change. */
 export interface TlsFiles {
@@ -15,22 +14,7 @@ export interface TlsFiles {
   key?: string | undefined;
 }
 
-/** The parts of `node:https`, `node:stream` and `node:tls` that are used. */
-interface Https {
-  Agent: new (options: object) => object;
-  request(url: string, options: object, onResponse: (incoming: Incoming) => void): Outgoing;
-}
-
-interface Outgoing {
-  on(event: "error", listener: (error: Error) => void): unknown;
-  end(body: Uint8Array): unknown;
-}
-
-interface Incoming {
-  readonly statusCode: number;
-  readonly headers: Readonly<Record<string, string | string[]>>;
-}
-
+/** The parts of `node:stream` and `node:tls` that are used. */
 interface Streams {
   Readable: { toWeb(incoming: Incoming): ReadableStream<Uint8Array> };
 }
@@ -39,9 +23,6 @@ interface Tls {
   readonly rootCertificates: readonly string[];
   createSecureContext(options: object): object;
 }
-
-/** Shorter than a node's idle timeout, so that no request is sent on a connection that the node is closing. */
-const IDLE_MS = 4000;
 
 /** Returns the CAs that Node's own `fetch` trusts, given the value of `NODE_EXTRA_CA_CERTS`. */
 export function defaultAuthorities(extraFile: string): string[] {
@@ -55,15 +36,15 @@ export function defaultAuthorities(extraFile: string): string[] {
 }
 
 /**
- * Returns a `fetch` that uses the files for HTTPS URLs. It follows no redirects.
+ * Returns transports that use the files for HTTPS URLs. They follow no redirects.
  *
  * @param alsoTrusted PEM certificates to trust in addition to those in `ca`
  */
-export function tlsFetch({ ca, certificate, key }: TlsFiles, alsoTrusted: readonly string[]): Fetch {
+export function tlsTransport({ ca, certificate, key }: TlsFiles, alsoTrusted: readonly string[]): { fetch: Fetch; post: Post } {
   if ((certificate === undefined) !== (key === undefined)) {
     throw new TypeError("a client certificate and its key must be given together");
   }
-  const https = builtin<Https>("node:https");
+  const https = builtin<HttpModule>("node:https");
   const paths = [ca, certificate, key].filter((path) => path !== undefined);
   // Requests in flight finish on the previous agent, whose connections then time out.
   const agent = reloading(paths, () => {
@@ -72,9 +53,9 @@ export function tlsFetch({ ca, certificate, key }: TlsFiles, alsoTrusted: readon
       cert: certificate && pem(certificate),
       key: key && pem(key),
     });
-    return new https.Agent({ keepAlive: true, timeout: IDLE_MS, secureContext });
+    return new https.Agent({ ...POOLING, secureContext });
   });
-  return async (url, init) => {
+  const streaming: Fetch = async (url, init) => {
     if (!url.startsWith("https:")) {
       return fetch(url, init);
     }
@@ -90,6 +71,8 @@ export function tlsFetch({ ca, certificate, key }: TlsFiles, alsoTrusted: readon
       headers: Object.entries(incoming.headers).map(([name, value]): [string, string] => [name, String(value)]),
     });
   };
+  const secure = nodePost(https, agent);
+  return { fetch: streaming, post: (url, ...rest) => (url.startsWith("https:") ? secure : platformPost)(url, ...rest) };
 }
 
 function pem(path: string): string {
