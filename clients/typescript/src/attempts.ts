@@ -23,10 +23,12 @@ export interface Retry {
 
 const DEFAULT_ADDRESS = /^http:\/\/(localhost|127\.0\.0\.1):3030$/;
 
-/** The node addresses that a client's calls share. The node that responded last is tried first. */
+/** The node addresses that a client's calls share. A pinned node is tried first, or else the one that responded last. */
 export class Nodes {
   private first = 0;
   hasReachedOne = false;
+  /** Whether the preferred node stays preferred when others respond, for example to a watch. */
+  isPinned = false;
 
   constructor(private readonly addresses: readonly string[]) {}
 
@@ -35,14 +37,28 @@ export class Nodes {
     return [...this.addresses.slice(this.first), ...this.addresses.slice(0, this.first)];
   }
 
-  /** Records that a node responded, and makes it the preferred one. */
+  /** Records that a node responded, and makes it the preferred one unless another is pinned. */
   onResponse(address: string): void {
     this.hasReachedOne = true;
+    if (!this.isPinned) {
+      this.first = this.addresses.indexOf(address);
+    }
+  }
+
+  /** Prefers a node until it fails or is unpinned. */
+  pin(address: string): void {
     this.first = this.addresses.indexOf(address);
+    this.isPinned = true;
+  }
+
+  /** Unpins the node if it is the pinned one. */
+  unpin(address: string): void {
+    this.isPinned &&= this.addresses[this.first] !== address;
   }
 
   /** Moves the preference to the next node, for all calls, if the preferred node failed. */
   failed(address: string): void {
+    this.unpin(address);
     if (this.addresses[this.first] === address) {
       this.first = (this.first + 1) % this.addresses.length;
     }

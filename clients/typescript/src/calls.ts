@@ -12,7 +12,7 @@ import type { Options } from "./options.js";
 import { MAIN, placed } from "./placing.js";
 import type { Entry } from "./values.js";
 import { refusal } from "./verdict.js";
-import type { CommitResponse, Calls as Methods, ResolveTransactionResponse } from "./wire.js";
+import type { CommitResponse, GetClusterStatusResponse, Calls as Methods, ResolveTransactionResponse } from "./wire.js";
 
 /** Options accepted by every call. */
 export interface CallOptions {
@@ -61,6 +61,9 @@ const UNTOLD: ReadonlySet<string> = new Set(["HistoryService/Revert", "TimelineS
  * refuse before it has checked how far an earlier attempt got.
  */
 const BY_STATE: ReadonlySet<string> = new Set(["KEY_NOT_FOUND", "QUOTA_EXCEEDED", "RULE_BROKEN"]);
+
+/** The timeouts of a request that looks for the leader. They also bound how long it can delay the process's exit. */
+const PROBE_LIMITS = { timeoutMs: 1000, wholeMs: 1000 };
 
 /** Set by `statehouse-client/runs`. */
 export const hooks: RunHooks<Calls> = {};
@@ -167,9 +170,12 @@ export class Calls {
       const { address, timeoutMs } = await this.nextNode(attempts, signal ?? (attempts.isInDoubt ? undefined : left));
       try {
         const limits = { timeoutMs, wholeMs: attempts.leftMs(performance.now()) };
-        const response = await unary(this.options, address, method, request, limits, signal, decimals);
+        const { message, leaderId } = await unary(this.options, address, method, request, limits, signal, decimals);
         attempts.onResponse(address);
-        return response;
+        if (leaderId) {
+          void this.options.leader?.onFollower(address, leaderId, performance.now(), this.isLeader.bind(this));
+        }
+        return message;
       } catch (error) {
         if (!(error instanceof FailedAttempt)) {
           throw attempts.interrupted(error);
@@ -180,6 +186,13 @@ export class Calls {
         request = recovered === undefined ? request : encode(recovered, method);
       }
     }
+  }
+
+  private async isLeader(address: string, leaderId: string, signal: AbortSignal): Promise<boolean> {
+    const method = "ClusterService/GetClusterStatus";
+    const { message } = await unary(this.options, address, method, encode({}, method), PROBE_LIMITS, signal, false);
+    const status = message as GetClusterStatusResponse;
+    return status.nodeId === leaderId && status.leaderId === leaderId;
   }
 
   /** Awaits the recovery from a refusal, and returns the request to retry, or undefined if there is none. */

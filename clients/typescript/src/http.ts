@@ -141,6 +141,13 @@ interface Limits {
   readonly wholeMs: number;
 }
 
+/** The result of a successful attempt. */
+interface Answer {
+  readonly message: unknown;
+  /** The id of the leader, if a follower responded. */
+  readonly leaderId: string | undefined;
+}
+
 /** Makes one attempt of a unary call. `decimals` is passed to `decode`. */
 export async function unary(
   options: Options,
@@ -150,7 +157,7 @@ export async function unary(
   { timeoutMs, wholeMs }: Limits,
   signal: AbortSignal | undefined,
   decimals: boolean,
-): Promise<unknown> {
+): Promise<Answer> {
   const end = performance.now() + wholeMs;
   let posting: Posting | undefined;
   const guard = new Guard(signal, () => posting?.cancel());
@@ -176,7 +183,7 @@ export async function unary(
       // Nodes treat a request to any other path as a JSON-RPC call of the agent engine.
       throw new FailedAttempt(judge("FAILED_PRECONDITION", `${address} has a path that nodes do not serve; omit it`));
     }
-    return reply;
+    return { message: reply, leaderId: response.header("statehouse-leader") };
   } catch (error) {
     throw guard.explain(error);
   } finally {

@@ -4,6 +4,7 @@ import type { Role } from "./ambient.js";
 import { Nodes, type Retry } from "./attempts.js";
 import { durationMs } from "./duration.js";
 import { hasFiles, readText, reloading } from "./files.js";
+import { LeaderSearch } from "./leader.js";
 import { platformPost } from "./node-http.js";
 import { MAIN } from "./placing.js";
 import { type Fetch, fetchPost, type Post } from "./post.js";
@@ -16,6 +17,11 @@ export interface StatehouseOptions {
    * to fail over between nodes. Default: STATEHOUSE_HTTP_URL, then `localhost:3030`.
    */
   addresses?: string | undefined;
+  /**
+   * Whether to send calls to the leader if it is among `addresses`, instead of through the first node that responds. Turn it
+   * off if the addresses are those of load balancers. Default: STATEHOUSE_FOLLOW_LEADER, then true.
+   */
+  followLeader?: boolean | undefined;
   /** Default: STATEHOUSE_NAMESPACE, then `default`. */
   namespace?: string | undefined;
   /** The timeline to read and write. Default: STATEHOUSE_TIMELINE, then `main`. */
@@ -54,6 +60,8 @@ export interface Options {
   readonly post: Post;
   /** The known state of the nodes, shared by all views of the client. */
   readonly nodes: Nodes;
+  /** Undefined if the client does not follow the leader. */
+  readonly leader: LeaderSearch | undefined;
 }
 
 const ADDRESS_DEFAULT = "localhost:3030";
@@ -79,6 +87,8 @@ export function readOptions(given: StatehouseOptions): Options {
   if (addresses.length === 0) {
     throw new TypeError("no address was given; list the nodes of the cluster, such as localhost:3030");
   }
+  const nodes = new Nodes([...new Set(addresses.map((url) => url.href.replace(/\/$/, "")))]);
+  const followLeader = given.followLeader ?? isEnabled("STATEHOUSE_FOLLOW_LEADER");
   return {
     namespace: filled("namespace", given.namespace ?? (variable("STATEHOUSE_NAMESPACE") || "default")),
     timeline: filled("timeline", given.timeline ?? (variable("STATEHOUSE_TIMELINE") || MAIN)),
@@ -88,8 +98,18 @@ export function readOptions(given: StatehouseOptions): Options {
     retry: readRetry(given.retry),
     headers: authorization(given, addresses),
     ...transport(given, addresses),
-    nodes: new Nodes([...new Set(addresses.map((url) => url.href.replace(/\/$/, "")))]),
+    nodes,
+    leader: followLeader && addresses.length > 1 ? new LeaderSearch(nodes) : undefined,
   };
+}
+
+/** Reads a Boolean variable that defaults to true. */
+function isEnabled(name: string): boolean {
+  const text = variable(name);
+  if (!/^(|true|1|yes|on|false|0|no|off)$/i.test(text)) {
+    throw new TypeError(`${name} is '${text}'; it must be true or false`);
+  }
+  return !/^(false|0|no|off)$/i.test(text);
 }
 
 /** Parses a duration in the syntax shared by all clients (`10`, `2.5s`, `500ms`) into milliseconds. */
