@@ -12,38 +12,20 @@ import {
   getCheckpointId,
   type PendingWrite,
   type SerializerProtocol,
-  WRITES_IDX_MAP,
 } from "@langchain/langgraph-checkpoint";
-import {
-  type Commit,
-  type Condition,
-  Conflict,
-  type Entry,
-  type Erasure,
-  type ForgetOptions,
-  LimitExceeded,
-  type Operation,
-  put,
-  putIfAbsent,
-  remove,
-  removeAll,
-  type Statehouse,
-  Unsupported,
-  unchanged,
-  versionIs,
-} from "statehouse-client";
+import type { Entry, Erasure, ForgetOptions, Statehouse } from "statehouse-client";
 import { Codec } from "./codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
+import { deleteKeys } from "./deletion.js";
 import { deltaHistory } from "./deltas.js";
-import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
 import { settled, track } from "./in-flight.js";
 import { candidates } from "./listing.js";
-import { split } from "./lists.js";
-import { asOf, chunks, collect } from "./paging.js";
-import { agentOf, DELETED, HEADS, Place, segmentKey, threadOf } from "./places.js";
-import { type CheckpointRecord, type Head, Reader, type Write, type Written } from "./reader.js";
-import { Runs, type Seen } from "./runs.js";
-import { INDEX_ENTRIES, indexing, ThreadIndex, termsOf } from "./thread-index.js";
+import { asOf } from "./paging.js";
+import { agentOf, Place } from "./places.js";
+import { type CheckpointRecord, type Head, Reader } from "./reader.js";
+import { Runs } from "./runs.js";
+import { INDEX_ENTRIES, ThreadIndex } from "./thread-index.js";
+import { Writer } from "./writer.js";
 
 /** The options of a saver. `namespace` defaults to `langgraph-js`, also with an existing client. */
 export interface StatehouseSaverOptions extends ConnectionOptions {
@@ -61,12 +43,7 @@ interface Found {
   readonly head: Entry<Head>;
 }
 
-type KeyedWrite = readonly [key: string, write: Write];
 type HistoryOptions = Parameters<BaseCheckpointSaver["getDeltaChannelHistory"]>[0];
-
-const DELETES_PER_COMMIT = 1000;
-/** The cluster's names for the limits on a single value. */
-const VALUE_LIMITS = ["valueBytesMax", "largeValueBytesMax"];
 
 /**
  * Stores LangGraph checkpoints in Statehouse.
@@ -76,21 +53,17 @@ const VALUE_LIMITS = ["valueBytesMax", "largeValueBytesMax"];
  */
 export class StatehouseSaver extends BaseCheckpointSaver<number> {
   private readonly db: Statehouse;
-  private readonly singleWriter: boolean;
-  private readonly metadataFields: readonly string[];
   private readonly index: ThreadIndex;
   private readonly runsNamespace: string;
   private readonly runs = new Runs();
-  /** The last queued checkpoint of each namespace. Parallel calls of a subgraph take turns instead of retrying. */
-  private readonly queues = new Map<string, Promise<unknown>>();
+  private readonly writer: Writer;
 
   constructor({ singleWriter = true, metadataFields = [], serde, ...options }: StatehouseSaverOptions = {}) {
     super(serde);
-    this.singleWriter = singleWriter;
-    this.metadataFields = metadataFields;
     this.db = connect(options, "langgraph-js").with({ role: "history" });
     this.runsNamespace = runsNamespace(options);
     this.index = new ThreadIndex(this.db, () => this.codec);
+    this.writer = new Writer(this.db, () => this.codec, this.index, this.runs, { singleWriter, metadataFields });
   }
 
   /** Returns a higher version. Its random fraction keeps a fork from overwriting the values of another branch. */
@@ -171,7 +144,7 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     newVersions: ChannelVersions,
   ): Promise<RunnableConfig> {
     const parent = Place.require(config);
-    await track(parent, this.storeCheckpoint(config, parent, checkpoint, metadata, newVersions));
+    await track(parent, this.writer.storeCheckpoint(config, parent, checkpoint, metadata, newVersions));
     return parent.at(checkpoint.id).config;
   }
 
@@ -187,25 +160,14 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
       throw failure;
     }
     const place = Place.of(config);
-    const stored = this.storeWrites(config, writes, taskId, taskPath);
+    const stored = this.writer.storeWrites(config, writes, taskId, taskPath);
     return place === undefined ? stored : track(place, stored);
   }
 
   /** Deletes a thread. Runs that are still executing it fail with `ThreadDeleted`. */
   async deleteThread(threadId: string): Promise<void> {
     const agent = agentOf(threadId);
-    const mark = put(agent, DELETED, true);
-    let deletion: Commit;
-    try {
-      deletion = await this.db.commit([removeAll(agent), mark]);
-    } catch (error) {
-      if (!(error instanceof LimitExceeded)) {
-        throw error;
-      }
-      // Without its heads the thread cannot be resumed, even if the cleanup is interrupted.
-      deletion = await this.db.commit([removeAll(agent, HEADS), mark]);
-      await this.deleteInBatches(agent, deletion.commitTs);
-    }
+    const deletion = await deleteKeys(this.db, agent);
     await this.index.remove(agent, deletion.commitTs);
   }
 
@@ -244,161 +206,4 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
     this.runs.record(config, place, { head: head.version, since: head.readTs, lists });
     return tuple;
   }
-
-  private async storeCheckpoint(
-    config: RunnableConfig,
-    parent: Place,
-    { channel_values: values, ...checkpoint }: Checkpoint,
-    metadata: CheckpointMetadata,
-    newVersions: ChannelVersions,
-  ): Promise<void> {
-    const { codec } = this;
-    const place = parent.at(checkpoint.id);
-    const seen = this.runs.seenBy(config, parent);
-    const require = this.notDeleted(config, parent);
-    const record: CheckpointRecord = {
-      parent: parent.id,
-      checkpoint: await codec.dump({ ...checkpoint, channel_values: {} }),
-      metadata: await codec.dump({ ...this.copiedFields(config), ...metadata }),
-    };
-    const terms = await termsOf((await codec.load(record.metadata)) as object);
-    const newTerms = terms.filter((term) => !seen?.terms?.includes(term));
-    const operations = [put(place.agent, place.checkpoint, record), ...(await indexing(place, newTerms))];
-    const lists = new Map(seen?.lists);
-    const segments = new Map<string, Operation>();
-    for (const [channel, version] of Object.entries(newVersions).filter(([name]) => Object.hasOwn(values, name))) {
-      const { value, added } = await split(await codec.dump(values[channel]), lists.get(channel));
-      operations.push(put(place.agent, place.value(channel, version), value));
-      for (const [digest, content] of added) {
-        segments.set(digest, put(place.agent, segmentKey(digest), content));
-      }
-      if (value.segments !== undefined) {
-        lists.set(channel, value.segments);
-      }
-    }
-    if (parent.id === "") {
-      await this.index.initialize();
-    }
-    // A fork starts from an old checkpoint on purpose.
-    const expected = metadata.source === "fork" ? undefined : seen?.head;
-    const all = [...operations, ...segments.values()];
-    const stored = await this.inTurn(place, () => this.advance(config, place, all, require, expected));
-    this.runs.record(config, place, { ...stored, lists, terms });
-  }
-
-  private copiedFields({ metadata, configurable }: RunnableConfig): object {
-    const fields = this.metadataFields.map((field) => [field, metadata?.[field] ?? configurable?.[field]]);
-    return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
-  }
-
-  private async inTurn<T>(place: Place, work: () => Promise<T>): Promise<T> {
-    const { name } = place.at("");
-    const turn = (this.queues.get(name) ?? Promise.resolve()).then(work, work);
-    this.queues.set(name, turn);
-    try {
-      return await turn;
-    } finally {
-      if (this.queues.get(name) === turn) {
-        this.queues.delete(name);
-      }
-    }
-  }
-
-  /** Commits a checkpoint together with the head. `expected` is the head's version when the caller last saw the parent. */
-  private async advance(
-    config: RunnableConfig,
-    place: Place,
-    operations: readonly Operation[],
-    notDeleted: readonly Condition[],
-    expected: number | undefined,
-  ): Promise<Seen> {
-    const writer = this.runs.writer(config, place);
-    const readHead = (): Promise<Entry<Head>> => this.db.get<Head>(place.agent, place.head);
-    // Calls outside a run may import checkpoints in any order, so they keep the highest ID as the latest.
-    const isImport = config.metadata === undefined;
-    let head = isImport && expected === undefined ? await readHead() : undefined;
-    for (;;) {
-      const version = head?.version ?? (this.singleWriter ? expected : undefined);
-      const id = head?.value !== undefined && head.value.id > place.id ? head.value.id : place.id;
-      const require = version === undefined ? notDeleted : [...notDeleted, versionIs(place.agent, place.head, version)];
-      try {
-        const commit = await this.db.commit([put(place.agent, place.head, { id, writer }), ...operations], { require });
-        return { head: isImport && id !== place.id ? undefined : commit.versions[0], since: commit.commitTs };
-      } catch (error) {
-        if (!(error instanceof Conflict)) {
-          throw error;
-        }
-        head = await readHead();
-        if (error.details.key === DELETED || head.value === undefined) {
-          throw this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error));
-        }
-        if (expected !== undefined && head.value.writer !== writer) {
-          throw this.runs.fail(config, new ThreadTakenOver(threadOf(place.agent), head.value.id, error));
-        }
-      }
-    }
-  }
-
-  /** Returns the condition that the thread has not been deleted since the caller read it. */
-  private notDeleted(config: RunnableConfig, place: Place): Condition[] {
-    const since = this.runs.since(config, place);
-    return since === undefined ? [] : [unchanged(place.agent, DELETED, since)];
-  }
-
-  private async storeWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path: string): Promise<void> {
-    const place = Place.require(config);
-    if (place.id === "") {
-      throw new Error('the config has no "checkpoint_id"; pass the config that put() returned');
-    }
-    const { codec } = this;
-    const require = this.notDeleted(config, place);
-    const special = new Map<number, Operation>();
-    const regular: KeyedWrite[] = [];
-    for (const [position, [channel, value]] of writes.entries()) {
-      const write: Write = { task, path, channel, value: await codec.dump(value) };
-      const index = Object.hasOwn(WRITES_IDX_MAP, channel) ? WRITES_IDX_MAP[channel] : undefined;
-      if (index === undefined) {
-        regular.push([place.write(task, position), write]);
-      } else {
-        special.set(index, put(place.agent, place.write(task, index), write));
-      }
-    }
-    const store = (once: readonly KeyedWrite[]): Promise<unknown> =>
-      this.db.commit([...special.values(), ...once.map(([key, write]) => putIfAbsent(place.agent, key, write))], { require });
-    try {
-      await store(regular).catch((error: unknown) => store([bundle(regular, error)]));
-    } catch (error) {
-      throw error instanceof Conflict ? this.runs.fail(config, new ThreadDeleted(threadOf(place.agent), error)) : error;
-    }
-  }
-
-  /** Deletes the keys that existed at a commit. If the thread is started again meanwhile, the new run's keys stay. */
-  private async deleteInBatches(agent: string, at: number): Promise<void> {
-    const keys = (await collect(this.db.keys(agent, "", asOf(at)))).filter((key) => key !== DELETED);
-    for (const some of chunks(keys, DELETES_PER_COMMIT)) {
-      await this.db.transact(async (tx) => {
-        // The new run may have written a list segment with the same content, and therefore the same key.
-        for (const { key, commitTs, version } of await this.db.getMany(agent, some)) {
-          if (commitTs < at) {
-            tx.require(versionIs(agent, key, version));
-            tx.add(remove(agent, key));
-          }
-        }
-      });
-    }
-  }
-}
-
-/**
- * Packs all writes into one value after they were rejected as too many for one commit. Rethrows any other error.
- *
- * Several commits would be unsafe, because a resumed run treats a task with any stored write as finished.
- */
-function bundle([first, ...others]: readonly KeyedWrite[], error: unknown): KeyedWrite {
-  const isTooMany = error instanceof LimitExceeded && !VALUE_LIMITS.includes(error.details.limit ?? "");
-  if (!(isTooMany || error instanceof Unsupported) || first === undefined || others.length === 0) {
-    throw error;
-  }
-  const [key, write] = first;
-  return [key, { ...write, more: others.map(([, { channel, value }]): Written => [channel, value]) }];
 }
