@@ -114,7 +114,7 @@ const editBytes = ({ add, mergePatch, jsonPatch }: Operation): number => utf8Len
 const keyBytes = ({ namespace, agentId, key }: Pick<Operation, "namespace" | "agentId" | "key">): number =>
   utf8Length(`${namespace}${agentId}${key}`);
 
-const NON_ASCII = /\P{ASCII}/u;
+const NON_ASCII = /[\u0080-\uffff]/;
 /** Returns the size of a text in UTF-8. */
 export const utf8Length = (text: string): number =>
   NON_ASCII.test(text) ? new TextEncoder().encode(text).length : text.length;

@@ -126,6 +126,17 @@ test(`the leader is killed ${KILLS} times under load`, async (t) => {
   t.diagnostic(`${load.sum} commits, ${load.late} late calls, the longest call took ${Math.round(load.longest)} ms`);
 });
 
+test("a client that starts at a follower moves to the leader", async () => {
+  const leader = await cluster.leader();
+  const addresses = [...cluster.nodes.filter((node) => node !== leader), leader].map((node) => node.http).join(",");
+  const db = new Statehouse({ addresses, namespace: freshNamespace(), ...PATIENT });
+  const end = performance.now() + PATIENT.timeoutMs;
+  while ((await db.cluster()).role !== "leader") {
+    assert(performance.now() < end, "the client stays at a follower");
+    await sleep(20);
+  }
+});
+
 test("a frozen node is left", async () => {
   const frozen = await cluster.leader();
   const others = cluster.nodes.filter((node) => node !== frozen).map((node) => node.http);

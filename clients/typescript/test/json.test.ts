@@ -5,6 +5,13 @@ import { test } from "node:test";
 import { dataBytes, dataUrl, UnserializableValue } from "../src/index.js";
 import { decode, encode } from "../src/json.js";
 
+test("only integers that a number cannot hold become bigints", () => {
+  for (const text of ["9007199254740993", "[9007199254740993]", '{"a": 9007199254740993}', "[1,\n-9007199254740993]"]) {
+    assert.equal(encode(decode(text), "value").text, text.replace(/\s/g, ""));
+  }
+  assert.deepEqual(decode("[0.5000000000000000]"), [0.5]);
+});
+
 test("integers keep every digit", () => {
   const value = {
     n: 2n ** 100n,
