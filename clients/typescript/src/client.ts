@@ -15,7 +15,17 @@ import type { Json } from "./json.js";
 import { whole } from "./large.js";
 import { Leases } from "./leases.js";
 import { changedOptions, readOptions, type StatehouseOptions, type ViewOptions } from "./options.js";
-import { getMany, pages, type ReadingOptions, get as readOne, type ScanOptions, scan } from "./reads.js";
+import {
+  type Batch,
+  type BatchQuery,
+  getBatch,
+  getMany,
+  pages,
+  type ReadingOptions,
+  get as readOne,
+  type ScanOptions,
+  scan,
+} from "./reads.js";
 import { type Moment, reading, transaction } from "./requests.js";
 import * as responses from "./responses.js";
 import { Sessions } from "./sessions.js";
@@ -107,6 +117,17 @@ export class Statehouse {
     const entries = await getMany<T>(this.calls, agent, [...keys], o);
     this.calls.observe(agent, entries);
     return entries;
+  }
+
+  /**
+   * Reads keys and scans prefixes from one snapshot, with one request unless the scans exceed a response.
+   *
+   * Throws `LimitExceeded` if the values of `keys` alone exceed a response; `getMany` has no such limit.
+   */
+  async getBatch<T = Json>(agent: string, query: BatchQuery, o: ReadingOptions = {}): Promise<Batch<T>> {
+    const batch = await getBatch<T>(this.calls, agent, query, o);
+    this.calls.observe(agent, [...batch.entries, ...batch.scans.flat(), ...batch.followed]);
+    return batch;
   }
 
   /** Writes a value. Throws `Conflict` if `ifVersion` is set and is not the key's version. */

@@ -48,7 +48,7 @@ export type { Json } from "./json.js";
 export type { LeaseOptions, Leases } from "./leases.js";
 export type { StatehouseOptions, ViewOptions } from "./options.js";
 export type { Fetch } from "./post.js";
-export type { ReadingOptions, ScanOptions } from "./reads.js";
+export type { Batch, BatchQuery, ReadingOptions, ScanOptions } from "./reads.js";
 export type { FieldCondition, Fresh, Listing, Moment } from "./requests.js";
 export type {
   AppendOptions,

@@ -7,7 +7,7 @@ import { whole } from "./large.js";
 import { type Fresh, type Listing, listing, type Moment, reading } from "./requests.js";
 import * as responses from "./responses.js";
 import type { Entry } from "./values.js";
-import type { Ask, Long, ReadOptions, ScanPrefixResponse, Calls as Wire } from "./wire.js";
+import type { Ask, GetStateResponse, Long, ReadOptions, ScanPrefixResponse, StateEntry, Calls as Wire } from "./wire.js";
 
 /** Options of reads. */
 export interface ReadingOptions extends CallOptions {
@@ -21,6 +21,35 @@ export interface ReadingOptions extends CallOptions {
 export interface ScanOptions extends ReadingOptions, Listing {
   /** Starts after this key, which need not exist but must have the prefix. Not allowed with the order `newest`. */
   after?: string | undefined;
+}
+
+/** The reads of `getBatch`. */
+export interface BatchQuery {
+  /** Up to 1,000 keys. */
+  keys?: readonly string[] | undefined;
+  /** Up to 100 prefixes to scan. */
+  prefixes?: readonly string[] | undefined;
+  /**
+   * A top-level field of the values of `keys`. If it holds an array, the keys that its elements refer to are read too. An
+   * element is a prefix, or an inclusive range `[first, last]`.
+   */
+  follow?: string | undefined;
+}
+
+/** The result of `getBatch`. */
+export interface Batch<T> {
+  /** The entry of each key. */
+  readonly entries: readonly Entry<T>[];
+  /** The entries of each prefix, in key order. */
+  readonly scans: readonly (readonly Entry<T>[])[];
+  /** The entries that `follow` refers to. */
+  readonly followed: readonly Entry<T>[];
+  /** Whether `followed` is complete. False beyond 100 references or one response, and on nodes of version 0.1. */
+  readonly isFollowedAll: boolean;
+  /** The commit as of which everything was read. */
+  readonly readTs: number;
+  /** Changes when an erasure finishes. An erasure can remove a value without creating a version, so caches must check this. */
+  readonly erasureEpoch: number;
 }
 
 const PAGE = 500;
@@ -70,6 +99,49 @@ export async function getMany<T>(calls: Calls, agent: string, keys: readonly str
     }
   }
   return found;
+}
+
+/** Reads keys and prefixes of an agent from one snapshot. */
+export async function getBatch<T>(calls: Calls, agent: string, query: BatchQuery, o: ReadingOptions): Promise<Batch<T>> {
+  const { keys = [], prefixes = [], follow } = query;
+  const { namespace } = calls.options;
+  const request = {
+    gets: keys.map((key) => ({ namespace, agentId: agent, key })),
+    scans: prefixes.map((prefix) => ({ namespace, agentId: agent, prefix, pageSize: PAGE })),
+    follow,
+    options: reading(o.at, o.fresh),
+  };
+  const response = await calls.send("StatehouseService/GetStates", request, o);
+  const readTs = Number(response.readTs);
+  const convert = async (some: readonly (GetStateResponse | StateEntry)[]): Promise<Entry<T>[]> => {
+    const found: Entry<T>[] = [];
+    for (const [index, one] of some.entries()) {
+      const entry = responses.entry<T>("key" in one ? one.key : (keys[index] as string), one, response.readTs);
+      found.push(one.parts === undefined ? entry : await whole(calls, namespace, one.parts, entry, o));
+    }
+    return found;
+  };
+  const scans: Entry<T>[][] = [];
+  for (const [index, page] of response.scans.entries()) {
+    const found = await convert(page.entries);
+    if (page.nextPageToken !== "") {
+      const rest = { signal: o.signal, at: readTs, fresh: readTs, after: found.at(-1)?.key };
+      for await (const entry of scan<T>(calls, agent, prefixes[index] as string, rest)) {
+        found.push(entry);
+      }
+    }
+    scans.push(found);
+  }
+  // Nodes of version 0.1 omit these fields.
+  const { followed = [], followedAll = false, erasureEpoch = 0 } = response;
+  return {
+    entries: await convert(response.gets),
+    scans,
+    followed: await convert(followed),
+    isFollowedAll: followedAll,
+    readTs,
+    erasureEpoch: Number(erasureEpoch),
+  };
 }
 
 /** Yields the agent's entries whose keys start with `prefix`. */

@@ -508,12 +508,16 @@ export interface GetStatesRequest {
   gets: GetStateRequest[];
   scans: ScanPrefixRequest[];
   options?: ReadOptions;
+  follow: string;
 }
 
 export interface GetStatesResponse {
   gets: GetStateResponse[];
   scans: ScanPrefixResponse[];
   readTs: Long;
+  erasureEpoch: Long;
+  followed: StateEntry[];
+  followedAll: boolean;
 }
 
 export interface GetTimelineRequest {

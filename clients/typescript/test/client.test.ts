@@ -348,3 +348,15 @@ test("many keys are read at one moment, also when they hold more than an answer"
     keys.map(() => 1_000_000),
   );
 });
+
+test("getBatch reads keys, prefixes and references from one snapshot", async () => {
+  const db = await client();
+  const items = Array.from({ length: 501 }, (_, number) => put("ada", `item/${number + 1000}`, number));
+  const { commitTs } = await db.commit([put("ada", "head", { keys: ["item/1007", ["item/1001", "item/1002"]] }), ...items]);
+  await db.delete("ada", "item/1500");
+  const query = { keys: ["head", "none"], prefixes: ["item/", "none/"], follow: "keys" };
+  const { entries, scans, followed, isFollowedAll, readTs } = await db.getBatch("ada", query, { at: commitTs });
+  assert.deepEqual([entries.map(({ exists }) => exists), isFollowedAll, readTs], [[true, false], true, commitTs]);
+  const values = [...scans, followed].map((some) => some.map(({ value }) => value));
+  assert.deepEqual(values, [[...items.keys()], [], [7, 1, 2]]);
+});
