@@ -19,7 +19,11 @@ for (const name of ["LANGSMITH_TRACING", "LANGSMITH_TRACING_V2", "LANGCHAIN_TRAC
 }
 
 /** Returns random text, which PostgreSQL cannot shrink by compression. */
-const words = (length = 1000) => randomBytes(length).toString("base64").slice(0, length).replace(/[\d+/]/g, " ");
+const words = (length = 1000) =>
+  randomBytes(length)
+    .toString("base64")
+    .slice(0, length)
+    .replace(/[\d+/]/g, " ");
 
 function median(numbers) {
   const sorted = numbers.toSorted((one, other) => one - other);

@@ -14,15 +14,39 @@ const JSON_TYPE = "json";
 const ESCAPED_SURROGATE = /\\ud[89a-f]/i;
 /** Leaves room below the node's nesting limit for the objects that wrap a value. */
 const DEPTH_MAX = 100;
+const VALUE_BYTES = 16;
 
 /** Serializes like `JSON.stringify`, but writes a bigint as a number: the client reads large integers as bigints. */
 export function textOf(value: unknown): string | undefined {
-  return JSON.stringify(value, (_, one: unknown) => (typeof one === "bigint" ? Number(one) : one));
+  try {
+    return JSON.stringify(value);
+  } catch {
+    // A replacer makes every value slower, so it is used only if there is a bigint.
+    return JSON.stringify(value, (_, one: unknown) => (typeof one === "bigint" ? Number(one) : one));
+  }
+}
+
+/** Estimates the bytes that a stored value takes in memory. */
+export function bytesOf(value: unknown): number {
+  if (typeof value !== "object" || value === null) {
+    return VALUE_BYTES + (typeof value === "string" ? 2 * value.length : 0);
+  }
+  let bytes = VALUE_BYTES;
+  if (Array.isArray(value)) {
+    for (const item of value) {
+      bytes += bytesOf(item);
+    }
+  } else {
+    for (const key of Object.keys(value)) {
+      bytes += bytesOf(key) + bytesOf((value as Record<string, unknown>)[key]);
+    }
+  }
+  return bytes;
 }
 
 /** Whether every node accepts the value as JSON. Nodes limit nesting, and those of version 0.1 reject lone surrogates. */
 export function isPlainJson(text: string, parsed: unknown): boolean {
-  return !ESCAPED_SURROGATE.test(text) && !isDeeper(parsed, DEPTH_MAX);
+  return !ESCAPED_SURROGATE.test(text) && (text.length < 2 * DEPTH_MAX || !isDeeper(parsed, DEPTH_MAX));
 }
 
 function isDeeper(value: unknown, depth: number): boolean {
@@ -47,7 +71,11 @@ export function jsonText({ json, type, base64 }: Stored): string | undefined {
 
 /** Converts between values and their stored form. */
 export class Codec {
-  constructor(private readonly serde: SerializerProtocol) {}
+  /** `isDefault` marks LangGraph's own serializer, which is known to be stateless and to treat list items independently. */
+  constructor(
+    private readonly serde: SerializerProtocol,
+    readonly isDefault = false,
+  ) {}
 
   async dump(value: unknown): Promise<Stored> {
     const [type, bytes] = await this.serde.dumpsTyped(value);

@@ -30,7 +30,7 @@ export async function deltaHistory(
       for (const [channel, history] of open) {
         const seed = values[index]?.get(channel);
         if (seed !== undefined) {
-          history.seed = await reader.value(place.agent, seed);
+          history.seed = await reader.value(seed);
           open.delete(channel);
         }
       }
@@ -44,7 +44,7 @@ export async function deltaHistory(
 }
 
 /** Returns a checkpoint and those of its ancestors that are in the page below it, newest first. */
-async function ancestors({ db, at }: Reader, first: Place): Promise<Ancestor[]> {
+async function ancestors({ snapshot: { db, at } }: Reader, first: Place): Promise<Ancestor[]> {
   // Encoded IDs contain no spaces, so a descending scan after this key starts at the checkpoint itself.
   const position = { order: "lastKey", after: `${first.checkpoint} `, limit: PAGE, ...asOf(at) } as const;
   const page = await collect(db.scan<CheckpointRecord>(first.agent, first.at("").checkpoint, position));
@@ -61,7 +61,7 @@ async function ancestors({ db, at }: Reader, first: Place): Promise<Ancestor[]> 
 
 /** Returns the stored values of the channels for each checkpoint of the chain. */
 async function seeds(
-  { db, codec, at }: Reader,
+  { snapshot: { db, at }, codec }: Reader,
   chain: readonly Ancestor[],
   channels: readonly string[],
 ): Promise<Map<string, ChannelValue | undefined>[]> {
@@ -79,7 +79,7 @@ async function seeds(
 }
 
 /** Returns the writes in the key range of the chain, by checkpoint ID. */
-async function writesOf({ db, at }: Reader, chain: readonly Ancestor[]): Promise<Map<string, Entry<Write>[]>> {
+async function writesOf({ snapshot: { db, at } }: Reader, chain: readonly Ancestor[]): Promise<Map<string, Entry<Write>[]>> {
   const found = new Map(chain.map(([place]): [string, Entry<Write>[]] => [place.id, []]));
   const prefixes = chain.map(([place]) => place.writes).sort();
   const [place] = chain[0] ?? [];

@@ -6,6 +6,7 @@
  */
 
 import type { Place } from "./places.js";
+import { immediately } from "./platform.js";
 
 /** Bounds the wait of a read while a busy run keeps writing. */
 const WAIT_MS_MAX = 5000;
@@ -17,9 +18,9 @@ const writes = new Map<string, Set<Promise<unknown>>>();
 export function track<T>(place: Place, write: Promise<T>): Promise<T> {
   const { name } = place.at("");
   const pending = writes.get(name) ?? new Set();
-  // The timer lets LangGraph start the write that it has queued behind this one.
+  // The delay lets LangGraph start the write that it has queued behind this one.
   const done: Promise<unknown> = Promise.allSettled([write])
-    .then(() => new Promise((resolve) => setTimeout(resolve)))
+    .then(() => new Promise<void>((resolve) => (immediately ?? setTimeout)(resolve)))
     .then(() => pending.delete(done) && pending.size === 0 && writes.delete(name));
   writes.set(name, pending.add(done));
   return write;

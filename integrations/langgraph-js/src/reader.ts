@@ -10,18 +10,12 @@ import {
   TASKS,
   writesSortKey,
 } from "@langchain/langgraph-checkpoint";
-import { type Entry, type Statehouse, StatehouseError } from "statehouse-client";
+import { StatehouseError } from "statehouse-client";
 import type { Codec, Stored } from "./codec.js";
-import { type ChannelValue, join, type Segment } from "./lists.js";
-import { asOf, collect } from "./paging.js";
+import { itemsOf, type ListItem, listOf, loadItems } from "./list-items.js";
+import type { ChannelValue, Segment, SegmentItems } from "./lists.js";
 import { type Place, segmentKey, threadOf } from "./places.js";
-
-/** Points to the latest checkpoint of a namespace. Every new checkpoint increments its version. */
-export interface Head {
-  readonly id: string;
-  /** Identifies who stored the last checkpoint. Absent in data of version 0.1. */
-  readonly writer?: string;
-}
+import type { Keyed, Snapshot } from "./snapshot.js";
 
 /** A checkpoint without its channel values, which have their own keys. */
 export interface CheckpointRecord {
@@ -42,48 +36,66 @@ export interface Write {
   readonly more?: readonly Written[];
 }
 
-/** A checkpoint, and the segments of its long lists by channel. */
+/** A checkpoint, and its stored form. */
 export interface Loaded {
   readonly tuple: CheckpointTuple;
+  /** The segments of its long lists, by channel. */
   readonly lists: ReadonlyMap<string, readonly Segment[]>;
+  /** Its record and channel values, by key. */
+  readonly values: ReadonlyMap<string, unknown>;
+  readonly segments: SegmentItems;
 }
 
 /** Reads one snapshot. */
 export class Reader {
+  /** The segments that have been used. */
+  private readonly segments = new Map<string, readonly ListItem[]>();
+
+  /** `cached` holds segments that need not be fetched. It is undefined if the result will not be cached either. */
   constructor(
-    readonly db: Statehouse,
+    readonly snapshot: Snapshot,
     readonly codec: Codec,
-    readonly at: number,
+    private readonly cached?: SegmentItems,
   ) {}
 
   async load(place: Place, record: CheckpointRecord): Promise<Loaded> {
     const checkpoint = (await this.codec.load(record.checkpoint)) as Checkpoint;
-    const [lists, pendingWrites] = await Promise.all([this.fill(place, checkpoint), this.pending(place)]);
+    const [{ lists, values }, pendingWrites] = await Promise.all([this.fill(place, checkpoint), this.pending(place)]);
     const parent = place.at(record.parent);
     if (checkpoint.v < 4 && parent.id !== "") {
       await this.migrate(checkpoint, parent);
     }
     const metadata = (await this.codec.load(record.metadata)) as CheckpointMetadata;
     const link = parent.id === "" ? {} : { parentConfig: parent.config };
-    return { tuple: { config: place.config, checkpoint, metadata, pendingWrites, ...link }, lists };
+    const tuple = { config: place.config, checkpoint, metadata, pendingWrites, ...link };
+    return { tuple, lists, values: new Map([[place.checkpoint, record], ...values]), segments: this.segments };
   }
 
   /** Deserializes a channel value, fetching its segments if it has any. */
-  async value(agent: string, stored: ChannelValue): Promise<unknown> {
+  async value(stored: ChannelValue): Promise<unknown> {
     if (stored.segments === undefined) {
       return this.codec.load(stored);
     }
-    const keys = stored.segments.map(([digest]) => segmentKey(digest));
-    const entries = await this.db.getMany<Stored>(agent, keys, asOf(this.at));
-    const missing = entries.find((one) => !one.exists);
-    if (missing !== undefined) {
-      throw new StatehouseError(`thread '${threadOf(agent)}' is incomplete: key '${missing.key}' has been deleted`);
-    }
-    return this.codec.loadJson(join(entries.map((one) => one.value as Stored)));
+    const digests = stored.segments.map(([digest]) => digest);
+    const missing = digests.filter((digest) => !this.cached?.has(digest));
+    const contents = await this.snapshot.get<Stored>(missing.map(segmentKey));
+    const items = digests.flatMap((digest) => {
+      const content = contents[missing.indexOf(digest)];
+      const some = this.cached?.get(digest) ?? (content && itemsOf(content));
+      if (some === undefined) {
+        const thread = threadOf(this.snapshot.agent);
+        throw new StatehouseError(`thread '${thread}' is incomplete: key '${segmentKey(digest)}' has been deleted`);
+      }
+      this.segments.set(digest, some);
+      return some;
+    });
+    return this.codec.isDefault && this.cached !== undefined
+      ? loadItems(this.codec, items)
+      : this.codec.loadJson(listOf(items));
   }
 
   /** Deserializes the writes of one checkpoint, in the order in which a run applies them. */
-  async writes(entries: readonly Entry<Write>[], isWanted = (_channel: string) => true): Promise<CheckpointPendingWrite[]> {
+  async writes(entries: readonly Keyed<Write>[], isWanted = (_channel: string) => true): Promise<CheckpointPendingWrite[]> {
     const writes = entries.map(({ key, value }) => {
       const write = value as Write;
       return { write, order: writesSortKey(write.path, write.task, Number(key.slice(key.lastIndexOf("/") + 1))) };
@@ -108,24 +120,27 @@ export class Reader {
   }
 
   /** Sets the channel values of a checkpoint. */
-  private async fill(place: Place, checkpoint: Checkpoint): Promise<Loaded["lists"]> {
+  private async fill(place: Place, checkpoint: Checkpoint): Promise<Pick<Loaded, "lists" | "values">> {
     const versions = Object.entries(checkpoint.channel_versions);
     const keys = versions.map(([channel, version]) => place.value(channel, version));
-    const entries = await this.db.getMany<ChannelValue>(place.agent, keys, asOf(this.at));
+    const found = await this.snapshot.get<ChannelValue>(keys);
     const present = versions.flatMap(([channel], index) => {
-      const stored = entries[index]?.value;
+      const stored = found[index];
       return stored === undefined ? [] : [{ channel, stored }];
     });
     checkpoint.channel_values = Object.fromEntries(
-      await Promise.all(present.map(async ({ channel, stored }) => [channel, await this.value(place.agent, stored)])),
+      await Promise.all(present.map(async ({ channel, stored }) => [channel, await this.value(stored)])),
     );
-    return new Map(
-      present.flatMap(({ channel, stored }) => (stored.segments === undefined ? [] : [[channel, stored.segments]])),
-    );
+    return {
+      lists: new Map(
+        present.flatMap(({ channel, stored }) => (stored.segments === undefined ? [] : [[channel, stored.segments]])),
+      ),
+      values: new Map(keys.map((key, index) => [key, found[index]])),
+    };
   }
 
   private async pending(place: Place): Promise<CheckpointPendingWrite[]> {
-    return this.writes(await collect(this.db.scan<Write>(place.agent, place.writes, asOf(this.at))));
+    return this.writes(await this.snapshot.scan<Write>(place.writes));
   }
 
   /** Before checkpoint format 4, pending sends were stored as writes of the parent. */

@@ -11,6 +11,8 @@ export interface Seen {
   readonly head: number | undefined;
   /** A commit as of which the thread had not been deleted. */
   readonly since: number;
+  /** The erasure epoch when the run read the thread, if it is known. */
+  readonly epoch?: number | undefined;
   /** The segments of the checkpoint's long lists, by channel. */
   readonly lists?: ReadonlyMap<string, readonly Segment[]>;
   /** The metadata terms under which the thread is already indexed. */

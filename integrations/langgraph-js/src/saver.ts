@@ -13,17 +13,21 @@ import {
   type PendingWrite,
   type SerializerProtocol,
 } from "@langchain/langgraph-checkpoint";
-import type { Entry, Erasure, ForgetOptions, Statehouse } from "statehouse-client";
+import type { Erasure, ForgetOptions, Statehouse } from "statehouse-client";
+import { CheckpointCache } from "./cache.js";
 import { Codec } from "./codec.js";
 import { type ConnectionOptions, connect, runsNamespace } from "./connect.js";
 import { deleteKeys } from "./deletion.js";
 import { deltaHistory } from "./deltas.js";
+import type { Head } from "./heads.js";
 import { settled, track } from "./in-flight.js";
 import { candidates } from "./listing.js";
+import { Loader } from "./loader.js";
 import { asOf } from "./paging.js";
 import { agentOf, Place } from "./places.js";
-import { type CheckpointRecord, type Head, Reader } from "./reader.js";
+import { type CheckpointRecord, Reader } from "./reader.js";
 import { Runs } from "./runs.js";
+import { Snapshot } from "./snapshot.js";
 import { INDEX_ENTRIES, ThreadIndex } from "./thread-index.js";
 import { Writer } from "./writer.js";
 
@@ -33,17 +37,17 @@ export interface StatehouseSaverOptions extends ConnectionOptions {
   singleWriter?: boolean;
   /** Fields to copy from a run's `metadata` or `configurable` into the metadata of its checkpoints, such as `["user_id"]`. */
   metadataFields?: readonly string[];
+  /**
+   * The estimated memory for the latest checkpoints of recently used threads. Every read still checks with the cluster that
+   * its checkpoint is the latest. 0 turns the cache off. Defaults to 64 MiB.
+   */
+  cacheBytes?: number;
   serde?: SerializerProtocol;
 }
 
-/** A checkpoint's record, and the head from the same snapshot. */
-interface Found {
-  readonly place: Place;
-  readonly record: CheckpointRecord;
-  readonly head: Entry<Head>;
-}
-
 type HistoryOptions = Parameters<BaseCheckpointSaver["getDeltaChannelHistory"]>[0];
+
+const CACHE_BYTES = 64 << 20;
 
 /**
  * Stores LangGraph checkpoints in Statehouse.
@@ -56,14 +60,28 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   private readonly index: ThreadIndex;
   private readonly runsNamespace: string;
   private readonly runs = new Runs();
+  private readonly cache: CheckpointCache;
+  private readonly loader: Loader;
   private readonly writer: Writer;
+  /** LangGraph's own serializer, unless the options name another. The application can still replace `serde`. */
+  private readonly defaultSerde: SerializerProtocol | undefined;
 
-  constructor({ singleWriter = true, metadataFields = [], serde, ...options }: StatehouseSaverOptions = {}) {
+  constructor({
+    singleWriter = true,
+    metadataFields = [],
+    cacheBytes = CACHE_BYTES,
+    serde,
+    ...options
+  }: StatehouseSaverOptions = {}) {
     super(serde);
+    this.defaultSerde = serde ? undefined : this.serde;
     this.db = connect(options, "langgraph-js").with({ role: "history" });
     this.runsNamespace = runsNamespace(options);
-    this.index = new ThreadIndex(this.db, () => this.codec);
-    this.writer = new Writer(this.db, () => this.codec, this.index, this.runs, { singleWriter, metadataFields });
+    const codec = (): Codec => this.codec;
+    this.index = new ThreadIndex(this.db, codec);
+    this.cache = new CheckpointCache(cacheBytes);
+    this.loader = new Loader(this.db, codec, this.cache);
+    this.writer = new Writer(this.db, codec, this.index, this.runs, this.cache, { singleWriter, metadataFields });
   }
 
   /** Returns a higher version. Its random fraction keeps a fork from overwriting the values of another branch. */
@@ -78,13 +96,18 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
       return undefined;
     }
     await settled(place);
-    const head = await this.db.get<Head>(place.agent, place.head);
+    const opened = await this.loader.open(place);
+    const { head, epoch } = opened;
+    const seen = { head: head.version, since: head.readTs, epoch };
     this.runs.recordRead(config, place, head.readTs);
     if (!head.exists) {
-      this.runs.record(config, place.at(""), { head: head.version, since: head.readTs });
+      this.runs.record(config, place.at(""), seen);
     }
-    const found = await this.find(place, head);
-    return found && this.loadForRun(config, found);
+    const loaded = await this.loader.load(place, opened);
+    if (loaded !== undefined) {
+      this.runs.record(config, loaded.place, { ...seen, lists: loaded.lists });
+    }
+    return loaded?.tuple;
   }
 
   /** Yields the matching checkpoints, newest first. Without a `thread_id`, it lists those of all threads. */
@@ -107,13 +130,13 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
       if (!Object.entries(filter ?? {}).every(([field, wanted]) => metadata[field] === wanted)) {
         continue;
       }
+      const { tuple, lists } = await this.reader(place, readTs).load(place, record);
       if (limit === 1) {
         // A replayed subgraph finds its starting checkpoint this way.
         const head = await this.db.get<Head>(place.agent, place.head, asOf(readTs));
-        yield this.loadForRun(config, { place, record, head });
-      } else {
-        yield (await this.reader(readTs).load(place, record)).tuple;
+        this.runs.record(config, place, { head: head.version, since: head.readTs, lists });
       }
+      yield tuple;
       if (--left <= 0) {
         return;
       }
@@ -127,8 +150,10 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   }: HistoryOptions): Promise<{ [channel: string]: DeltaChannelHistory }> {
     const place = Place.require(config);
     const head = await this.db.get<Head>(place.agent, place.head);
-    const found = await this.find(place, head);
-    return deltaHistory(this.reader(head.readTs), place.at(found?.record.parent ?? ""), channels);
+    const reader = this.reader(place, head.readTs);
+    const keys = head.value === undefined ? [] : [place.at(place.id || head.value.id).checkpoint];
+    const [record] = await reader.snapshot.get<CheckpointRecord>(keys);
+    return deltaHistory(reader, place.at(record?.parent ?? ""), channels);
   }
 
   /**
@@ -167,12 +192,14 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   /** Deletes a thread. Runs that are still executing it fail with `ThreadDeleted`. */
   async deleteThread(threadId: string): Promise<void> {
     const agent = agentOf(threadId);
+    this.cache.deleteThread(agent);
     const deletion = await deleteKeys(this.db, agent);
     await this.index.remove(agent, deletion.commitTs);
   }
 
   /** Erases a thread and its recorded runs from all history. Needs the operator role, and cannot be undone. */
   forgetThread(threadId: string, options: ForgetOptions): Promise<Erasure[]> {
+    this.cache.deleteThread(agentOf(threadId));
     const targets = [{ agent: agentOf(threadId), all: true } as const, INDEX_ENTRIES];
     const runsNamespace = options.runsNamespace ?? this.runsNamespace;
     return this.db.erasures.forget(String(threadId), targets, { ...options, runsNamespace });
@@ -184,26 +211,10 @@ export class StatehouseSaver extends BaseCheckpointSaver<number> {
   }
 
   private get codec(): Codec {
-    return new Codec(this.serde);
+    return new Codec(this.serde, this.serde === this.defaultSerde);
   }
 
-  private reader(at: number): Reader {
-    return new Reader(this.db, this.codec, at);
-  }
-
-  private async find(selected: Place, head: Entry<Head>): Promise<Found | undefined> {
-    if (head.value === undefined) {
-      return undefined;
-    }
-    const place = selected.at(selected.id || head.value.id);
-    const { value: record } = await this.db.get<CheckpointRecord>(place.agent, place.checkpoint, asOf(head.readTs));
-    return record && { place, record, head };
-  }
-
-  /** Loads a checkpoint that the caller may continue from. */
-  private async loadForRun(config: RunnableConfig, { place, record, head }: Found): Promise<CheckpointTuple> {
-    const { tuple, lists } = await this.reader(head.readTs).load(place, record);
-    this.runs.record(config, place, { head: head.version, since: head.readTs, lists });
-    return tuple;
+  private reader({ agent }: Place, at: number): Reader {
+    return new Reader(new Snapshot(this.db, agent, at), this.codec);
   }
 }

@@ -1,13 +1,18 @@
 /** Encodes text and bytes for keys and values. */
 
 import { dataBytes, dataUrl } from "statehouse-client";
+import { sha256 } from "./platform.js";
 
 /** Matches half of a surrogate pair, which keys and agent IDs cannot contain. */
 export const LONE_SURROGATE = /(\p{Surrogate})/u;
 
 /** Percent-encodes one part of a key. A lone surrogate becomes `%uXXXX`. */
 export function encodePart(part: string | number): string {
-  return String(part)
+  const text = String(part);
+  if (!LONE_SURROGATE.test(text)) {
+    return encodeURIComponent(text);
+  }
+  return text
     .split(LONE_SURROGATE)
     .map((piece, index) => (index % 2 === 0 ? encodeURIComponent(piece) : `%u${piece.charCodeAt(0).toString(16)}`))
     .join("");
@@ -30,6 +35,5 @@ export const fromBase64 = (text: string): Uint8Array => dataBytes(`data:;base64,
 
 /** Returns the first 128 bits of the SHA-256 hash of a JSON text, in hexadecimal. */
 export async function digest(json: string): Promise<string> {
-  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(json));
-  return Array.from(new Uint8Array(hash, 0, 16), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return (await sha256(json)).slice(0, 32);
 }

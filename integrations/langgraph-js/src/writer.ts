@@ -13,7 +13,6 @@ import {
   Conflict,
   type Entry,
   LimitExceeded,
-  type Operation,
   put,
   putIfAbsent,
   type Statehouse,
@@ -21,12 +20,15 @@ import {
   unchanged,
   versionIs,
 } from "statehouse-client";
-import type { Codec } from "./codec.js";
+import type { Cached, CheckpointCache } from "./cache.js";
+import { bytesOf, type Codec } from "./codec.js";
+import { type Change, Commits } from "./commits.js";
+import { type Draft, draftOf } from "./draft.js";
 import { ThreadDeleted, ThreadTakenOver } from "./errors.js";
-import { split } from "./lists.js";
-import { DELETED, Place, segmentKey, threadOf } from "./places.js";
-import type { CheckpointRecord, Head, Write, Written } from "./reader.js";
-import type { Runs, Seen } from "./runs.js";
+import { type Head, type Reference, referencesOf } from "./heads.js";
+import { DELETED, Place, threadOf } from "./places.js";
+import type { CheckpointRecord, Write, Written } from "./reader.js";
+import type { Runs } from "./runs.js";
 import { indexing, type ThreadIndex, termsOf } from "./thread-index.js";
 
 /** The saver's options that affect writes. */
@@ -35,27 +37,36 @@ interface Settings {
   readonly metadataFields: readonly string[];
 }
 
+/** The head after a checkpoint was stored, and whether it points to that checkpoint. */
+type Advanced = Cached["head"] & { readonly isLatest: boolean };
+
 type KeyedWrite = readonly [key: string, write: Write];
 
+/** Keeps the check of a cached checkpoint within the 1,000 keys of one request. */
+const UNCHECKED_MAX = 500;
 /** The cluster's names for the limits on a single value. */
 const VALUE_LIMITS = ["valueBytesMax", "largeValueBytesMax"];
 
 export class Writer {
   /** The last queued checkpoint of each namespace. Parallel calls of a subgraph take turns instead of retrying. */
   private readonly queues = new Map<string, Promise<unknown>>();
+  private readonly commits: Commits;
 
   constructor(
     private readonly db: Statehouse,
     private readonly codec: () => Codec,
     private readonly index: ThreadIndex,
     private readonly runs: Runs,
+    private readonly cache: CheckpointCache,
     private readonly settings: Settings,
-  ) {}
+  ) {
+    this.commits = new Commits(db);
+  }
 
   async storeCheckpoint(
     config: RunnableConfig,
     parent: Place,
-    { channel_values: values, ...checkpoint }: Checkpoint,
+    checkpoint: Checkpoint,
     metadata: CheckpointMetadata,
     newVersions: ChannelVersions,
   ): Promise<void> {
@@ -70,27 +81,27 @@ export class Writer {
     };
     const terms = await termsOf((await codec.load(record.metadata)) as object);
     const newTerms = terms.filter((term) => !seen?.terms?.includes(term));
-    const operations = [put(place.agent, place.checkpoint, record), ...(await indexing(place, newTerms))];
-    const lists = new Map(seen?.lists);
-    const segments = new Map<string, Operation>();
-    for (const [channel, version] of Object.entries(newVersions).filter(([name]) => Object.hasOwn(values, name))) {
-      const { value, added } = await split(await codec.dump(values[channel]), lists.get(channel));
-      operations.push(put(place.agent, place.value(channel, version), value));
-      for (const [digest, content] of added) {
-        segments.set(digest, put(place.agent, segmentKey(digest), content));
-      }
-      if (value.segments !== undefined) {
-        lists.set(channel, value.segments);
-      }
-    }
+    const cached = this.cache.get(place);
+    const draft = await draftOf(codec, place, record, checkpoint, newVersions, {
+      lists: seen?.lists,
+      segments: cached?.segments,
+    });
     if (parent.id === "") {
       await this.index.initialize();
     }
     // A fork starts from an old checkpoint on purpose.
     const expected = metadata.source === "fork" ? undefined : seen?.head;
-    const all = [...operations, ...segments.values()];
-    const stored = await this.inTurn(place, () => this.advance(config, place, all, require, expected));
-    this.runs.record(config, place, { ...stored, lists, terms });
+    const change = { operations: [...draft.operations, ...(await indexing(place, newTerms))], require, bytes: draft.bytes };
+    const keys = referencesOf(place, checkpoint.channel_versions ?? {}, draft.lists.values());
+    const head = await this.inTurn(place, () => this.advance(config, place, change, keys, expected));
+    const epoch = seen?.epoch;
+    const stored = { head: isImport(config) && !head.isLatest ? undefined : head.version, since: head.commitTs };
+    this.runs.record(config, place, { ...stored, epoch, lists: draft.lists, terms });
+    if (head.isLatest) {
+      // Any checkpoint in between could have overwritten the values that this one shares with the cached one.
+      const isNext = cached?.place.id === parent.id && cached.head.version + 1 === head.version && cached.epoch === epoch;
+      this.cache.set({ place, head, epoch, segments: draft.segments, ...valuesOf(draft, isNext ? cached : undefined) });
+    }
   }
 
   async storeWrites(config: RunnableConfig, writes: PendingWrite[], task: string, path: string): Promise<void> {
@@ -100,7 +111,7 @@ export class Writer {
     }
     const codec = this.codec();
     const require = this.notDeleted(config, place);
-    const special = new Map<number, Operation>();
+    const special = new Map<number, KeyedWrite>();
     const regular: KeyedWrite[] = [];
     for (const [position, [channel, value]] of writes.entries()) {
       const write: Write = { task, path, channel, value: await codec.dump(value) };
@@ -108,11 +119,17 @@ export class Writer {
       if (index === undefined) {
         regular.push([place.write(task, position), write]);
       } else {
-        special.set(index, put(place.agent, place.write(task, index), write));
+        special.set(index, [place.write(task, index), write]);
       }
     }
-    const store = (once: readonly KeyedWrite[]): Promise<unknown> =>
-      this.db.commit([...special.values(), ...once.map(([key, write]) => putIfAbsent(place.agent, key, write))], { require });
+    const store = (once: readonly KeyedWrite[]): Promise<unknown> => {
+      const replaced = [...special.values()];
+      const operations = [
+        ...replaced.map(([key, write]) => put(place.agent, key, write)),
+        ...once.map(([key, write]) => putIfAbsent(place.agent, key, write)),
+      ];
+      return this.commits.commit(this.groupOf(config, place), { operations, require, bytes: bytesOf([replaced, once]) });
+    };
     try {
       await store(regular).catch((error: unknown) => store([bundle(regular, error)]));
     } catch (error) {
@@ -142,22 +159,27 @@ export class Writer {
   private async advance(
     config: RunnableConfig,
     place: Place,
-    operations: readonly Operation[],
-    notDeleted: readonly Condition[],
+    change: Change,
+    references: readonly Reference[],
     expected: number | undefined,
-  ): Promise<Seen> {
+  ): Promise<Advanced> {
     const writer = this.runs.writer(config, place);
     const readHead = (): Promise<Entry<Head>> => this.db.get<Head>(place.agent, place.head);
-    // Calls outside a run may import checkpoints in any order, so they keep the highest ID as the latest.
-    const isImport = config.metadata === undefined;
-    let head = isImport && expected === undefined ? await readHead() : undefined;
+    // Checkpoints may be imported in any order, so the highest ID stays the latest.
+    let head = isImport(config) && expected === undefined ? await readHead() : undefined;
     for (;;) {
       const version = head?.version ?? (this.settings.singleWriter ? expected : undefined);
-      const id = head?.value !== undefined && head.value.id > place.id ? head.value.id : place.id;
-      const require = version === undefined ? notDeleted : [...notDeleted, versionIs(place.agent, place.head, version)];
+      const { id, keys } =
+        head?.value !== undefined && head.value.id > place.id ? head.value : { id: place.id, keys: references };
+      const operations = [put(place.agent, place.head, { id, writer, keys }), ...change.operations];
+      const require = version === undefined ? change.require : [...change.require, versionIs(place.agent, place.head, version)];
       try {
-        const commit = await this.db.commit([put(place.agent, place.head, { id, writer }), ...operations], { require });
-        return { head: isImport && id !== place.id ? undefined : commit.versions[0], since: commit.commitTs };
+        const { commitTs, versions } = await this.commits.commit(this.groupOf(config, place), {
+          ...change,
+          operations,
+          require,
+        });
+        return { version: versions[0] as number, commitTs, writer, isLatest: id === place.id };
       } catch (error) {
         if (!(error instanceof Conflict)) {
           throw error;
@@ -173,11 +195,33 @@ export class Writer {
     }
   }
 
+  /** Names the calls that may share a commit: those of one writer on one thread. */
+  private groupOf(config: RunnableConfig, place: Place): string {
+    return `${this.runs.writer(config, place)} ${place.agent}`;
+  }
+
   /** Returns the condition that the thread has not been deleted since the caller read it. */
   private notDeleted(config: RunnableConfig, place: Place): Condition[] {
     const since = this.runs.since(config, place);
     return since === undefined ? [] : [unchanged(place.agent, DELETED, since)];
   }
+}
+
+/** Returns whether a call belongs to no run. */
+const isImport = (config: RunnableConfig): boolean => config.metadata === undefined;
+
+/** Returns the values to cache for a stored checkpoint: its own, and those that it shares with its parent. */
+function valuesOf({ written, unwritten }: Draft, parent: Cached | undefined): Pick<Cached, "values" | "unchecked"> {
+  const values = new Map(written);
+  const unchecked: string[] = [];
+  for (const { key, isEmpty } of unwritten) {
+    if (parent?.values.has(key)) {
+      values.set(key, parent.values.get(key));
+    } else if (isEmpty && unchecked.length < UNCHECKED_MAX) {
+      unchecked.push(key);
+    }
+  }
+  return { values, unchecked };
 }
 
 /**

@@ -148,8 +148,10 @@ test("a thread may be named by a number", async () => {
 test("an undefined namespace selects the default", async () => {
   const asked: string[] = [];
   const answer = async (_: string, { body }: RequestInit): Promise<Response> => {
-    asked.push(JSON.parse(String(body)).namespace);
-    return Response.json({ exists: false, version: "0", commitTs: "0", wallTimeMs: "0", readTs: "0" });
+    const request = JSON.parse(String(body));
+    asked.push((request.gets?.[0] ?? request).namespace);
+    const absent = { exists: false, version: "0", commitTs: "0", wallTimeMs: "0", readTs: "0" };
+    return Response.json({ ...absent, gets: [absent], scans: [] });
   };
   await new StatehouseSaver({ namespace: undefined, fetch: answer }).getTuple(thread);
   await new StatehouseStore({ namespace: undefined, fetch: answer }).get(["a"], "k");

@@ -3,12 +3,12 @@
 import { AIMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { Annotation, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
-import { BaseCheckpointSaver, emptyCheckpoint } from "@langchain/langgraph-checkpoint";
+import { BaseCheckpointSaver, emptyCheckpoint, MemorySaver } from "@langchain/langgraph-checkpoint";
 import { Statehouse } from "statehouse-client";
 import { expect, test } from "vitest";
-import { storedJson } from "../src/codec.js";
+import { Codec } from "../src/codec.js";
 import { StatehouseSaver } from "../src/index.js";
-import { type Segment, split } from "../src/lists.js";
+import { dumpChannel, type Segment } from "../src/lists.js";
 import { collect } from "../src/paging.js";
 import { metered, options } from "./common.js";
 
@@ -49,8 +49,9 @@ test("a list that grows 600 times keeps few segments and stores each item at mos
   const items: string[] = [];
   let segments: readonly Segment[] | undefined;
   let stored = 0;
+  const codec = new Codec(new MemorySaver().serde);
   while (items.push(`${items.length}`.padEnd(100)) <= 600) {
-    const { value, added } = await split(storedJson(JSON.stringify(items)), segments);
+    const { value, added } = await dumpChannel(codec, items, segments ?? [], new Map());
     segments = value.segments;
     stored += [...added.values()].flatMap(({ json }) => json).length;
   }
