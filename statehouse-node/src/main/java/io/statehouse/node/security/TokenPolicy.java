@@ -8,6 +8,7 @@ import io.statehouse.node.caller.Subject;
 import io.statehouse.node.error.Refusals;
 import io.statehouse.proto.address.HostPort;
 import io.statehouse.raft.LogException;
+import io.statehouse.raft.NotReady;
 import io.statehouse.raft.ReplicatedLog;
 import io.statehouse.statemachine.AccessToken;
 import io.statehouse.statemachine.Grant;
@@ -19,6 +20,7 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,8 @@ public final class TokenPolicy implements AccessPolicy {
     private static final String BOOTSTRAP_CALLS = "statehouse.v1.AccessService/";
     private static final String OWNER = "local";
     private static final String NO_SECRET = "";
+    private static final Set<NotReady.Reason> BEHIND =
+            Set.of(NotReady.Reason.NO_LEADER, NotReady.Reason.NO_MAJORITY, NotReady.Reason.CATCHING_UP);
 
     private final ReplicatedLog log;
     private final String bootstrapSha256;
@@ -77,11 +81,24 @@ public final class TokenPolicy implements AccessPolicy {
         Authority authority = authenticate(arrival);
         if (authority == null) {
             audit.denied("", arrival, "no known token", About.NOTHING);
+            requireCurrentTokens(arrival);
             throw Refusals.unauthenticated();
         }
         String where = rule.scope() == ProtoAccessRules.Scope.EVERYWHERE ? Grant.EVERYWHERE : null;
         require(new CallContext(authority, CallContext.Hop.FREE, Long.MAX_VALUE), role, where);
         return authority;
+    }
+
+    /**
+     * Makes the rejection of a stored token retryable while this node may not have applied its creation: after a
+     * restart, it replays its log only once a leader is elected.
+     */
+    private void requireCurrentTokens(Arrival arrival) {
+        TokenText shown = TokenText.parse(arrival.authorization());
+        NotReady state = shown == null || shown.name().isEmpty() ? null : log.notReady();
+        if (state != null && BEHIND.contains(state.reason())) {
+            throw new LogException.Unavailable("this node cannot check the token yet: " + state, null);
+        }
     }
 
     /** Returns the token's account. Calls without a valid token share their host's account across all connections. */
