@@ -3,7 +3,6 @@
 import secrets
 import threading
 import time
-import uuid
 
 _COUNTER_BITS = 12
 _lock = threading.Lock()
@@ -21,4 +20,5 @@ def new_id() -> str:
         _last = max(_last + 1, (time.time_ns() // 1_000_000) << _COUNTER_BITS)
         tick = _last
     high = (tick >> _COUNTER_BITS) << 16 | 7 << _COUNTER_BITS | tick & (1 << _COUNTER_BITS) - 1
-    return str(uuid.UUID(int=high << 64 | 2 << 62 | secrets.randbits(62)))
+    digits = f"{high << 64 | 2 << 62 | secrets.randbits(62):032x}"
+    return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"

@@ -15,24 +15,24 @@ _MARK = secrets.token_hex(16)
 _MARKED = re.compile(f'"{_MARK}([^"]*)"')
 
 
+def _marked(value: Any) -> str:
+    if isinstance(value, Decimal) and value.is_finite():
+        return f"{_MARK}{value}"
+    raise TypeError
+
+
+_dumps = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_marked).encode
+
+
 def encode(value: Any, name: str = "value") -> bytes:
     """Returns a value as JSON; integers and decimals keep every digit.
 
     Errors refer to the value as `name`.
     """
-    decimals = 0
-
-    def other(found: Any) -> str:
-        nonlocal decimals
-        if isinstance(found, Decimal) and found.is_finite():
-            decimals += 1
-            return f"{_MARK}{found}"
-        raise TypeError
-
     try:
-        text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=other)
+        text = _dumps(value)
         # UTF-8 has no lone surrogates; the error handler writes them as the escapes that JSON uses.
-        return (_MARKED.sub(r"\1", text) if decimals else text).encode(errors="backslashreplace")
+        return (_MARKED.sub(r"\1", text) if _MARK in text else text).encode(errors="backslashreplace")
     except RecursionError:
         raise UnserializableValue(f"{name} is nested too deeply for JSON") from None
     except (TypeError, ValueError) as error:

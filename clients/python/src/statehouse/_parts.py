@@ -72,6 +72,8 @@ def plan(transaction: Fields) -> Plan:
     Values stay inline where possible, because only those can be patched and matched by `where`. Bytes are counted exactly
     as the node counts them, because a cluster below feature level 10 refuses bulk commits and list items in parts.
     """
+    if _is_small(transaction):
+        return Plan(transaction, is_bulk=False)
     operations = transaction["operations"]
     for name, limit in _LISTS.items():
         _require(limit, _BULK_COUNT_MAX, len(transaction[name]))
@@ -105,6 +107,18 @@ def plan(transaction: Fields) -> Plan:
         referring = [_referring(one, planned) if index in large else one for index, one in enumerate(operations)]
         planned.transaction = transaction | {"operations": referring}
     return planned
+
+
+def _is_small(transaction: Fields) -> bool:
+    """Whether a transaction is so far below every limit that its bytes need not be counted exactly."""
+    operations = transaction["operations"]
+    entries = operations + transaction["conditions"] + transaction["read_set"]
+    if len(entries) > _COUNT_MAX:
+        return False
+    size = sum([len(f"{one['namespace']}{one['agent_id']}{one['key']}") for one in entries])
+    for one in operations:
+        size += len(_value(one)) or sum([len(one.get(kind, b"")) for kind in _EDITS])
+    return size <= _PART_BYTES
 
 
 def _largest(sizes: list[int], room: int, least: int, last: Container[int] = ()) -> set[int]:
