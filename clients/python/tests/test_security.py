@@ -4,13 +4,15 @@ import os
 import secrets
 import subprocess
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 from nodes import ROOT, Cluster, distribution
+from wire import open_stream, record_streamed, wait_for
 
-from statehouse import Client, Refused, Retry, Tls, Unavailable
+from statehouse import Client, Refused, Retry, Tls, Unavailable, _wire
+from statehouse._multiplexer import Multiplexer
 
 QUICK = Retry(connect_timeout=0.3)
 
@@ -100,3 +102,19 @@ def test_files_and_tokens_that_are_none(tmp_path: Path) -> None:
         Tls(certificate="me.pem")
     with pytest.raises(ValueError, match=r"the invalid character '\\u200b'"):
         Client(token="sh1.ada.se\u200bcret")
+
+
+def test_streams_use_mutual_tls_and_the_token(secured: Secured, monkeypatch: pytest.MonkeyPatch) -> None:
+    streamed = record_streamed(monkeypatch)
+    with Client(secured.address, token=secured.token, tls=secured.tls, timeout=60, retry=Retry(try_timeout=60)) as db:
+        open_stream(db)
+        open_stream(db, _wire.READ_STREAM)
+        db.put("ada", "streamed", "x" * 60_000)
+        assert db.get("ada", "streamed").value == "x" * 60_000
+    assert len(streamed) == 2
+
+
+def test_stream_rejects_an_untrusted_certificate(secured: Secured) -> None:
+    stream = Multiplexer(secured.address, _wire.READ_STREAM, replace(secured.tls, ca=None), ())
+    wait_for(lambda: stream.is_closed or stream.is_ready)
+    assert not stream.has_been_ready

@@ -19,13 +19,14 @@ _DEFAULT_ADDRESSES = ("localhost:50051", "127.0.0.1:50051")
 class Nodes:
     """The node addresses that a client's calls share.
 
-    The node that responded last is tried first.
+    The leader is tried first if it is known, and otherwise the node that responded last.
     """
 
     def __init__(self, addresses: tuple[str, ...]) -> None:
         self.addresses: tuple[str, ...] = addresses
         self.first: int = 0
         self.has_reached_one: bool = False
+        self.leader: str | None = None
 
     def in_order(self) -> list[str]:
         """Returns all addresses, starting with the preferred one."""
@@ -36,13 +37,20 @@ class Nodes:
         self.addresses = (*self.addresses, address)
         self.first = len(self.addresses) - 1
 
+    def follow(self, leader: str) -> None:
+        """Prefers this node until it fails."""
+        self.leader = leader
+        self.first = self.addresses.index(leader)
+
     def on_response(self, address: str) -> None:
-        """Records that a node responded, and makes it the preferred one."""
+        """Records that a node responded, and makes it the preferred one unless the leader is known."""
         self.has_reached_one = True
-        self.first = self.addresses.index(address)
+        self.first = self.addresses.index(self.leader or address)
 
     def failed(self, address: str) -> None:
         """Moves the preference to the next node, for all calls, if the preferred node failed."""
+        if self.leader == address:
+            self.leader = None
         if self.addresses[self.first] == address:
             self.first = (self.first + 1) % len(self.addresses)
 

@@ -2,6 +2,7 @@
 
 import os
 import re
+import ssl
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -74,6 +75,26 @@ class Credentials:
         if tls is None:
             return None
         return grpc.ssl_channel_credentials(_content(tls.ca), _content(tls.key), _content(tls.certificate))
+
+
+def ssl_context(tls: Tls) -> ssl.SSLContext:
+    """Returns the TLS settings of a connection that does not use `grpcio`, from the current files."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    context.set_alpn_protocols(["h2"])
+    if authorities := _content(tls.ca or os.environ.get("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH") or None):
+        context.load_verify_locations(cadata=authorities.decode())
+    else:
+        context.load_default_certs()
+    if tls.certificate is not None:
+        # Without a password, OpenSSL would prompt for that of an encrypted key.
+        context.load_cert_chain(tls.certificate, tls.key, password="")
+    return context
+
+
+def may_use_proxy(address: str) -> bool:
+    """Returns whether gRPC may reach the address through an HTTP proxy that the environment names."""
+    return any(map(os.environ.get, ("grpc_proxy", "https_proxy", "http_proxy"))) and not _addresses.is_loopback(address)
 
 
 def is_denied(error: Any) -> bool:

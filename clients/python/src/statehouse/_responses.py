@@ -37,10 +37,10 @@ def time(millis: int) -> datetime:
     return EPOCH + timedelta(milliseconds=millis)
 
 
-def entry(key: str, response: Any, value: Any) -> Entry:
-    """Converts the response to a read of one key."""
+def entry(key: str, response: Any, value: Any, read_ts: int = 0) -> Entry:
+    """Converts the response to a read of one key. `read_ts` is that of the batch that it belongs to, if any."""
     when = time(response.wall_time_ms)
-    return Entry(key, value, response.version, response.commit_ts, when, response.exists, response.read_ts)
+    return Entry(key, value, response.version, response.commit_ts, when, response.exists, read_ts or response.read_ts)
 
 
 def scanned(one: Any, read_ts: int, value: Any) -> Entry:

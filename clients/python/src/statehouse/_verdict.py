@@ -162,7 +162,9 @@ def of_server(code: str, message: str, details: Mapping[str, str]) -> Verdict:
 
 
 def of_failure(failure: Any) -> Verdict:
-    """Classifies an exception raised by a `grpc` or `grpc.aio` call."""
+    """Classifies an exception raised by a `grpc` or `grpc.aio` call, or by a multiplexed stream."""
+    if isinstance(verdict := getattr(failure, "verdict", None), Verdict):
+        return verdict
     error = None
     for name, value in failure.trailing_metadata() or ():
         if name == "grpc-status-details-bin":

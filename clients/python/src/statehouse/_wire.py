@@ -122,6 +122,8 @@ LIST_TIMELINES = _method("TimelineService", "ListTimelines")
 DELETE_TIMELINE = _method("TimelineService", "DeleteTimeline")
 COMPARE_TIMELINE = _method("TimelineService", "CompareTimeline")
 MERGE_TIMELINE = _method("TimelineService", "MergeTimeline")
+COMMIT_STREAM = _method("CommitStreamService", "CommitStream")
+READ_STREAM = _method("ReadStreamService", "ReadStream")
 
 ReplayEvent = message("statehouse.v1.ReplayEvent")
 StatehouseError = message("statehouse.v1.StatehouseError")

@@ -4,11 +4,15 @@ import asyncio
 import json
 import math
 import os
-from collections.abc import Awaitable, Callable, Hashable, Iterable, Sequence
-from typing import Any, TypeVar
+from collections.abc import Awaitable, Callable, Hashable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from typing import Any, TypeVar, overload
 from weakref import WeakValueDictionary
 
 from ._ambient import Role, current_reads
+from ._snapshot import SnapshotRead
+from ._streams import LINGER
+from .aio import _reads as _async_reads
 from .aio._calls import AsyncCalls
 from .aio.client import AsyncClient
 from .aio.transactions import AsyncClientTransaction
@@ -16,6 +20,7 @@ from .changes import Condition, Delete, Operation
 from .erasure import Erasure, Target
 from .exceptions import OutcomeUnknown
 from .options import _default_namespace
+from .sync import _reads
 from .sync._conflicts import until_no_conflict
 from .sync.client import Client
 from .values import Commit, Entry, Read
@@ -24,9 +29,12 @@ __all__ = [
     "AsyncAdapter",
     "KeyedLocks",
     "Role",
+    "SnapshotRead",
     "assign_role",
+    "lingering",
     "namespace_of",
     "pack",
+    "read_snapshot",
     "report_reads",
     "step_reads",
     "unpack",
@@ -130,9 +138,52 @@ def assign_role(db: Client | AsyncClient, role: Role) -> None:
     db._calls.role = role
 
 
+@contextmanager
+def lingering(seconds: float) -> Iterator[None]:
+    """Lets each commit of the block wait this long for another, with which it then shares a message and an fsync.
+
+    The commits remain separate transactions, and none returns before it is durable.
+    """
+    token = LINGER.set(seconds)
+    try:
+        yield
+    finally:
+        LINGER.reset(token)
+
+
 def namespace_of(client: AsyncClient | Client | str | None) -> str:
     """Returns the namespace of a client, or the one that a new client would have. Runs are recorded there."""
     return client.options.namespace if isinstance(client, AsyncClient | Client) else _default_namespace(os.environ)
+
+
+@overload
+def read_snapshot(
+    db: Client, agent: str, keys: Sequence[str], prefixes: Sequence[str] = (), follow: str = "", at: int | None = None
+) -> SnapshotRead: ...
+@overload
+def read_snapshot(
+    db: AsyncClient,
+    agent: str,
+    keys: Sequence[str],
+    prefixes: Sequence[str] = (),
+    follow: str = "",
+    at: int | None = None,
+) -> Awaitable[SnapshotRead]: ...
+def read_snapshot(
+    db: Client | AsyncClient,
+    agent: str,
+    keys: Sequence[str],
+    prefixes: Sequence[str] = (),
+    follow: str = "",
+    at: int | None = None,
+) -> SnapshotRead | Awaitable[SnapshotRead]:
+    """Reads keys and prefixes of one agent in one round trip, as of the commit `at` or now. Recorded runs do not see it.
+
+    `follow` names a field of the keys' values that lists more to read: prefixes, and inclusive ranges `[first, last]`.
+    """
+    if isinstance(db, AsyncClient):
+        return _async_reads.snapshot(db._calls, agent, keys, prefixes, follow, at)
+    return _reads.snapshot(db._calls, agent, keys, prefixes, follow, at)
 
 
 def report_reads(db: Client | AsyncClient, agent: str, entries: Iterable[Entry]) -> None:

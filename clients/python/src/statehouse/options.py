@@ -66,6 +66,7 @@ class Options:
     timeline: str = MAIN
     token_file: str | None = field(default=None, compare=False)
     """The file from which the token was read, and is reloaded when it changes."""
+    follow_leader: bool = True
 
     def __post_init__(self) -> None:
         for name in ("namespace", "timeline"):
@@ -97,6 +98,7 @@ def read(
     timeout_default: float = 10.0,
     environment: Mapping[str, str] = os.environ,
     timeline: str | None = None,
+    follow_leader: bool | None = None,
 ) -> Options:
     """Resolves each option from its argument, then the environment, then the default."""
     if addresses is None:
@@ -119,6 +121,7 @@ def read(
         retry,
         timeline if timeline is not None else _text.variable(environment, "STATEHOUSE_TIMELINE") or MAIN,
         token_file,
+        _switch(environment, "STATEHOUSE_FOLLOW_LEADER", default=True) if follow_leader is None else follow_leader,
     )
 
 
@@ -132,10 +135,15 @@ def _tls(given: bool | File | Tls | None, environment: Mapping[str, str]) -> Tls
     ca, certificate, key = (
         _text.variable(environment, f"STATEHOUSE_TLS_{name}") or None for name in ("CA", "CERT", "KEY")
     )
-    wanted = _text.variable(environment, "STATEHOUSE_TLS").lower()
-    if wanted not in _YES + _NO:
-        raise ValueError(f"STATEHOUSE_TLS is '{wanted}'; it must be true or false")
-    return Tls(ca, certificate, key) if ca or certificate or key or wanted in _YES else None
+    is_wanted = _switch(environment, "STATEHOUSE_TLS", default=False)
+    return Tls(ca, certificate, key) if ca or certificate or key or is_wanted else None
+
+
+def _switch(environment: Mapping[str, str], name: str, *, default: bool) -> bool:
+    text = _text.variable(environment, name).lower()
+    if text not in _YES + _NO:
+        raise ValueError(f"{name} is '{text}'; it must be true or false")
+    return text in _YES if text else default
 
 
 def _seconds(text: str, default: float) -> float:

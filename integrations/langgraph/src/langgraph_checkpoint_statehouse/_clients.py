@@ -30,7 +30,8 @@ def connect(
     if token is not None or tls is not None:
         raise TypeError("token and tls cannot be combined with an existing client; set them on that client")
     view = given.with_options(namespace=namespace, timeline=timeline, timeout=timeout, actor=actor or None)
-    options = {name: getattr(view.options, name) for name in ("namespace", "timeline", "timeout", "actor", "retry")}
+    copied = ("namespace", "timeline", "timeout", "actor", "retry", "follow_leader")
+    options = {name: getattr(view.options, name) for name in copied}
     # None would fall back to the environment, which the caller's client may have overridden.
     options |= {"token": view.options.token or "", "tls": view.options.tls or False}
     nodes = ",".join(view.options.addresses)

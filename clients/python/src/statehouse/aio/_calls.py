@@ -17,6 +17,7 @@ from ..exceptions import Conflict, OutcomeUnknown, Refused, StatehouseError
 from ..options import Options
 from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
+from ._leader import AsyncLeaderSearch
 from ._members import AsyncMembers
 
 # The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout
@@ -63,6 +64,7 @@ class AsyncCalls:
         self.connections: Connections = Connections(options)
         self._nodes = Nodes(options.addresses)
         self._members = AsyncMembers(options, self.connections, self._nodes)
+        self._leader = AsyncLeaderSearch(options, self.connections, self._nodes)
         self._timeline = 0
         self.role: _ambient.Role = _ambient.Role.APPLICATION
 
@@ -199,8 +201,9 @@ class AsyncCalls:
             raise attempts.give_up("the missing parts could not be sent") from failure
 
     async def on_response(self, address: str) -> None:
-        """Refreshes the member list, if that is due, from a node that has just responded."""
+        """Refreshes the member list and the leader, if that is due, from a node that has just responded."""
         await self._members.learn(address)
+        await self._leader.refresh(address)
 
     async def read(self, request: Request[Result], exact: bool = False) -> Result:
         """Calls a read-only method of the typed contract. With `exact`, fractions are `Decimal`."""

@@ -4,6 +4,7 @@
 """
 
 import asyncio
+import time
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
@@ -17,6 +18,7 @@ from grpc import aio
 
 from .. import _fork
 from .._channels import Credentials, channel_options, is_connect_failure, is_denied
+from .._streams import Exchange, Streams
 from .._tokens import Bearer, Metadata
 from .._wire import Method
 from ..exceptions import StatehouseError
@@ -57,10 +59,16 @@ class Connections:
         self._tls = Credentials(options.tls)
         self._try_timeout = options.retry.try_timeout
         self._bearer = Bearer(options.token, options.token_file)
+        self.streams: Streams = Streams(options, self._bearer)
         self._loops: dict[asyncio.AbstractEventLoop, _Opened] = {}
 
     async def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
-        """Makes one attempt of a unary call on one node."""
+        """Makes one attempt of a call on one node, over a multiplexed stream if possible."""
+        if exchange := self.streams.exchange(address, method, request, timeout):
+            deadline = time.monotonic() + timeout
+            if (response := await _streamed(exchange, timeout)) is not None:
+                return response
+            timeout = deadline - time.monotonic()
         calls = self._opened().calls
         call = calls.get((address, method.path))
         if call is None:
@@ -127,10 +135,47 @@ class Connections:
     async def close(self) -> None:
         """Ends all calls and closes all connections."""
         self.is_closed = True
+        self.streams.close()
         channels = self._opened().channels
         self._loops = {}
         for channel in channels.values():
             await channel.close()
+
+
+async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
+    """Returns the response, or None if the attempt should continue as a unary call."""
+    loop = asyncio.get_running_loop()
+    woken = loop.create_future()
+    responses: list[Any] = []
+
+    def wake() -> None:
+        if not woken.done():
+            woken.set_result(None)
+
+    def deliver(response: Any) -> None:
+        responses.append(response)
+        try:
+            loop.call_soon_threadsafe(wake)
+        except RuntimeError:
+            # The loop was closed while the request was in flight.
+            pass
+
+    if not exchange.stream.enqueue(exchange.request, deliver):
+        return None
+    # The requests of all tasks that run in this iteration of the loop are sent together.
+    sending = loop.call_later(exchange.linger, exchange.flush) if exchange.linger else loop.call_soon(exchange.flush)
+    timer = loop.call_later(timeout, wake)
+    try:
+        await woken
+    except asyncio.CancelledError:
+        exchange.stream.abandon(exchange.request)
+        raise
+    finally:
+        sending.cancel()
+        timer.cancel()
+    if not responses:
+        raise exchange.timed_out()
+    return exchange.result(responses[0])
 
 
 def _is_task_cancelled() -> bool:

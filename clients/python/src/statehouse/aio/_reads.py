@@ -1,11 +1,11 @@
 """Reads single keys, batches and paged listings."""
 
 from collections.abc import AsyncIterator, Sequence
-from dataclasses import replace
 from typing import Any
 
 from .. import _requests, _responses, _wire
 from .._requests import Fields, Fresh, Moment
+from .._snapshot import SnapshotRead
 from .._wire import Method
 from ..exceptions import Compacted, LimitExceeded, Unsupported
 from ..values import Entry
@@ -55,11 +55,42 @@ async def get_many(
             left[:0] = [some[: len(some) // 2], some[len(some) // 2 :]]
             continue
         found += [
-            replace(_responses.entry(key, one, await _large.value(calls, namespace, one)), read_ts=response.read_ts)
+            _responses.entry(key, one, await _large.value(calls, namespace, one), response.read_ts)
             for (_, key), one in zip(some, response.gets, strict=True)
         ]
         at, fresh = response.read_ts or at, response.read_ts
     return found
+
+
+async def snapshot(
+    calls: AsyncCalls, agent: str, keys: Sequence[str], prefixes: Sequence[str], follow: str, at: int | None
+) -> SnapshotRead:
+    """Reads keys and prefixes of one agent, normally with one request. See `adapter.read_snapshot`."""
+    namespace = calls.options.namespace
+    owner = {"namespace": namespace, "agent_id": agent}
+    request = {
+        "gets": [{**owner, "key": key} for key in keys],
+        "scans": [{**owner, "prefix": prefix, "page_size": _PAGE} for prefix in prefixes],
+        "follow": follow,
+        "options": _requests.read(at, at or "linearizable"),
+    }
+    response = await calls.send(_wire.GET_STATES, request)
+    read_ts = response.read_ts
+
+    async def listed(page: Any) -> list[Entry]:
+        return [_responses.scanned(one, read_ts, await _large.value(calls, namespace, one)) for one in page]
+
+    entries = [
+        _responses.entry(key, one, await _large.value(calls, namespace, one), read_ts)
+        for key, one in zip(keys, response.gets, strict=True)
+    ]
+    scans = []
+    for prefix, page in zip(prefixes, response.scans, strict=True):
+        scans.append(await listed(page.entries))
+        if token := page.next_page_token:
+            async for more in pages(calls, _wire.SCAN_PREFIX, {**owner, "prefix": prefix}, at, read_ts, token):
+                scans[-1] += await listed(more.entries)
+    return SnapshotRead(entries, scans, await listed(response.followed), response.followed_all, response.erasure_epoch)
 
 
 async def scan(
@@ -79,10 +110,14 @@ async def scan(
 
 
 async def pages(
-    calls: AsyncCalls, method: Method, request: Fields, at: Moment = None, fresh: Fresh = "linearizable"
+    calls: AsyncCalls,
+    method: Method,
+    request: Fields,
+    at: Moment = None,
+    fresh: Fresh = "linearizable",
+    token: str = "",
 ) -> AsyncIterator[Any]:
-    """Yields the pages of a listing, all from one snapshot."""
-    token = ""
+    """Yields the pages of a listing, all from one snapshot. `token` continues an earlier listing."""
     while True:
         paging = {"page_size": _PAGE, "page_token": token, "options": _requests.read(at, fresh)}
         page = await calls.send(method, request | paging)

@@ -35,6 +35,9 @@ class AsyncClient(AsyncHistory):
     The client connects on the first call. Omitted options are read from the environment (STATEHOUSE_ADDRESS,
     STATEHOUSE_NAMESPACE, STATEHOUSE_TIMELINE, STATEHOUSE_TIMEOUT, STATEHOUSE_TOKEN, STATEHOUSE_TLS_CA) or take their
     defaults. Share one client per process and cluster.
+
+    The client prefers the leader among the given addresses, and multiplexes commits and reads over long-lived streams.
+    `follow_leader=False` (STATEHOUSE_FOLLOW_LEADER) turns off both, for use behind a proxy or load balancer.
     """
 
     def __init__(
@@ -48,9 +51,10 @@ class AsyncClient(AsyncHistory):
         timeout: float | None = None,
         actor: str = "",
         retry: Retry = Retry(),
+        follow_leader: bool | None = None,
     ) -> None:
         given = (addresses, namespace, token, tls, timeout, actor, retry)
-        self._calls = AsyncCalls(read_options(*given, timeline=timeline))
+        self._calls = AsyncCalls(read_options(*given, timeline=timeline, follow_leader=follow_leader))
         self._is_view = False
 
     @classmethod

@@ -18,6 +18,7 @@ from ..exceptions import Conflict, OutcomeUnknown, Refused, StatehouseError
 from ..options import Options
 from ..values import Entry
 from ._io import Connections, Interrupted, RpcError, is_wanted, pause
+from ._leader import LeaderSearch
 from ._members import Members
 
 # The client allows this multiple of a server-side wait, because the node stops waiting when a tenth of the timeout
@@ -64,6 +65,7 @@ class Calls:
         self.connections: Connections = Connections(options)
         self._nodes = Nodes(options.addresses)
         self._members = Members(options, self.connections, self._nodes)
+        self._leader = LeaderSearch(options, self.connections, self._nodes)
         self._timeline = 0
         self.role: _ambient.Role = _ambient.Role.APPLICATION
 
@@ -200,8 +202,9 @@ class Calls:
             raise attempts.give_up("the missing parts could not be sent") from failure
 
     def on_response(self, address: str) -> None:
-        """Refreshes the member list, if that is due, from a node that has just responded."""
+        """Refreshes the member list and the leader, if that is due, from a node that has just responded."""
         self._members.learn(address)
+        self._leader.refresh(address)
 
     def read(self, request: Request[Result], exact: bool = False) -> Result:
         """Calls a read-only method of the typed contract. With `exact`, fractions are `Decimal`."""

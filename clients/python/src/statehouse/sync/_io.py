@@ -7,14 +7,16 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 from inspect import iscoroutine
+from queue import Empty, SimpleQueue
 from typing import Any, Generic, TypeVar
 
 import grpc
 
 from .._channels import Credentials, channel_options, is_connect_failure, is_denied
+from .._streams import Exchange, Streams
 from .._tokens import Bearer, Metadata
 from .._wire import Method
 from ..options import Options
@@ -44,6 +46,7 @@ class Connections:
         self._tls = Credentials(options.tls)
         self._try_timeout = options.retry.try_timeout
         self._bearer = Bearer(options.token, options.token_file)
+        self.streams: Streams = Streams(options, self._bearer)
         self._lock = threading.Lock()
         self._channels: dict[str, grpc.Channel] = {}
         self._calls: dict[tuple[str, str], Any] = {}
@@ -51,7 +54,12 @@ class Connections:
         self._watchdog = _Watchdog()
 
     def call(self, address: str, method: Method, request: Any, timeout: float) -> Any:
-        """Makes one attempt of a unary call on one node."""
+        """Makes one attempt of a call on one node, over a multiplexed stream if possible."""
+        if exchange := self.streams.exchange(address, method, request, timeout):
+            deadline = time.monotonic() + timeout
+            if (response := _streamed(exchange, timeout)) is not None:
+                return response
+            timeout = deadline - time.monotonic()
         key = (address, method.path)
         calls = self._calls
         call = calls.get(key)
@@ -105,10 +113,30 @@ class Connections:
     def close(self) -> None:
         """Ends all calls and closes all connections."""
         self.is_closed = True
+        self.streams.close()
         with self._lock:
             channels, self._channels, self._calls = self._channels, {}, {}
         for channel in channels.values():
             channel.close()
+
+
+def _streamed(exchange: Exchange, timeout: float) -> Any | None:
+    """Returns the response, or None if the attempt should continue as a unary call."""
+    responses: SimpleQueue[Any] = SimpleQueue()
+    if not exchange.stream.enqueue(exchange.request, responses.put):
+        return None
+    try:
+        if exchange.linger:
+            with suppress(Empty):
+                return exchange.result(responses.get(timeout=exchange.linger))
+        exchange.flush()
+        response = responses.get(timeout=timeout - exchange.linger)
+    except Empty:
+        raise exchange.timed_out() from None
+    except BaseException:
+        exchange.stream.abandon(exchange.request)
+        raise
+    return exchange.result(response)
 
 
 class Stream:

@@ -36,6 +36,9 @@ class Client(History):
     The client connects on the first call. Omitted options are read from the environment (STATEHOUSE_ADDRESS,
     STATEHOUSE_NAMESPACE, STATEHOUSE_TIMELINE, STATEHOUSE_TIMEOUT, STATEHOUSE_TOKEN, STATEHOUSE_TLS_CA) or take their
     defaults. Share one client per process and cluster.
+
+    The client prefers the leader among the given addresses, and multiplexes commits and reads over long-lived streams.
+    `follow_leader=False` (STATEHOUSE_FOLLOW_LEADER) turns off both, for use behind a proxy or load balancer.
     """
 
     def __init__(
@@ -49,9 +52,10 @@ class Client(History):
         timeout: float | None = None,
         actor: str = "",
         retry: Retry = Retry(),
+        follow_leader: bool | None = None,
     ) -> None:
         given = (addresses, namespace, token, tls, timeout, actor, retry)
-        self._calls = Calls(read_options(*given, timeline=timeline))
+        self._calls = Calls(read_options(*given, timeline=timeline, follow_leader=follow_leader))
         self._is_view = False
 
     @classmethod
