@@ -2,21 +2,27 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import islice
 from typing import Any, cast
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import Checkpoint, CheckpointTuple, DeltaChannelHistory, writes_sort_key
 
 from statehouse import Entry
+from statehouse.adapter import SnapshotRead
 
 from . import _reads
+from ._cache import Cache, Latest
 from ._codec import READABLE, Codec
+from ._copies import Item
 from ._flows import Flow
 from ._memory import Head, Memory, Parent, unique
-from ._names import Place
-from ._values import Marks, items, join
+from ._names import FOLLOW, Place, item_of
+from ._values import assemble, items, join, spans
 
 _ANCESTORS_FIRST_PAGE = 16
+_RANGES_MAX = 32
+"""Bounds the size of a head. The items of further ranges take a second request."""
 
 
 @dataclass(frozen=True)
@@ -25,52 +31,84 @@ class Checkpoints:
 
     codec: Codec
     memory: Memory
+    cache: Cache
 
     def get(self, config: RunnableConfig) -> Flow[CheckpointTuple | None]:
         """Reads the checkpoint that the config names, or the latest one."""
         place = Place.of(config)
-        entry = yield _reads.get(place.agent, place.head, None)
-        head = Head.of(entry)
+        cached = self.cache.get(place)
+        if cached and cached.is_loadable and (loaded := (yield from self._get_cached(place, cached))):
+            return loaded
+        if place.id:
+            read = yield _reads.snapshot(place.agent, [place.head, place.checkpoint], [place.writes])
+        else:
+            read = yield _reads.snapshot(place.agent, [place.head], follow=FOLLOW)
+        head = Head.of(read.entries[0])
         chosen = place.at(unique(place.id or head.newest))
-        if entry.exists and chosen.id:
-            record, writes = yield [
-                _reads.get(place.agent, chosen.checkpoint, head.since),
-                _reads.scan(place.agent, chosen.writes, head.since),
-            ]
+        if read.entries[0].exists and chosen.id:
+            record, writes = (read.entries[1], read.scans[0]) if place.id else (yield from _followed(chosen, read))
             if record.exists:
-                return (yield from self.start_from(chosen, head, record, writes))
-        self.memory.read(place, head, Parent())
+                return (yield from self.start_from(chosen, head, record, writes, read))
+        self.memory.read(place, head, Parent(), read.erasure_epoch)
         return None
 
-    def start_from(self, place: Place, head: Head, record: Entry, writes: Sequence[Entry]) -> Flow[CheckpointTuple]:
-        """Loads a checkpoint that a run may continue from, and issues the ticket for that run's first write."""
-        found: _reads.Found = {}
-        yield from _reads.items([(place, item_numbers(record.value))], record.read_ts, found)
-        marks: dict[str, Marks] = {}
-        loaded = self.decode(place, record.value, writes, found, marks)
-        self.memory.read(place, head, Parent(record.version, record.value, marks))
-        return loaded
+    def _get_cached(self, place: Place, cached: Latest) -> Flow[CheckpointTuple | None]:
+        """Returns the cached checkpoint if it is still the latest. Pending writes do not change the head, so they are read."""
+        place = place.at(unique(cached.head.newest))
+        read = yield _reads.snapshot(place.agent, [place.head], [place.writes])
+        head = Head.of(read.entries[0])
+        if not cached.is_current(head, read.erasure_epoch):
+            self.cache.discard(place)
+            return None
+        codec, record = self.codec, cached.stored.record
+        values = {
+            channel: assemble(codec, value, [item.value(codec) for item in cached.items.get(channel, ())])
+            for channel, value in record["values"].items()
+        }
+        self.memory.read(place, head, cached.stored, read.erasure_epoch)
+        return self._tuple(place, record, read.scans[0], values)
+
+    def start_from(
+        self, place: Place, head: Head, record: Entry, writes: Sequence[Entry], read: SnapshotRead | None = None
+    ) -> Flow[CheckpointTuple]:
+        """Loads a checkpoint that a run may continue from, and issues the ticket for that run's first write.
+
+        `read` is the response that held the head, and possibly items.
+        """
+        values, parent, copies = yield from self._load(place, record, read.followed if read else ())
+        self.memory.read(place, head, parent, read.erasure_epoch if read else None)
+        if read and place.id == head.newest:
+            self.cache.put(place, Latest(head, read.erasure_epoch, parent, copies))
+        return self._tuple(place, record.value, writes, values)
 
     def parent(self, place: Place, record: Entry) -> Flow[Parent]:
         """Loads what is needed to store a child of a checkpoint."""
-        if not record.exists:
-            return Parent()
+        return (yield from self._load(place, record, ()))[1] if record.exists else Parent()
+
+    def _load(
+        self, place: Place, record: Entry, known: Iterable[Entry]
+    ) -> Flow[tuple[dict[str, Any], Parent, dict[str, list[Item]]]]:
+        """Returns a checkpoint's values and copies of its items, reading the items that are not among `known`."""
         found: _reads.Found = {}
+        for entry in known:
+            if entry.key.startswith("i/"):
+                channel, number = item_of(entry.key)
+                _reads.of(found, place, channel)[number] = entry.value
         yield from _reads.items([(place, item_numbers(record.value))], record.read_ts, found)
-        marks: dict[str, Marks] = {}
-        self._values(place, record.value["values"], found, marks)
-        return Parent(record.version, record.value, marks)
+        copies: dict[str, list[Item]] = {}
+        values = self._values(place, record.value["values"], found, copies)
+        marks = {channel: {item.mark: item.number for item in some} for channel, some in copies.items()}
+        return values, Parent(record.version, record.value, marks), copies
 
     def decode(
-        self,
-        place: Place,
-        record: Mapping[str, Any],
-        writes: Sequence[Entry],
-        found: _reads.Found,
-        marks: dict[str, Marks] | None = None,
+        self, place: Place, record: Mapping[str, Any], writes: Sequence[Entry], found: _reads.Found
     ) -> CheckpointTuple:
         """Builds a checkpoint from its record, its pending writes and its items."""
-        values = self._values(place, record["values"], found, marks)
+        return self._tuple(place, record, writes, self._values(place, record["values"], found))
+
+    def _tuple(
+        self, place: Place, record: Mapping[str, Any], writes: Sequence[Entry], values: dict[str, Any]
+    ) -> CheckpointTuple:
         checkpoint = cast(
             Checkpoint, {**READABLE.decode(record["checkpoint"]), "id": place.id, "channel_values": values}
         )
@@ -79,14 +117,14 @@ class Checkpoints:
         return CheckpointTuple(place.config, checkpoint, self.codec.decode(record["metadata"]), parent, pending)
 
     def _values(
-        self, place: Place, stored: Mapping[str, Any], found: _reads.Found, marks: dict[str, Marks] | None = None
+        self, place: Place, stored: Mapping[str, Any], found: _reads.Found, copies: dict[str, list[Item]] | None = None
     ) -> dict[str, Any]:
         return {
             channel: join(
                 self.codec,
                 value,
                 _reads.of(found, place, channel),
-                None if marks is None else marks.setdefault(channel, {}),
+                None if copies is None else copies.setdefault(channel, []),
             )
             for channel, value in stored.items()
         }
@@ -147,6 +185,27 @@ class Checkpoints:
 def item_numbers(record: Mapping[str, Any]) -> dict[str, list[int]]:
     """Returns the items that a record refers to, by channel."""
     return {channel: items(value) for channel, value in record["values"].items()}
+
+
+def references(place: Place, record: Mapping[str, Any]) -> list[str | list[str]]:
+    """Returns the prefixes and key ranges that hold a checkpoint: its record, its pending writes, then its items."""
+    ranges = (
+        [place.item(channel, first), place.item(channel, last)]
+        for channel, value in record["values"].items()
+        for first, last in spans(value)
+    )
+    return [place.checkpoint, place.writes, *islice(ranges, _RANGES_MAX)]
+
+
+def _followed(place: Place, read: SnapshotRead) -> Flow[tuple[Entry, list[Entry]]]:
+    """Returns the record and pending writes that came with the head, or else reads them."""
+    key, prefix = place.checkpoint, place.writes
+    record = next((entry for entry in read.followed if entry.key == key), None)
+    # Items come last, so a response that was cut off among them has all the writes.
+    if record and (read.has_followed_all or read.followed[-1].key.startswith("i/")):
+        return record, [entry for entry in read.followed if entry.key.startswith(prefix)]
+    read = yield _reads.snapshot(place.agent, [key], [prefix], at=read.entries[0].read_ts)
+    return read.entries[0], read.scans[0]
 
 
 def _pending(writes: Sequence[Entry]) -> list[tuple[str, str, Any]]:

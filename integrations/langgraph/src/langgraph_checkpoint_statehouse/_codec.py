@@ -30,7 +30,9 @@ from statehouse import UnserializableValue
 _DEPTH_MAX = 100
 """Deeper parts go through the serializer, because the server limits the nesting of JSON."""
 _SURROGATE = re.compile("[\ud800-\udfff]")
+_SCALARS = frozenset({type(None), int, bool})
 _MESSAGE = "@message"
+_OPAQUE = re.compile(r'\{"@(?!message")')
 _CLASSES: tuple[type[BaseMessage], ...] = (
     AIMessage,
     ChatMessage,
@@ -74,14 +76,14 @@ class Codec:
 
     def _encode(self, value: Any, depth: int = 0) -> Any:
         kind = type(value)
-        if value is None or kind in (int, bool) or _is_text(value) or (kind is float and math.isfinite(value)):
+        if kind in _SCALARS or (kind is str and _is_text(value)) or (kind is float and math.isfinite(value)):
             return value
         if depth == _DEPTH_MAX:
             return self._opaque(value)
         if kind is list:
             return [self._encode(part, depth + 1) for part in value]
-        if kind is dict and all(type(key) is str and not key.startswith("@") for key in value):
-            return {key: self._encode(part, depth + 1) for key, part in value.items()}
+        if kind is dict and (encoded := self._encode_fields(value, depth)) is not None:
+            return encoded
         if kind in _DEFAULTS:
             defaults = _DEFAULTS[kind]
             fields = {
@@ -90,9 +92,20 @@ class Codec:
                 # Types are compared first, because comparing an array, such as a tool's artifact, raises.
                 if key not in defaults or type(part) is not type(defaults[key]) or part != defaults[key]
             }
-            if not any(key.startswith("@") for key in fields):
-                return {_MESSAGE: value.type} | {key: self._encode(part, depth + 1) for key, part in fields.items()}
+            if (encoded := self._encode_fields(fields, depth)) is not None:
+                return {_MESSAGE: value.type} | encoded
         return self._opaque(value)
+
+    def _encode_fields(self, fields: dict[Any, Any], depth: int) -> dict[str, Any] | None:
+        """Returns None if a key is not a string or could be mistaken for a tag."""
+        encoded = fields.copy()
+        for key in encoded:
+            if type(key) is not str or key[:1] == "@":
+                return None
+        for key, part in encoded.items():
+            if type(part) not in _SCALARS:
+                encoded[key] = self._encode(part, depth + 1)
+        return encoded
 
     def _opaque(self, value: Any) -> dict[str, str]:
         kind, data = self._serde.dumps_typed(value)
@@ -117,7 +130,7 @@ class Codec:
             return stored
         tag = next(iter(stored), "")
         if not tag.startswith("@"):
-            return {key: self.decode(part) for key, part in stored.items()}
+            return {key: part if type(part) in _SCALARS else self.decode(part) for key, part in stored.items()}
         if tag == _MESSAGE:
             return _BY_TYPE[stored[tag]](**{key: self.decode(part) for key, part in stored.items() if key != tag})
         return self._serde.loads_typed((tag[1:], b64decode(stored[tag])))
@@ -133,9 +146,14 @@ class Codec:
         return blake2b(written.encode(errors="surrogatepass"), digest_size=16).digest()
 
 
-def _is_text(value: Any) -> bool:
-    """Whether it is a string without lone surrogates, which the serializer replaces as it does for other savers."""
-    return type(value) is str and (value.isascii() or not _SURROGATE.search(value))
+def is_readable(written: str) -> bool:
+    """Whether stored JSON has no part that went through a serializer, so that every codec decodes it alike."""
+    return _OPAQUE.search(written) is None
+
+
+def _is_text(value: str) -> bool:
+    """Whether it has no lone surrogates, which the serializer replaces as it does for other savers."""
+    return value.isascii() or not _SURROGATE.search(value)
 
 
 READABLE = Codec(JsonPlusSerializer())

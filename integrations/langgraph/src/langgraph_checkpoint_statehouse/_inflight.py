@@ -27,7 +27,15 @@ class _Write:
     created: str
     """The `ts` of the checkpoint; empty for pending writes."""
     loop: asyncio.AbstractEventLoop | None
-    done: Future[None] = field(default_factory=Future)
+    is_done: bool = False
+    waiters: list[Future[None]] = field(default_factory=list)
+
+    def completion(self) -> Future[None]:
+        """Returns a future for the end of the write. The caller holds the registry's lock."""
+        future: Future[None] = Future()
+        future.set_running_or_notify_cancel()
+        self.waiters.append(future)
+        return future
 
     def can_finish(self, is_async: bool) -> bool:
         """Whether the write makes progress while the caller waits. A blocking wait stalls the caller's own event loop."""
@@ -61,7 +69,6 @@ if hasattr(os, "register_at_fork"):
 def writing(key: Key, created: str = "", *, is_async: bool) -> Iterator[None]:
     """Marks a write as in flight."""
     write, registry = _Write(str(created), _running_loop() if is_async else None), _registry
-    write.done.set_running_or_notify_cancel()
     with registry.lock:
         registry.writes.setdefault(key, []).append(write)
         for overlapping in registry.readers.get(key, {}).values():
@@ -73,7 +80,9 @@ def writing(key: Key, created: str = "", *, is_async: bool) -> Iterator[None]:
             registry.writes[key].remove(write)
             if not registry.writes[key]:
                 del registry.writes[key]
-        write.done.set_result(None)
+            write.is_done = True
+        for waiter in write.waiters:
+            waiter.set_result(None)
 
 
 def is_writing(key: Key) -> bool:
@@ -94,10 +103,12 @@ def settled(key: Key, read: Callable[[], Flow[T]], *, is_async: bool) -> Flow[T]
         is_first = True
         while True:
             with registry.lock:
-                earlier = [write for write in overlapping if write.can_finish(is_async)]
+                earlier = [
+                    write.completion() for write in overlapping if not write.is_done and write.can_finish(is_async)
+                ]
                 overlapping.clear()
             if earlier:
-                yield wait([write.done for write in earlier])
+                yield wait(earlier)
             result = yield from read()
             with registry.lock:
                 is_stale = any(is_first or "" < write.created <= began for write in overlapping)

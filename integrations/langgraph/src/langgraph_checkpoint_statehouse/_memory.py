@@ -28,12 +28,14 @@ class Head:
     """The last item number of each channel."""
     since: int
     """The commit up to which the thread is known not to have been deleted."""
+    commit_ts: int
+    """The commit that wrote this version."""
 
     @staticmethod
     def of(entry: Entry) -> "Head":
         """Parses a head key, which need not exist."""
         value = entry.value or {"id": "", "last": {}}
-        return Head(entry.version, value["id"], value["last"], entry.read_ts)
+        return Head(entry.version, value["id"], value["last"], entry.read_ts, entry.commit_ts)
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,8 @@ class Ticket:
     """Whether the checkpoint existed."""
     is_read: bool
     """Whether the id came from a read rather than from a write."""
+    erasure_epoch: int | None
+    """That of the read with which the holder began, if known."""
 
 
 class Memory:
@@ -68,6 +72,7 @@ class Memory:
 
     def __init__(self) -> None:
         self.is_index_checked: bool = False
+        self.has_delta_channels: bool = False
         self._lock = Lock()
         self._tickets: OrderedDict[int, Ticket] = OrderedDict()
         self._starts: OrderedDict[Place, Ticket] = OrderedDict()
@@ -75,9 +80,9 @@ class Memory:
         self._since: OrderedDict[str, int] = OrderedDict()
         self._runs: OrderedDict[Place, str] = OrderedDict()
 
-    def read(self, place: Place, head: Head, parent: Parent) -> None:
+    def read(self, place: Place, head: Head, parent: Parent, erasure_epoch: int | None = None) -> None:
         """Records a read. `place.id` is empty if the read found no checkpoint to start from."""
-        ticket = Ticket(place, head, exists=bool(parent.version), is_read=True)
+        ticket = Ticket(place, head, exists=bool(parent.version), is_read=True, erasure_epoch=erasure_epoch)
         with self._lock:
             _put(self._since, place.thread_id, head.since)
             if place.id:
@@ -88,12 +93,16 @@ class Memory:
             if parent.version:
                 _put(self._parents, place, parent, _PARENTS_MAX)
 
-    def wrote(self, parent: Place, child: Place, head: Head, stored: Parent) -> None:
+    def wrote(self, parent: Place, child: Place, head: Head, stored: Parent, erasure_epoch: int | None) -> None:
         """Records a write. The parent's marks are dropped, since the child has its own."""
         with self._lock:
             self._spend(child.at(""))
             self._parents.pop(parent, None)
-            _put(self._tickets, id(child.id), Ticket(child, head, exists=True, is_read=False))
+            _put(
+                self._tickets,
+                id(child.id),
+                Ticket(child, head, exists=True, is_read=False, erasure_epoch=erasure_epoch),
+            )
             _put(self._parents, child, stored, _PARENTS_MAX)
 
     def deleted(self, thread_id: str) -> None:

@@ -2,7 +2,7 @@
 
 Each thread is one agent. The checkpoint namespace appears between the first two slashes of its keys:
 
-    h//                      the head: the latest checkpoint, and the last item number of each channel
+    h//                      the head: the latest checkpoint, the keys to load for it, and the last item number of each channel
     c//CHECKPOINT            the record of a checkpoint, with its small values
     a//CHECKPOINT            the parent and seeds of a deleted checkpoint that a delta channel is still rebuilt from
     i//CHANNEL/NUMBER        an item: a large value, or one element of a list, such as a message
@@ -13,13 +13,15 @@ Each thread is one agent. The checkpoint namespace appears between the first two
 `_index` describes the keys that list checkpoints across threads.
 """
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from langchain_core.runnables import RunnableConfig
 
 from statehouse import item_key
 
 DELETED = "deleted"
+FOLLOW = "keys"
+"""The field of a head that lists the keys of its checkpoint, so that a node returns them with the head. It is optional."""
 PREFIXES = ("h/", "c/", "a/", "i/", "w/", "t/")
 
 
@@ -41,6 +43,12 @@ def agent(thread_id: str) -> str:
 def thread(agent: str) -> str:
     """Reverses `agent`."""
     return agent.removeprefix("%")
+
+
+def item_of(key: str) -> tuple[str, int]:
+    """Returns the channel and number of an item's key."""
+    _, _, channel, number = key.split("/")
+    return unescape(channel), int(number)
 
 
 @dataclass(frozen=True)
@@ -65,7 +73,7 @@ class Place:
 
     def at(self, id: str) -> "Place":
         """Returns another checkpoint of the same thread and namespace."""
-        return replace(self, id=id)
+        return Place(self.thread_id, self.namespace, id)
 
     @property
     def config(self) -> RunnableConfig:

@@ -1,10 +1,11 @@
 """Reads from one snapshot. `at` is the commit of an earlier read; None starts a new snapshot."""
 
 from collections import deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from statehouse import Entry
+from statehouse.adapter import read_snapshot
 
 from ._flows import Flow, Request
 from ._names import Place
@@ -29,6 +30,13 @@ def pairs(wanted: Iterable[tuple[str, str]], at: int | None) -> Request:
 def scan(agent: str, prefix: str, at: int | None, **options: Any) -> Request:
     """Reads the keys that have a prefix; `options` are those of `Client.scan`."""
     return lambda db: db.scan(agent, prefix, **_snapshot(at), **options)
+
+
+def snapshot(
+    agent: str, keys: Sequence[str], prefixes: Sequence[str] = (), *, follow: str = "", at: int | None = None
+) -> Request:
+    """Reads keys and prefixes in one round trip."""
+    return lambda db: read_snapshot(db, agent, keys, prefixes, follow, at)
 
 
 def _snapshot(at: int | None) -> dict[str, int]:

@@ -4,12 +4,13 @@ A small value is stored inline in the checkpoint's record. A larger one becomes 
 a list, such as a message. Records refer to items by number, and to consecutive numbers as a range.
 """
 
-from collections.abc import Iterable, Mapping
-from typing import Any
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from langgraph.checkpoint.serde.types import _DeltaSnapshot, _TranscriptRef, _TranscriptWrite
 
 from ._codec import Codec, text
+from ._copies import Item
 
 SMALL = 256
 """The longest JSON text, in characters, that is stored inline."""
@@ -22,18 +23,35 @@ Marks = dict[bytes, int]
 """Item numbers by the hash of their value."""
 
 
-class Division:
-    """Splits the values of one checkpoint, reusing the items of its parent."""
+class _Encoded(NamedTuple):
+    """A value that has no item yet, with its JSON."""
 
-    def __init__(self, codec: Codec, last: Mapping[str, int], marks: Mapping[str, Marks]) -> None:
+    value: Any
+    encoded: Any
+    written: str
+    length: int
+
+
+class Division:
+    """Splits the values of one checkpoint, reusing the items of its parent.
+
+    `marks` identifies the parent's items by hash. Values that match its `copies`, if those are cached, are not even encoded.
+    """
+
+    def __init__(
+        self, codec: Codec, last: Mapping[str, int], marks: Mapping[str, Marks], copies: Mapping[str, Sequence[Item]]
+    ) -> None:
         self.last: dict[str, int] = dict(last)
         """The last item number that each channel has assigned."""
         self.marks: dict[str, Marks] = {}
         """The items that the checkpoint refers to."""
+        self.items: dict[str, Sequence[Item]] = {}
+        """Their copies, in order. An unchanged channel has none unless the parent's were cached."""
         self.new: dict[tuple[str, int], Any] = {}
         """The items that are not stored yet, by channel and number."""
         self._codec = codec
         self._stored = marks
+        self._copies = copies
 
     def divide(self, channel: str, value: Any) -> Any:
         """Returns the record's representation of a value."""
@@ -42,27 +60,59 @@ class Division:
         if isinstance(value, _DeltaSnapshot):
             return {_DELTA: self.divide(channel, value.value)}
         name = f"channel {channel!r}"
-        if type(value) is not list:
-            encoded = self._codec.encode(value, name)
-            written = text(encoded)
-            return encoded if len(written) <= SMALL else {_ITEM: self._item(channel, value, encoded, written)}
-        elements = [self._codec.encode(element, f"{name}[{index}]") for index, element in enumerate(value)]
-        parts = [text(element) for element in elements]
-        size = sum(map(len, parts))
-        if size <= SMALL:
-            return elements
-        if size < ELEMENT_LEAST * len(elements):
-            return {_ITEM: self._item(channel, value, elements, text(elements))}
-        return {_ITEMS: ranges(self._item(channel, *one) for one in zip(value, elements, parts, strict=True))}
+        if type(value) is list:
+            values = value.copy()
+            parts = self._compare(channel, values, name)
+            size = sum([part.length for part in parts])
+            if size > SMALL and size >= ELEMENT_LEAST * len(parts):
+                return {_ITEMS: ranges(self._refer(channel, parts))}
+            elements = [
+                self._codec.encode(element, name) if isinstance(part, Item) else part.encoded
+                for element, part in zip(values, parts, strict=True)
+            ]
+            if size <= SMALL:
+                return elements
+            single = _with_text(values, elements)
+        else:
+            single = _with_text(value, self._codec.encode(value, name))
+            if single.length <= SMALL:
+                return single.encoded
+        return {_ITEM: self._refer(channel, [single])[0]}
 
-    def _item(self, channel: str, value: Any, encoded: Any, written: str) -> int:
-        mark = self._codec.mark(value, written)
-        marks = self.marks.setdefault(channel, {})
-        number = marks.get(mark) or self._stored.get(channel, {}).get(mark)
-        if number is None:
-            number = self.add(channel, encoded)
-        marks[mark] = number
-        return number
+    def _compare(self, channel: str, values: list[Any], name: str) -> list[Item | _Encoded]:
+        """Returns the parent's item for each unchanged element, and the encoding of the others."""
+        copies = self._copies.get(channel, ())
+        parts: list[Item | _Encoded] = []
+        positions: dict[bytes, int] = {}
+        expected, count = 0, len(copies)
+        for index, value in enumerate(values):
+            if expected < count and copies[expected].matches(value):
+                parts.append(copies[expected])
+                expected += 1
+                continue
+            part = _with_text(value, self._codec.encode(value, f"{name}[{index}]"))
+            # After an insertion, edit or removal, the hash finds the place from which the lists agree again.
+            if expected < count:
+                positions = positions or {item.mark: position for position, item in enumerate(copies)}
+                if (position := positions.get(self._codec.mark(value, part.written))) is not None:
+                    parts.append(copies[position])
+                    expected = position + 1
+                    continue
+            parts.append(part)
+        return parts
+
+    def _refer(self, channel: str, parts: Iterable[Item | _Encoded]) -> list[int]:
+        """Returns the numbers of a channel's items, adding those that are not stored."""
+        marks = self.marks[channel] = {}
+        found = self.items[channel] = []
+        for part in parts:
+            if isinstance(part, _Encoded):
+                mark = self._codec.mark(part.value, part.written)
+                number = marks.get(mark) or self._stored.get(channel, {}).get(mark) or self.add(channel, part.encoded)
+                part = Item(number, mark, part.written)
+            marks[part.mark] = part.number
+            found.append(part)
+        return [item.number for item in found]
 
     def add(self, channel: str, encoded: Any) -> int:
         """Adds an item and returns its number."""
@@ -74,6 +124,13 @@ class Division:
         """Carries over the items of an unchanged channel."""
         if channel in self._stored:
             self.marks[channel] = self._stored[channel]
+        if channel in self._copies:
+            self.items[channel] = self._copies[channel]
+
+
+def _with_text(value: Any, encoded: Any) -> _Encoded:
+    written = text(encoded)
+    return _Encoded(value, encoded, written, len(written))
 
 
 def ranges(numbers: Iterable[int]) -> list[list[int]]:
@@ -97,13 +154,18 @@ def transcript_ref(stored: Any) -> _TranscriptRef | None:
 
 def items(stored: Any) -> list[int]:
     """Returns the numbers of the items that a stored value refers to."""
+    return [number for first, last in spans(stored) for number in range(first, last + 1)]
+
+
+def spans(stored: Any) -> list[list[int]]:
+    """Returns the same items as inclusive ranges."""
     match stored:
-        case {"@items": spans}:
-            return [number for first, last in spans for number in range(first, last + 1)]
+        case {"@items": found}:
+            return list(found)
         case {"@item": number}:
-            return [number]
+            return [[number, number]]
         case {"@delta": snapshot}:
-            return items(snapshot)
+            return spans(snapshot)
     return []
 
 
@@ -119,20 +181,25 @@ def whole(stored: Any, found: Mapping[int, Any]) -> Any:
     return stored
 
 
-def join(codec: Codec, stored: Any, found: Mapping[int, Any], marks: Marks | None = None) -> Any:
-    """Decodes a stored value from the items of its channel, and adds their hashes to `marks`."""
+def join(codec: Codec, stored: Any, found: Mapping[int, Any], copies: list[Item] | None = None) -> Any:
+    """Decodes a stored value from the items of its channel, and appends a copy of each to `copies`."""
+    values = []
+    for number in items(stored):
+        values.append(codec.decode(found[number]))
+        if copies is not None:
+            written = text(found[number])
+            copies.append(Item(number, codec.mark(values[-1], written), written))
+            copies[-1].adopt(values[-1])
+    return assemble(codec, stored, values)
 
-    def item(number: int) -> Any:
-        value = codec.decode(found[number])
-        if marks is not None:
-            marks[codec.mark(value, text(found[number]))] = number
-        return value
 
+def assemble(codec: Codec, stored: Any, values: list[Any]) -> Any:
+    """Decodes a stored value, given the decoded items that it refers to."""
     match stored:
         case {"@items": _}:
-            return [item(number) for number in items(stored)]
-        case {"@item": number}:
-            return item(number)
+            return values
+        case {"@item": _}:
+            return values[0]
         case {"@delta": snapshot}:
-            return _DeltaSnapshot(join(codec, snapshot, found, marks))
+            return _DeltaSnapshot(assemble(codec, snapshot, values))
     return transcript_ref(stored) or codec.decode(stored)

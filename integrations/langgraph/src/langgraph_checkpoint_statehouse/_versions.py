@@ -36,8 +36,11 @@ def as_text(version: float, suffix: str = "0") -> str:
 
 def uniform(checkpoint: Checkpoint) -> Checkpoint:
     """Returns the checkpoint with each first version converted to the kind that its other versions have."""
-    is_text = any(isinstance(version, str) for version in checkpoint["channel_versions"].values())
-    plain = as_text if is_text else int
+    kinds = set(map(type, checkpoint["channel_versions"].values()))
+    seen = checkpoint.get("versions_seen")
+    if seen is not None and _First not in kinds and all(_First not in map(type, one.values()) for one in seen.values()):
+        return checkpoint
+    plain = as_text if any(issubclass(kind, str) for kind in kinds) else int
     return mapped(checkpoint, lambda _, version: plain(version) if isinstance(version, _First) else version)
 
 

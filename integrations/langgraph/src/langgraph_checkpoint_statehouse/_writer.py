@@ -28,13 +28,17 @@ from statehouse import (
 from statehouse.changes import Condition
 
 from . import _index, _reads, _transcripts, _versions
-from ._checkpoints import Checkpoints
+from ._cache import Cache, Latest
+from ._checkpoints import Checkpoints, references
 from ._codec import READABLE, Codec, text
 from ._flows import Flow, commit
 from ._memory import Head, Memory, Parent, Ticket, comes_from_run, unique
-from ._names import DELETED, Place, unescape
+from ._names import DELETED, FOLLOW, Place, unescape
 from ._values import Division
 from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
+
+_LINGER_SECONDS = 0.003
+"""A little more than a commit takes, because a step's checkpoint is queued behind that of the previous step."""
 
 _OPERATIONS_MAX = 800
 _CHARACTERS_MAX = 750_000
@@ -51,6 +55,7 @@ class Writer:
 
     codec: Codec
     memory: Memory
+    cache: Cache
     namespace: str
     single_writer: bool
 
@@ -67,6 +72,7 @@ class Writer:
         place = origin.at(str(checkpoint["id"]) if is_run else unique(checkpoint["id"]))
         checkpoint = _versions.uniform(checkpoint)
         merged = dict(get_serializable_checkpoint_metadata(config, metadata))
+        self.memory.has_delta_channels |= "counters_since_delta_snapshot" in metadata
         frame = {name: part for name, part in checkpoint.items() if name not in ("id", "channel_values")}
         encoded = self.codec.encode(merged, "the metadata")
         fields = {
@@ -90,7 +96,12 @@ class Writer:
         else:
             head, parent = yield from self._refresh(origin, ticket, is_guarded, run)
         while True:
-            division = Division(self.codec, head.last, parent.marks)
+            cached = self.cache.get(origin)
+            if cached and cached.stored is parent:
+                copies, epoch = cached.items, cached.erasure_epoch
+            else:
+                copies, epoch = {}, ticket.erasure_epoch if ticket else None
+            division = Division(self.codec, head.last, parent.marks, copies)
             values = checkpoint["channel_values"]
             transcripts = yield from _transcripts.append(
                 self.codec, place, values, new_versions, parent.record, division
@@ -102,11 +113,13 @@ class Writer:
             is_latest = is_run or origin.id == head.newest or place.id > head.newest
             try:
                 newest = place.id if is_latest else head.newest
-                written = yield from self._store(place, newest, head, parent, division, record, transcripts)
+                head, stored = yield from self._store(place, newest, head, parent, division, record, transcripts)
             except Conflict:
                 pass
             else:
-                self.memory.wrote(origin, place, *written)
+                self.memory.wrote(origin, place, head, stored, epoch)
+                if is_latest:
+                    self.cache.put(place, Latest(head, epoch, stored, division.items))
                 return place.config
             head, parent = yield from self._refresh(origin, ticket, is_guarded, run, place.id)
 
@@ -142,7 +155,7 @@ class Writer:
         cached = self.memory.parent(origin)
         if cached and record.exists and cached.version == record.version:
             return head, cached
-        return head, (yield from Checkpoints(self.codec, self.memory).parent(origin, record))
+        return head, (yield from Checkpoints(self.codec, self.memory, self.cache).parent(origin, record))
 
     def _store(
         self,
@@ -163,20 +176,28 @@ class Writer:
             reserve = Put(place.agent, place.head, {"id": head.newest, "last": division.last})
             version = (yield from _commit(place, [*batch, reserve], version, head.since)).versions[-1]
         inherited = parent.record.get("terms", ())
+        keys = {FOLLOW: references(place, record)} if newest == place.id else {}
         operations = [
             *rest,
             *transcripts,
             *_index.entries(place, (term for term in record["terms"] if term not in inherited)),
             Put(place.agent, place.checkpoint, record),
-            Put(place.agent, place.head, {"id": newest, "last": division.last}),
+            Put(place.agent, place.head, {"id": newest, "last": division.last, **keys}),
         ]
         # The parent must still exist: pruning it also deletes the items and index entries that the child would share.
         key = place.at(record["parent"]).checkpoint
         reads = [Read(self.namespace, place.agent, key, parent.version)] if parent.version else []
         done = yield from _commit(place, operations, version, head.since, reads)
-        return Head(done.versions[-1], newest, division.last, head.since), Parent(
-            done.versions[-2], record, division.marks
-        )
+        head = Head(done.versions[-1], newest, division.last, head.since, done.commit_ts)
+        return head, Parent(done.versions[-2], record, division.marks)
+
+    def linger(self, config: RunnableConfig, writes: Sequence[tuple[str, Any]]) -> float:
+        """Returns how long a task's writes may wait to be sent with the checkpoint of their step.
+
+        No checkpoint follows an interrupt or an error, and with delta channels the checkpoint itself waits for the writes.
+        """
+        is_special = any(channel in WRITES_IDX_MAP for channel, _ in writes)
+        return 0.0 if is_special or self.memory.has_delta_channels or not comes_from_run(config) else _LINGER_SECONDS
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str

@@ -16,10 +16,11 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from langgraph.checkpoint.serde.types import _Transcript, _TranscriptRef
 
 from statehouse import AsyncClient, Client, Tls
-from statehouse.adapter import Role, namespace_of
+from statehouse.adapter import Role, lingering, namespace_of
 from statehouse.erasure import Erasure, Target
 
 from . import _index, _inflight, _names, _reads, _threads, _transcripts, _versions
+from ._cache import Cache
 from ._checkpoints import Checkpoints
 from ._clients import connect
 from ._codec import Codec
@@ -45,6 +46,8 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         single_writer: Whether a run fails with `ThreadTakenOver` after another run has written to its thread.
         serde: The serializer for values that are not plain JSON. A custom one, which may encrypt, is applied to all values.
         actor: The name of this worker, shown by `why`.
+        cache_bytes: The memory for the latest checkpoints of recently used threads; 0 turns the cache off. Every read
+            still checks with the cluster that the thread is unchanged.
     """
 
     def __init__(
@@ -60,9 +63,11 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         tls: bool | str | Tls | None = None,
         timeout: float | None = None,
         actor: str = "",
+        cache_bytes: int = 64 << 20,
     ) -> None:
         super().__init__(serde=serde)
         self.single_writer: bool = single_writer
+        self._cache = Cache(cache_bytes)
         self._db, self._adb = connect(
             addresses,
             client,
@@ -152,15 +157,17 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Atomically stores the pending writes of one task."""
-        with _inflight.writing(self._key(config), is_async=False):
-            run(self._db, self._writer.put_writes(config, writes, task_id, task_path))
+        writer = self._writer
+        with _inflight.writing(self._key(config), is_async=False), lingering(writer.linger(config, writes)):
+            run(self._db, writer.put_writes(config, writes, task_id, task_path))
 
     async def aput_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
         """Async version of `put_writes`."""
-        with _inflight.writing(self._key(config), is_async=True):
-            await arun(self._adb, self._writer.put_writes(config, writes, task_id, task_path))
+        writer = self._writer
+        with _inflight.writing(self._key(config), is_async=True), lingering(writer.linger(config, writes)):
+            await arun(self._adb, writer.put_writes(config, writes, task_id, task_path))
 
     def get_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
@@ -189,12 +196,12 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     def delete_thread(self, thread_id: str) -> None:
         """Deletes a thread. A run that is still in progress on it fails with `ThreadDeleted`."""
         run(self._db, _threads.delete(self._codec, str(thread_id)))
-        self._memory.deleted(str(thread_id))
+        self._deleted(str(thread_id))
 
     async def adelete_thread(self, thread_id: str) -> None:
         """Async version of `delete_thread`."""
         await arun(self._adb, _threads.delete(self._codec, str(thread_id)))
-        self._memory.deleted(str(thread_id))
+        self._deleted(str(thread_id))
 
     def forget_thread(self, thread_id: str, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
         """Erases a thread and its recorded runs from all history. Needs the operator role, and cannot be undone.
@@ -288,11 +295,15 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     @property
     def _checkpoints(self) -> Checkpoints:
-        return Checkpoints(self._codec, self._memory)
+        return Checkpoints(self._codec, self._memory, self._cache)
 
     @property
     def _writer(self) -> Writer:
-        return Writer(self._codec, self._memory, self._db.options.namespace, self.single_writer)
+        return Writer(self._codec, self._memory, self._cache, self._db.options.namespace, self.single_writer)
+
+    def _deleted(self, thread_id: str) -> None:
+        self._memory.deleted(thread_id)
+        self._cache.discard_thread(thread_id)
 
     def _key(self, config: RunnableConfig) -> _inflight.Key:
         return self._db.options.namespace, str(config.get("configurable", {}).get("thread_id"))
