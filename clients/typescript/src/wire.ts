@@ -95,6 +95,12 @@ export interface AgentResponse {
   result: unknown;
 }
 
+export type Archive =
+  | "ARCHIVE_UNSPECIFIED"
+  | "ARCHIVE_PENDING"
+  | "ARCHIVE_RECORDED"
+  | "ARCHIVE_EXPIRED";
+
 export interface ChangeMembersRequest {
   replace?: ReplaceMember;
   add?: NewMember;
@@ -288,6 +294,7 @@ export interface ErasureReceipt {
   sharedParts: Long;
   members: MemberCleanup[];
   clean: boolean;
+  archive: Archive;
 }
 
 export interface ErasureTarget {
