@@ -82,7 +82,10 @@ export class Admin {
     await this.calls.send("ClusterService/ChangeMembers", { remove: { nodeId: id } }, o, this.patient);
   }
 
-  /** Resets log time, which drives key expiry, to the members' clocks. Returns how many milliseconds ahead it was. */
+  /**
+   * Resets log time to the members' clocks, and returns how many milliseconds ahead of them it was. Log time is the
+   * cluster's replicated clock, which timestamps commits and expires keys.
+   */
   async resetLogTime(o: CallOptions = {}): Promise<number> {
     return Number((await this.calls.send("ClusterService/ResetLogTime", {}, o, this.patient)).aheadMs);
   }

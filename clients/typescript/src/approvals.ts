@@ -1,4 +1,8 @@
-/** Approvals of actions with exact arguments: an agent requests one, a person decides, and one transaction uses it. */
+/**
+ * Single-use approvals, each valid for one action with exact arguments.
+ *
+ * An agent requests an approval, a person decides, and one transaction uses it.
+ */
 
 import type { CallOptions, Calls, RepeatableOptions } from "./calls.js";
 import { exists, type Operation, remove } from "./changes.js";
@@ -77,7 +81,11 @@ export class Approvals {
     }
   }
 
-  /** Approves a pending request, provided that it still matches `shown`. Requires the operator role. */
+  /**
+   * Approves a pending request. Requires the operator role.
+   *
+   * `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
+   */
   approve(shown: Approval, by: string, o: { reason?: string | undefined } & RepeatableOptions = {}): Promise<Approval> {
     return this.decide(shown, "approved", by, o);
   }

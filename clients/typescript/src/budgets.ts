@@ -50,7 +50,11 @@ const DIGITS_MAX = 18;
 export class Budgets {
   constructor(private readonly calls: Calls) {}
 
-  /** Replaces the limits of a budget. Omitted units are tracked but unlimited. Requires the operator role. */
+  /**
+   * Replaces the limits of a budget. Requires the operator role.
+   *
+   * The units are tokens, money and calls. A unit that is omitted is tracked but unlimited.
+   */
   async set(
     budget: string,
     limits: Spending & { period?: "total" | "day" | "month" | undefined } & RepeatableOptions,
@@ -99,7 +103,11 @@ export class Budgets {
     return { id: result.id, reserved: texts(result.reserved), expires: new Date(result.expires_at) };
   }
 
-  /** Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved. */
+  /**
+   * Charges the actual usage, even if it exceeds the reservation.
+   *
+   * A unit (tokens, money or calls) that is omitted is charged at its reserved amount.
+   */
   async settle(reservation: Reservation, spent: Spending & RepeatableOptions = {}): Promise<Settlement> {
     const params: contract.SettleReservation = { id: reservation.id, ...amounts(spent) };
     const how = { decimals: true };

@@ -36,7 +36,7 @@ import type * as values from "./values.js";
 
 /** Options of `put` and `delete`. */
 export interface WriteOptions extends RepeatableOptions {
-  /** Throws `Conflict` unless the key has this version. 0 requires a key that was never written. */
+  /** Throws `Conflict` unless the key has this version. A version of 0 requires that the key was never written. */
   ifVersion?: number | undefined;
 }
 
@@ -120,9 +120,9 @@ export class Statehouse {
   }
 
   /**
-   * Reads keys and scans prefixes from one snapshot, with one request unless the scans exceed a response.
+   * Reads keys and scans prefixes from one snapshot, in one request unless the scan results do not fit in one response.
    *
-   * Throws `LimitExceeded` if the values of `keys` alone exceed a response; `getMany` has no such limit.
+   * Throws `LimitExceeded` if the values of `keys` alone do not fit in one response; `getMany` has no such limit.
    */
   async getBatch<T = Json>(agent: string, query: BatchQuery, o: ReadingOptions = {}): Promise<Batch<T>> {
     const batch = await getBatch<T>(this.calls, agent, query, o);
@@ -166,12 +166,20 @@ export class Statehouse {
     return transact(this.calls, work, o);
   }
 
-  /** Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed". */
+  /**
+   * Looks up the outcome of a transaction id without changing it.
+   *
+   * A transaction reported as "unknown" may still commit. Use `resolve` for a final outcome.
+   */
   async fate(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return responses.fate(id, await this.calls.send("StatehouseService/GetTransaction", { txnId: id }, o));
   }
 
-  /** Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently. */
+  /**
+   * Returns the final outcome of a commit or a revert.
+   *
+   * If the transaction has no outcome yet, it is permanently aborted, so that a delayed request cannot commit it.
+   */
   async resolve(id: string, o: CallOptions = {}): Promise<values.Fate> {
     return responses.fate(id, await this.calls.send("StatehouseService/ResolveTransaction", { txnId: id }, o, { id }));
   }
@@ -252,7 +260,8 @@ export class Statehouse {
   }
 
   /**
-   * Returns a transaction's writes, and its reads with the values that it saw. `later` adds the readers of its writes.
+   * Returns a transaction's writes, and its reads with the values that it saw. `later` also lists the transactions that
+   * read its writes.
    */
   explain(what: history.Subject, o: { later?: boolean | undefined } & CallOptions = {}): Promise<values.Explanation> {
     return history.explain(this.calls, what, o);
@@ -263,7 +272,7 @@ export class Statehouse {
     return history.activity(this.calls, agent, o);
   }
 
-  /** Returns the API for running side effects at most once. Claims are made in the name of `holder`. */
+  /** Returns the API for running side effects at most once. `holder` names the worker that runs them. */
   tools(holder: string): Tools {
     return new Tools(this.calls, holder);
   }

@@ -15,10 +15,10 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 const PART = /(\d[\d_]*(?:[.,]\d+)?|\.\d+)\s*([a-z]+|$)\s*/giy;
 
 /**
- * Returns the milliseconds of `10` (seconds), `500ms` or `1h30m`, and NaN for other text.
+ * Parses a duration such as `10` (seconds), `500ms` or `1h30m` into milliseconds. Returns NaN for any other text.
  *
  * @param name the setting, for the error message
- * @throws TypeError if the text has two readings, such as `6M` or `2,5`
+ * @throws TypeError if the text is ambiguous, such as `6M` or `2,5`
  */
 export function durationMs(name: string, text: string): number {
   const plain = Number(text.replaceAll("_", ""));

@@ -1,5 +1,6 @@
 /**
- * A drop-in replacement for the published agent engine client: 25 methods over JSON-RPC. Only the package name changes.
+ * A drop-in replacement for the published agent engine client: 25 methods over JSON-RPC. To migrate, change only the
+ * package name.
  */
 
 import { authorization, isExposed, type Options, parsed, variable } from "./options.js";

@@ -10,8 +10,9 @@ import type { Ask, ErasureReceipt, ErasureTarget as WireTarget } from "./wire.js
  * - `session` includes the session's tool results, approvals and pauses.
  * - `toolCall` is the result only. The call stays recorded, so the tool does not run again.
  * - `pastOf` is all versions of a key except its current one on main.
- * - `index` is the entries that the other targets' commits wrote to an index whose keys each belong to one conversation.
- * - A `TextMatch` is that version and its commit's labels, or the whole key if the text is in its name.
+ * - `index` is the entries of an index that were written in the same commits as the other targets. Each key of the
+ *   index must belong to only one conversation.
+ * - A `TextMatch` is that version and its commit's labels, or the whole key if the text was found in the key's name.
  */
 export type ErasureTarget =
   | TextMatch
@@ -31,9 +32,12 @@ export interface TextMatch {
   readonly key: string;
   readonly version: number;
   readonly commitTs: number;
-  /** The number of the timeline on which it was written; 0 is main. */
+  /** The number of the timeline on which the version was written; 0 is main. */
   readonly timelineId: number;
-  /** "value"; "name" for the key or agent; or "label" for the commit's labels, actor or trace id. */
+  /**
+   * Where the text was found: "value" for the value, "name" for the name of the key or agent, "label" for the
+   * commit's labels or trace id, or "actor" for the commit's actor.
+   */
   readonly place: string;
 }
 
@@ -41,7 +45,11 @@ export interface TextMatch {
 export interface ErasurePreview {
   readonly versions: number;
   readonly commits: number;
-  /** Commits from before feature level 11, whose hashes on disk can still confirm a guess. */
+  /**
+   * The number of affected commits made before feature level 11.
+   *
+   * Their hashes stay on disk, so someone with the disk can confirm a guess of an erased value.
+   */
   readonly legacyCommits: number;
   readonly timelines: number;
   /** Up to 100 other commits that recorded a read of the data, and so may hold copies. */
@@ -67,13 +75,17 @@ export interface Erasure {
   readonly actor: string;
   readonly names: boolean;
   readonly requested: Date;
-  /** The commit since which no API returns the data; 0 while the erasure is running. */
+  /** The commit at which the erasure finished, after which no API returns the data; 0 while the erasure is running. */
   readonly finishedTs: number;
   readonly versions: number;
   readonly commits: number;
-  /** Commits from before feature level 11, whose hashes on disk can still confirm a guess. */
+  /**
+   * The number of affected commits made before feature level 11.
+   *
+   * Their hashes stay on disk, so someone with the disk can confirm a guess of an erased value.
+   */
   readonly legacyCommits: number;
-  /** How often a part of a large value stayed because a value outside the erasure has the same content. */
+  /** The number of times that a part of a large value was kept because a value that is not erased shares it. */
   readonly sharedParts: number;
   readonly members: ErasureDisk[];
   /** Whether the erasure has finished and all members have removed the bytes from their disks. */
@@ -82,15 +94,18 @@ export interface Erasure {
 
 /** Options for erasing. */
 export interface EraseOptions extends CallOptions {
-  /** Stays in the receipt and the audit log, so it must not name the person. */
+  /** Kept in the receipt and the audit log, so it must not identify the person whose data is erased. */
   reason: string;
-  /** Also erases the names of the keys and agents. A name that is used again starts at version 1. */
+  /** Also erases the names of the keys and agents. A key that is reused starts at version 1. */
   names?: boolean | undefined;
 }
 
 /** Options for forgetting a conversation. */
 export interface ForgetOptions extends Omit<EraseOptions, "names"> {
-  /** Where the conversation's runs are recorded. Adapters default it to the namespace of the given client, or of a new one. */
+  /**
+   * The namespace in which the conversation's runs are recorded. In an adapter, it defaults to the namespace of the
+   * client that the adapter was given or, without one, to the namespace that a new client would use.
+   */
   runsNamespace?: string | undefined;
 }
 
@@ -127,7 +142,8 @@ export class Erasures {
   /**
    * Erases values and labels, and resolves once no API returns them. This cannot be undone.
    *
-   * The members clean their disks later; see `waitClean`. After `OutcomeUnknown`, calling again is safe.
+   * The cluster's members remove the bytes from their disks later; see `waitClean`. After `OutcomeUnknown`, calling
+   * again is safe.
    */
   async erase(targets: readonly ErasureTarget[], o: EraseOptions): Promise<Erasure> {
     const request = { namespace: this.namespace, targets: targets.map(wire), reason: o.reason, names: o.names };
@@ -148,7 +164,8 @@ export class Erasures {
   /**
    * Forgets a conversation, and returns one receipt per namespace. Adapters call this with the keys that they use.
    *
-   * Erases the targets with their names, and the event session of the same id with its tool results and approvals.
+   * Erases the targets, including their key and agent names. Also erases the event session that has the conversation's
+   * id, with its tool results and approvals.
    */
   async forget(conversationId: string, targets: readonly ErasureTarget[], o: ForgetOptions): Promise<Erasure[]> {
     const hasSession = conversationId !== "" && new TextEncoder().encode(conversationId).length <= SESSION_ID_BYTES_MAX;
@@ -195,7 +212,11 @@ export class Erasures {
     return erasure;
   }
 
-  /** Yields the versions that contain a text: as is, JSON-escaped, or within Base64. The text is never logged. */
+  /**
+   * Yields the key versions that contain a text, whether literally, JSON-escaped or Base64-encoded.
+   *
+   * The text is never logged.
+   */
   async *find(text: string, o: CallOptions = {}): AsyncGenerator<TextMatch> {
     let position = { timelineId: 0, afterTs: 0 };
     for (;;) {

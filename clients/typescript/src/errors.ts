@@ -163,7 +163,7 @@ export class AmbiguousEffect extends ToolError {
 /**
  * Thrown by a tool that cannot tell whether its side effect happened, for example after a timeout on a request that was sent.
  *
- * `once` then records the call as ambiguous instead of failed, so remaining attempts do not repeat it.
+ * `once` then records the call as ambiguous instead of failed, so the tool is not retried even if attempts remain.
  */
 export class EffectUnknown extends StatehouseError {
   override name = "EffectUnknown";

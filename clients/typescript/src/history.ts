@@ -83,7 +83,8 @@ function filter(o: EventOptions): Ask<EventFilter> {
 /**
  * A stream that delivers each commit once, in order. It ends when it is closed or its loop exits.
  *
- * Throws `Unavailable` if no node can resume it within the timeout. A new watch after its `resumeToken` misses nothing.
+ * Throws `Unavailable` if no node can resume it within the timeout. To continue without missing a commit, start a new
+ * watch with this one's `resumeToken` as `after`.
  */
 export class Watch implements AsyncIterable<Event> {
   /** The last commit that was delivered or filtered out. Pass it to `watch(agent, { after })` to resume. */
@@ -212,7 +213,7 @@ export async function revert(calls: Calls, agent: string, key: string, o: Revert
 /** Identifies a transaction by its id or by a key version that it created. */
 export type Subject = string | { readonly agent: string; readonly key: string; readonly version: number };
 
-/** Returns a transaction's writes and reads. `later` adds the readers of its writes. */
+/** Returns a transaction's writes and reads. `later` also lists the transactions that read its writes. */
 export async function explain(
   calls: Calls,
   what: Subject,

@@ -39,7 +39,7 @@ export class Leases {
     return this.send(resources, o, waitTime(o.waitMs ?? 0), false);
   }
 
-  /** Acquires the resources immediately and fences their current holders. */
+  /** Acquires the resources even if they are held. Writes under the previous leases then fail with `Fenced`. */
   async takeOver(resources: string | readonly string[], o: LeaseOptions = {}): Promise<Lease> {
     const lease = await this.send(resources, o, 0, true);
     if (lease === undefined) {

@@ -25,9 +25,10 @@ export interface LocalStatehouse extends Statehouse {
 /**
  * Returns a client for the durable single node in `directory`, which is created and started if necessary.
  *
- * All processes that name the same directory share one node. It listens on free loopback ports and requires a token that
- * only the directory's owner can read. It is restarted if it crashes, and exits about two seconds after the last process
- * that uses it. If `statehoused dev` serves the directory, that node is used instead; it requires no token.
+ * All processes that name the same directory share one node. It listens on free loopback ports and requires a token
+ * that only the directory's owner can read. It is restarted if it crashes, and exits about two seconds after the last
+ * process that uses it has ended. If `statehoused dev` serves the directory, that node is used instead; it requires no
+ * token.
  *
  * Requires the `statehouse-server` package, or a build named by STATEHOUSE_DIST. Throws `LocalNodeError` if the node
  * cannot start.

@@ -28,11 +28,13 @@ export interface StatehouseOptions {
   timeline?: string | undefined;
   /** An access token, never sent in clear text to another machine. Default: STATEHOUSE_TOKEN. */
   token?: string | undefined;
-  /** A file that holds the token, reloaded when it changes. Ignored if `token` is given. STATEHOUSE_TOKEN_FILE. */
+  /**
+   * A file that holds the token, reloaded when it changes. Ignored if `token` is given. Default: STATEHOUSE_TOKEN_FILE.
+   */
   tokenFile?: string | undefined;
   /**
-   * A custom CA and client certificate. Ignored if `fetch` is given. STATEHOUSE_TLS_CERT, STATEHOUSE_TLS_KEY and
-   * STATEHOUSE_TLS_CA, which adds to the default CAs instead of replacing them.
+   * A custom CA and client certificate. Ignored if `fetch` is given. Default: STATEHOUSE_TLS_CERT, STATEHOUSE_TLS_KEY
+   * and STATEHOUSE_TLS_CA. Unlike the option `ca`, STATEHOUSE_TLS_CA adds to the default CAs instead of replacing them.
    */
   tls?: TlsFiles | undefined;
   /** The timeout of a call, including retries. Default: STATEHOUSE_TIMEOUT (in seconds or with a unit), then 10,000. */

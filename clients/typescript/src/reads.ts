@@ -44,7 +44,10 @@ export interface Batch<T> {
   readonly scans: readonly (readonly Entry<T>[])[];
   /** The entries that `follow` refers to. */
   readonly followed: readonly Entry<T>[];
-  /** Whether `followed` is complete. False beyond 100 references or one response, and on nodes of version 0.1. */
+  /**
+   * Whether `followed` is complete. False if there are more than 100 references, if the entries do not fit in one
+   * response, or if the node runs version 0.1.
+   */
   readonly isFollowedAll: boolean;
   /** The commit as of which everything was read. */
   readonly readTs: number;

@@ -73,8 +73,9 @@ export interface NewSession extends CallOptions {
   name?: string | undefined;
   labels?: Readonly<Record<string, string>> | undefined;
   /**
-   * The policy for a second writer: "append" allows it, "reject" refuses it, and "fenced" lets it take over and fence
-   * the first. With the last two, a writer calls `openWriter` and passes its lease with each event.
+   * The policy for a second writer: "append" allows it, "reject" refuses it, and "fenced" lets it take over, after
+   * which the first writer's appends are refused. With "reject" and "fenced", a writer calls `openWriter` and passes
+   * its lease with each event.
    */
   writers?: "append" | "reject" | "fenced" | undefined;
 }
@@ -131,8 +132,8 @@ export class Sessions {
   /**
    * Appends an event. The server assigns its sequence number and time.
    *
-   * `llm_request` and `llm_response` events count toward tokens and cost; `tool_called` and `error` events are counted.
-   * The payload limit is 64 MiB.
+   * The session's totals sum the tokens and cost of `llm_request` and `llm_response` events, and count `tool_called`
+   * and `error` events. The payload limit is 64 MiB.
    */
   async append(sessionId: string, type: string, payload: unknown = null, o: AppendOptions = {}): Promise<SessionEvent> {
     const params: contract.AppendEvent = {
@@ -217,7 +218,7 @@ export class Sessions {
     return this.calls.read("events.totals", { id: sessionId, by: o.by ?? "all", at: timeText(o.at) }, o, true);
   }
 
-  /** Returns the sessions that have these labels and were created in a span of time, newest first. */
+  /** Returns the sessions that have these labels and were created in the given time range, newest first. */
   async list(
     o: {
       labels?: Readonly<Record<string, string>> | undefined;
@@ -252,7 +253,7 @@ export class Sessions {
   }
 
   /**
-   * Purges the sessions that have had no event for some time, and returns their ids.
+   * Purges the sessions that have had no event for the given time, and returns their ids.
    *
    * `dryRun` only returns the ids. If the call fails, repeat it.
    */

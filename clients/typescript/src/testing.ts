@@ -25,7 +25,10 @@ export async function testAddress(): Promise<string> {
   return shared;
 }
 
-/** Returns a namespace that no other test uses, in any process. Pass it to adapters, which have their own default. */
+/**
+ * Returns a namespace that no other test uses, in any process. Pass it to adapters, which otherwise use their own
+ * default namespace.
+ */
 export const newNamespace = (): string => `test-${crypto.randomUUID().slice(-12)}`;
 
 /** Returns a client of the shared node, in a new namespace. */

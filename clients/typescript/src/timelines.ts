@@ -60,8 +60,8 @@ export interface MergeOptions extends RepeatableOptions {
   /** Merges only this agent's changes and leaves the rest for later merges. */
   agent?: string | undefined;
   /**
-   * Resolves keys that both sides changed. With "refuse", the default, nothing is merged and `RuleBroken` names the
-   * key.
+   * Resolves keys that both sides changed. With "refuse", the default, a conflict throws `RuleBroken`, which names the
+   * key, and nothing is merged.
    */
   conflicts?: "refuse" | "ours" | "theirs" | undefined;
   /** Keys that keep the parent's value, whether or not they conflict. */

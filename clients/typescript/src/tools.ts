@@ -23,8 +23,9 @@ import { loadResult, storeResult } from "./tool-results.js";
 /** Options of `once`. */
 export interface OnceOptions extends CallOptions {
   /**
-   * Must come from the `OutcomeUnknown` that the same call has just thrown. A claim repeated under its id is granted
-   * again, so an id kept across a crash would run the effect twice.
+   * Set this only to retry a call that has just thrown `OutcomeUnknown`, and take it from that error. Never store it
+   * across a crash: a request with the same id is again granted the right to run the effect, so the effect could run
+   * twice.
    */
   id?: string | undefined;
   /** Identifies the call instead of the tool name and input. */
@@ -43,7 +44,7 @@ export interface OnceOptions extends CallOptions {
   approval?: string | undefined;
 }
 
-/** The status of a tool call. An ambiguous one may or may not have happened. */
+/** The status of a tool call. If a call is ambiguous, its side effect may or may not have happened. */
 export type ToolStatus = "running" | "succeeded" | "failed" | "ambiguous";
 
 /** A claim that was granted. */
@@ -57,8 +58,9 @@ const RETRY_AFTER_MS_MAX = 3_600_000;
 /**
  * Runs a side effect at most once per key. One caller runs it, and all others get its recorded outcome.
  *
- * If the worker dies before it records the outcome, or the effect throws `EffectUnknown`, nobody knows whether the effect
- * happened. Calls then throw `AmbiguousEffect` until the call is reconciled.
+ * If the worker dies before it records the outcome, or the effect throws `EffectUnknown`, nobody knows whether the
+ * effect happened. Later calls with that key throw `AmbiguousEffect` until someone records the outcome with
+ * `reconcile`.
  */
 export class Tools {
   constructor(
@@ -70,11 +72,12 @@ export class Tools {
    * Runs an effect once for a tool and its input, or returns the recorded result. The result is always decoded JSON, so a
    * `Date` in it comes back as a string.
    *
-   * An effect that cannot tell whether it happened, as after a timeout, throws `EffectUnknown`. The call becomes ambiguous and
-   * is not retried. The same holds if the effect throws `OutcomeUnknown`.
+   * If your effect cannot tell whether it happened, for example after a timeout, it should throw `EffectUnknown`. The
+   * call then becomes ambiguous and is not retried, except that a `repeatable` call is retried once. The same holds if
+   * the effect throws `OutcomeUnknown`.
    *
-   * A caller that aborts this before the effect begins gets the signal's reason at once. An effect that is granted after that
-   * counts as failed.
+   * If the signal is aborted before the effect begins, the call rejects immediately with the signal's reason. If the
+   * server still grants this worker the right to run the effect, the effect is not run and is recorded as failed.
    */
   once<T, _Inferred>(
     // This form applies only if JSON changes T. The second type parameter keeps `once<T>(…)` from selecting it.
@@ -84,8 +87,9 @@ export class Tools {
     o?: OnceOptions,
   ): Promise<ToolResult<T>>;
   /**
-   * Runs an effect once for a tool and its input, or returns the recorded result. This form applies if JSON preserves `T`, or if
-   * the caller asserts that it does by naming `T` or passing on a type parameter.
+   * Runs an effect once for a tool and its input, or returns the recorded result. This overload applies if `T` is
+   * unchanged by a round trip through JSON. It also applies if the caller specifies `T` explicitly or `T` is a type
+   * parameter; the caller then vouches for that.
    */
   once<T = Json>(name: string, input: unknown, effect: () => Promise<T> | T, o?: OnceOptions): Promise<T>;
   async once(name: string, input: unknown, effect: () => unknown, o: OnceOptions = {}): Promise<unknown> {
@@ -206,8 +210,8 @@ export class Tools {
   }
 
   /**
-   * Returns the calls of the namespace that have a `status`, in no particular order and without their outputs. `"unknown"` means
-   * `"ambiguous"`. Reads every record, page by page.
+   * Returns the namespace's tool calls with the given `status`, in no particular order and without their outputs.
+   * `"unknown"` means `"ambiguous"`. Reads every record, page by page.
    */
   async list(
     o: { status?: ToolStatus | "unknown" | "all" | undefined } & CallOptions = {},

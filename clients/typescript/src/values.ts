@@ -182,7 +182,7 @@ export interface Member {
   readonly role: string;
   /** The address of its gRPC API. */
   readonly address: string;
-  /** The number of log entries that it has not acknowledged; undefined unless the leader served the request. */
+  /** The number of log entries that the member has not acknowledged; undefined unless the leader served the request. */
   readonly lag: number | undefined;
 }
 

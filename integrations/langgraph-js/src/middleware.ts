@@ -30,13 +30,14 @@ import { interceptTool, isControlFlow, type ToolOutput } from "./tool-calls.js";
 /** Options of the middleware. */
 export interface StatehouseMiddlewareOptions extends RecorderOptions {
   /**
-   * All tools, to check the guards at once. By default they are checked against the first model request, which fails if another
-   * middleware selects tools per request.
+   * All of the agent's tools, so that the guards can be checked against them immediately. By default, the guards are
+   * checked against the tools of the first model request. That check fails if another middleware selects tools per
+   * request.
    */
   tools?: readonly object[] | undefined;
   /**
-   * What becomes of an unguarded tool's error. "message", the default, shows it to the model, as an agent without middleware
-   * does. "throw" passes it to the other middleware, such as one that retries tools.
+   * How an unguarded tool's error is handled. "message", the default, shows it to the model, as an agent without
+   * middleware does. "throw" passes it to the other middleware, such as one that retries tools.
    */
   toolErrors?: "message" | "throw" | undefined;
 }
@@ -44,7 +45,8 @@ export interface StatehouseMiddlewareOptions extends RecorderOptions {
 /**
  * Records each thread as the session with its `thread_id`, and applies guards and budgets.
  *
- * List it last, so that it sees the final request. A subagent needs its own, and records into its caller's session.
+ * Put it last in the middleware list, so that it sees the final request. A subagent needs its own instance, which
+ * records into the caller's session.
  */
 export class StatehouseMiddleware extends Recorder {
   readonly name = "StatehouseMiddleware";
@@ -133,7 +135,10 @@ export class StatehouseMiddleware extends Recorder {
   }
 }
 
-/** Continues a thread after a crash, a decision or a reconciliation. It does not answer the application's own interrupts. */
+/**
+ * Continues a thread after a crash, a decision on an approval, or the reconciliation of a tool call. This function does
+ * not answer the application's own interrupts.
+ */
 export function resume<Output>(
   graph: { invoke(input: null, config: RunnableConfig): Promise<Output> },
   sessionId: string,

@@ -33,7 +33,10 @@ export type StatehouseStoreOptions = StatehouseOptions & Pick<ConnectionOptions,
 export interface SearchOptions {
   /** Enables semantic search, as in LangGraph's stores. Without it, `query` is ignored. */
   index?: IndexConfig | undefined;
-  /** The most items that one semantic search ranks; more fail with `LimitExceeded`. Defaults to 10,000. */
+  /**
+   * The most items that one semantic search ranks. If more match, the search throws `LimitExceeded`. Defaults to
+   * 10,000.
+   */
   searchItemsMax?: number | undefined;
 }
 

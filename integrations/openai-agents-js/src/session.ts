@@ -102,7 +102,7 @@ export class StatehouseSession
     return this.latest(await this.db.get<Span>(this.agent, SPAN, { at: moment }));
   }
 
-  /** Appends items. Throws `SessionChanged` if the calling run was overtaken. */
+  /** Appends items. Throws `SessionChanged` if another run wrote to the session since this run read it. */
   async addItems(items: AgentInputItem[], run?: RunContext): Promise<void> {
     if (items.length === 0) {
       return;

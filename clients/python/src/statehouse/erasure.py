@@ -57,7 +57,10 @@ class Target:
 
     @staticmethod
     def index(agent: str) -> "Target":
-        """The entries that the other targets' commits wrote to an index whose keys each belong to one conversation."""
+        """The entries of an index that were written in the same commits as the erasure's other targets.
+
+        Each key of the index must belong to only one conversation.
+        """
         return Target("INDEX", agent)
 
 
@@ -70,16 +73,17 @@ class Match:
     version: int
     commit_ts: int
     timeline_id: int
-    """The number of the timeline on which it was written; 0 is main."""
+    """The number of the timeline on which the version was written; 0 is main."""
     place: str
     """One of `value`; `name` for the key or agent; `label` for the commit's labels or trace id; or `actor`.
 
-    With the last two, the version's value may be unrelated to the text. Only an erasure with names removes the actor.
+    With "label" and "actor", the version's value may be unrelated to the text. Only an erasure with names removes the
+    actor.
     """
 
     @property
     def target(self) -> Target:
-        """The target for this version and its commit's labels, or for the whole key if the text is in its name."""
+        """The target that erases this version and its commit's labels, or the whole key if its name matched."""
         if self.place == "name":
             return Target.key(self.agent, self.key)
         return Target("VERSION", self.agent, self.key, self.version, self.timeline_id, self.commit_ts)
@@ -92,7 +96,10 @@ class Preview:
     versions: int
     commits: int
     legacy_commits: int
-    """Commits from before feature level 11, whose hashes on disk can still confirm a guess."""
+    """The number of affected commits made before feature level 11.
+
+    Their hashes stay on disk, so someone with the disk can confirm a guess of an erased value.
+    """
     timelines: int
     readers: tuple[int, ...]
     """Up to 100 other commits that recorded a read of the data, and so may hold copies."""
@@ -122,13 +129,16 @@ class Erasure:
     names: bool
     requested: datetime
     finished_ts: int
-    """The commit since which no API returns the data; 0 while the erasure is running."""
+    """The commit at which the erasure finished, after which no API returns the data; 0 while the erasure is running."""
     versions: int
     commits: int
     legacy_commits: int
-    """Commits from before feature level 11, whose hashes on disk can still confirm a guess."""
+    """The number of affected commits made before feature level 11.
+
+    Their hashes stay on disk, so someone with the disk can confirm a guess of an erased value.
+    """
     shared_parts: int
-    """How often a part of a large value stayed because a value outside the erasure has the same content."""
+    """The number of times that a part of a large value was kept because a value that is not erased shares it."""
     members: tuple[Disk, ...]
     is_clean: bool
     """Whether the erasure has finished and all members have removed the bytes from their disks."""

@@ -147,7 +147,7 @@ class EffectUnderWay(ToolError):
 class EffectUnknown(StatehouseError):
     """Raised by a tool that cannot tell whether its side effect happened, as after a timeout on a request that was sent.
 
-    `once` then records the call as ambiguous instead of failed, so remaining attempts do not repeat it.
+    `once` then records the call as ambiguous instead of failed, so the tool is not retried even if attempts remain.
     """
 
 

@@ -40,7 +40,7 @@ class Approval:
 
     @property
     def grant(self) -> tuple[str, str]:
-        """The agent and key that have a value for as long as the approval is usable."""
+        """The (agent, key) pair of a stored key that exists for as long as the approval is usable."""
         return _contract.DECISIONS, f"{_contract.GRANT}{self.id}/{self.digest}"
 
 

@@ -271,7 +271,7 @@ class Member:
     address: str
     """The address of its client API."""
     lag: int | None = None
-    """The number of log entries that it has not acknowledged; None unless the leader served the request."""
+    """The number of log entries that the member has not acknowledged; None unless the leader served the request."""
 
 
 @dataclass(frozen=True)

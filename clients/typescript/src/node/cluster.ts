@@ -24,7 +24,7 @@ export type Environment = Readonly<Record<string, string>>;
 
 let nextPort = Number(process.env.STATEHOUSE_TEST_PORT ?? 0);
 
-/** Returns a free loopback port: any, or the next one from STATEHOUSE_TEST_PORT on. */
+/** Returns a free loopback port. If STATEHOUSE_TEST_PORT is set, ports are taken in order starting from it. */
 export async function freePort(): Promise<number> {
   while (true) {
     const server = createServer().listen(nextPort === 0 ? 0 : nextPort++, "127.0.0.1");

@@ -36,7 +36,7 @@ const locators = new Set<() => string | undefined>();
 /** The reads outside tools, by session, until its next model request. */
 const waiting = new Map<string, Reads>();
 
-/** Returns the call that the calling tool or `reconcile` function serves. Throws elsewhere. */
+/** Returns the current tool call. Throws if it is called outside a tool or a `reconcile` function. */
 export function currentCall(): CallInfo {
   const tool = runningTool.getStore();
   if (tool === undefined) {

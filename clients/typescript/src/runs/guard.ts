@@ -7,7 +7,10 @@ export const NOT_DONE: unique symbol = Symbol.for("statehouse.notDone");
 /** An answer of `reconcile`: the outcome cannot be determined, so the run pauses. */
 export const UNKNOWN: unique symbol = Symbol.for("statehouse.unknown");
 
-/** Runs a tool at most once per call. Each function receives the call's validated arguments as JSON. */
+/**
+ * Runs a tool at most once per call. Each function that you pass in a guard receives the call's validated arguments as
+ * JSON.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: guards are keyed by tool name, so their argument types cannot be inferred
 export interface Guard<Arguments = any> {
   /**
@@ -17,11 +20,20 @@ export interface Guard<Arguments = any> {
   readonly key?: ((args: Arguments) => string | number) | undefined;
   /** Whether a person must approve the call first. The approval is valid for exactly these arguments. */
   readonly approval?: boolean | ((args: Arguments) => boolean | Promise<boolean>) | undefined;
-  /** Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. No value or an error is `UNKNOWN`. */
+  /**
+   * Looks up an unknown outcome, and returns the tool's result, `NOT_DONE` or `UNKNOWN`. Returning no value or throwing
+   * counts as `UNKNOWN`.
+   */
   readonly reconcile?: ((args: Arguments) => unknown) | undefined;
-  /** Error classes that prove that nothing happened. After any other error, including a timeout, the outcome is unknown. */
+  /**
+   * Error classes that guarantee that the tool had no side effect. After any other error, including a timeout, the
+   * outcome is unknown.
+   */
   readonly safeErrors?: readonly (abstract new (...args: never[]) => unknown)[] | undefined;
-  /** How long a failed request may still take effect. `NOT_DONE` counts only after this time. Default: 30,000. */
+  /**
+   * How long a request that the tool sent may still take effect after the tool has failed. `NOT_DONE` from `reconcile`
+   * is trusted only after this time. Default: 30,000.
+   */
   readonly settleAfterMs?: number | undefined;
   /** How long after its last heartbeat a worker counts as dead. Default: 30,000. */
   readonly claimMs?: number | undefined;
@@ -47,7 +59,11 @@ export interface Pause {
   readonly arguments: unknown;
 }
 
-/** Ends a run that must wait, in a framework that cannot interrupt at that point. Resume it once it is ready. */
+/**
+ * Ends a run that must pause, if the framework cannot interrupt the run at that point.
+ *
+ * Resume the run once the recorder's `ready` lists its session.
+ */
 export class RunPaused extends StatehouseError {
   override name = "RunPaused";
 

@@ -32,7 +32,7 @@ export interface ModelReply {
   readonly usage: Usage;
 }
 
-/** A tool's result. `content` is what the model sees, and `native` whatever else the framework's object holds. */
+/** A tool's result. `content` is what the model sees. `native` holds the rest of the framework's result object. */
 export interface ToolResult {
   readonly content: unknown;
   readonly status: "ok" | "error" | "reused" | "rejected" | "conflict";

@@ -3,7 +3,7 @@
 import type { Money } from "../sessions.js";
 import { warn } from "./warn.js";
 
-/** The tokens of one model call. `input` includes the cached tokens, and `output` the reasoning tokens. */
+/** The tokens of one model call. `input` includes the cached tokens, and `output` includes the reasoning tokens. */
 export interface Usage {
   readonly input: number;
   readonly output: number;

@@ -27,9 +27,12 @@ const REPEAT_MS = 60_000;
 export interface RecorderOptions {
   /** The guard for each tool name. */
   guards?: Readonly<Record<string, Guard>> | undefined;
-  /** The USD that each model call holds from the budgets. Without it or `reserveTokens`, budgets do not apply. */
+  /**
+   * The amount in USD that each model call reserves from the budgets. If neither this nor `reserveTokens` is set,
+   * budgets do not apply.
+   */
   reserve?: Money | undefined;
-  /** The tokens that each model call holds. A budget that limits tokens requires it. */
+  /** The number of tokens that each model call reserves. Required if a budget limits tokens. */
   reserveTokens?: number | undefined;
   /** Labels for new sessions. Each also selects the budget `label:NAME=VALUE`. */
   labels?: Readonly<Record<string, string>> | undefined;
@@ -119,7 +122,10 @@ export class Recorder {
     return this.newlyReady(new Map());
   }
 
-  /** Yields sessions as they become ready, polling every second until aborted. One that stays ready is repeated every minute. */
+  /**
+   * Yields sessions as they become ready, polling every second until aborted. A session that stays ready is yielded
+   * again every minute.
+   */
   async *follow({ signal }: CallOptions = {}): AsyncGenerator<string, void, undefined> {
     const seen = new Map<string, number>();
     while (!signal?.aborted) {
@@ -128,7 +134,7 @@ export class Recorder {
     }
   }
 
-  /** Runs `task` in a session, so that what it reads before a model call enters that call's read set. */
+  /** Runs `task` in a session, so that the values it reads before a model call are recorded as that call's reads. */
   within<T>(sessionId: string, task: () => T): T {
     return namedSession.run(sessionId, task);
   }

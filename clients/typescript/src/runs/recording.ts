@@ -18,7 +18,10 @@ const FORMAT = "statehouse-recording";
 export interface RerunOptions {
   /** The tools that really run, unless they are guarded. By default none does. */
   live?: readonly string[] | undefined;
-  /** Whether each step sees the state as it was (the default) or today's. Its writes go to a temporary timeline. */
+  /**
+   * Whether each step sees the state at the time of the recording (the default) or the current state. The step's writes
+   * go to a temporary timeline.
+   */
   state?: "recorded" | "current" | undefined;
 }
 
@@ -30,7 +33,7 @@ export interface RerunInput {
   readonly inputs: readonly string[];
 }
 
-/** The events of a session, and under each event's key the values that its step read. */
+/** The events of a session, and the values that each event's step read, indexed by the event's key. */
 export class Recording {
   private constructor(
     readonly sessionId: string,
@@ -39,7 +42,10 @@ export class Recording {
     private readonly isFromFile: boolean,
   ) {}
 
-  /** Reads a session. `mask` is applied to the values; those that retention has removed are left out. */
+  /**
+   * Fetches the recording of a session. `mask` is applied to the values that the steps read. Values that retention has
+   * removed are left out.
+   */
   static async fetch(db: Statehouse, sessionId: string, o: { mask?: Mask | undefined } = {}): Promise<Recording> {
     const { mask = maskSecrets } = o;
     const events = await runEvents(db, sessionId);

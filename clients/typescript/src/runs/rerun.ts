@@ -14,7 +14,10 @@ import type { Pause } from "./guard.js";
 import { Log } from "./log.js";
 import type { Message, ToolResult } from "./messages.js";
 
-/** The agent behaved differently than in the recording. `sequence` is the event's number, or undefined after the last. */
+/**
+ * The agent behaved differently than in the recording. `sequence` is the number of the recorded event that differs, or
+ * undefined if the agent continued after the last event.
+ */
 export class Diverged extends Error {
   override name = "Diverged";
 
@@ -29,7 +32,7 @@ export class Diverged extends Error {
   }
 }
 
-/** Stands for the error that a model or a tool threw in the recording, and has its name and message. */
+/** Thrown during a rerun in place of a model's or a tool's recorded error, with the same name and message. */
 export class RecordedError extends Error {}
 
 /** An event in a recording. */

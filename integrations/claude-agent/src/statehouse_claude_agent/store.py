@@ -30,7 +30,7 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the sessions, whichever one the client uses.
+        namespace: The namespace that stores the sessions. Overrides the client's namespace.
         timeline: The timeline to work on. Defaults to the client's.
     """
 
@@ -49,7 +49,7 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
     async def append(self, key: SessionKey, entries: list[SessionStoreEntry]) -> None:
         """Appends entries in call order, skipping those whose `uuid` is already stored.
 
-        A batch is atomic unless it exceeds the server's ceiling for one commit; then it is split.
+        A batch is atomic unless it exceeds the server's limit for one commit, in which case it is split.
         """
         transcript = _names(key)
         async with self._append_locks[transcript]:
@@ -92,7 +92,7 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
     async def delete(self, key: SessionKey) -> None:
         """Deletes a transcript atomically; deleting a session includes its subagents' transcripts.
 
-        The entries are cleaned up afterwards. If that is interrupted, another call finishes it.
+        The entries are cleaned up afterward. If the cleanup is interrupted, call this method again to finish it.
         """
         project, name = _names(key)
         names = [name]
@@ -113,7 +113,8 @@ class StatehouseSessionStore(AsyncAdapter, SessionStore):
     ) -> Sequence[Erasure]:
         """Erases a session, its subagents and its runs from all history. Needs the operator role, and cannot be undone.
 
-        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
+        `runs_namespace` is the namespace in which the runs are recorded. It defaults to the namespace of the client
+        that was passed to the constructor or, without one, to the namespace that a new client would use.
         """
         project, name = _project(key["project_key"]), _escaped(key["session_id"])
         logs = [f"{project}/{name}", *[agent async for agent in self._db.agents(f"{project}/{name}/")]]

@@ -48,7 +48,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the sessions, whichever one the client uses.
+        namespace: The namespace that stores the sessions. Overrides the client's namespace.
         timeline: The timeline to work on. Defaults to the client's.
         uri: `statehouse://ADDRESSES/NAMESPACE?timeline=NAME`, as ADK's server passes it. Every part is optional, and
             overrides the matching argument.
@@ -135,7 +135,7 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
         return ListSessionsResponse(sessions=sessions)
 
     async def delete_session(self, *, app_name: str, user_id: str, session_id: str) -> None:
-        """Deletes a session atomically, then its events. If the cleanup is interrupted, another call finishes it."""
+        """Deletes a session atomically, then its events. If interrupted, call it again to delete the rest."""
         session_id = session_id.strip()
         app, key = _app(app_name), _head_key(user_id, session_id)
         if (await self._db.get(app, key)).exists:
@@ -151,8 +151,9 @@ class StatehouseSessionService(AsyncAdapter, BaseSessionService):
     ) -> Sequence[Erasure]:
         """Erases a session and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
-        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
-        The state of the user and of the app stays.
+        `runs_namespace` is the namespace in which the runs are recorded. It defaults to the namespace of the client
+        that was passed to the constructor or, without one, to the namespace that a new client would use. User and app
+        state are not erased.
         """
         session_id = session_id.strip()
         head = Target.key(_app(app_name), _head_key(user_id, session_id))

@@ -43,8 +43,8 @@ Tools = Sequence[BaseTool | Callable[..., Any] | dict[str, Any]]
 class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
     """Records each thread as the session with its `thread_id`, and applies guards and budgets.
 
-    List it last, so that it sees the final request. A subagent needs its own, and records into its caller's session.
-    `options` are those of `Recorder`.
+    Put it last in the middleware list, so that it sees the final request. A subagent needs its own instance, which
+    records into the caller's session. `options` are those of `Recorder`.
 
     Guards are checked against the tools of the first model request. If another middleware selects tools per request, pass
     all of them as `tools`, and they are checked at once.
@@ -166,9 +166,9 @@ class StatehouseMiddleware(Recorder, AgentMiddleware[Any, Any, Any]):
 
 
 def resume(graph: Runnable[Any, Any], session_id: str, config: RunnableConfig | None = None, **options: Any) -> Any:
-    """Continues a thread after a crash, a decision or a reconciliation. `options` are passed to `graph.invoke`.
+    """Continues a thread after a crash, a decision on an approval, or the reconciliation of a tool call.
 
-    It does not answer the application's own interrupts.
+    `options` are passed to `graph.invoke`. This function does not answer the application's own interrupts.
     """
     with resuming():
         return graph.invoke(None, _with_thread(config, session_id), **options)

@@ -24,7 +24,7 @@ class StatehouseStore(BaseStore):
         addresses: Comma-separated node addresses, or an existing client. Defaults to the client's environment variables, as do
             `timeline`, `token`, `tls` and `timeout`.
         client: An existing `Client` or `AsyncClient`, instead of addresses. Closing the store leaves it open.
-        namespace: The Statehouse namespace of the items, whichever namespace a given client has.
+        namespace: The Statehouse namespace of the items. Overrides the namespace of an existing client.
         timeline: The timeline to work on.
         index: Enables semantic search. Without it, `search` ignores `query`.
         search_items_max: The most items that one semantic search ranks. If more match, it raises `LimitExceeded`.

@@ -77,9 +77,10 @@ class StatehouseRunner(Recorder):
     async def resume(
         self, agent: Agent[Any], *, session: Session | None = None, session_id: str = "", **options: Any
     ) -> RunResult:
-        """Continues after a crash, a decision or a reconciliation. `agent` is the one with which the run began.
+        """Continues a run after a crash, a decision on an approval, or the reconciliation of a tool call.
 
-        It does not answer a tool's own `needs_approval`; approve that on the result's state, and pass the state to `run`.
+        `agent` is the agent with which the run began. This method does not answer an approval that a tool requests with
+        the SDK's `needs_approval`. Approve such a request on the result's state, and pass that state to `run`.
         """
         wrapped, session_id = self.wrap(agent), _id_of(session, session_id)
         stored = await offload(partial(self._db.get, _STATES, session_id))

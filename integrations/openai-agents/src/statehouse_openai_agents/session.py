@@ -70,7 +70,7 @@ class StatehouseSession(AsyncAdapter, SessionABC):
     Args:
         session_id: Identifies the conversation.
         client: Node addresses, or an `AsyncClient` that many sessions can share.
-        namespace: The namespace that stores the session, whichever one the client uses.
+        namespace: The namespace that stores the session. Overrides the client's namespace.
         timeline: The timeline to work on. Defaults to the client's.
         session_settings: Default read settings, as an object or a dict.
         single_writer: Whether a run fails with `SessionChanged` if another run has written since it read the history.
@@ -110,7 +110,10 @@ class StatehouseSession(AsyncAdapter, SessionABC):
     _windowed_get_items = get_items
 
     async def add_items(self, items: list[TResponseInputItem], *, wrapper: _Wrapper = None) -> None:
-        """Appends items atomically. Raises `SessionChanged` if the calling run was overtaken."""
+        """Appends items atomically.
+
+        Raises `SessionChanged` if another run wrote to the session since this run read it.
+        """
         if items:
             await await_session_mutation(self._add(items, wrapper))
 
@@ -131,7 +134,8 @@ class StatehouseSession(AsyncAdapter, SessionABC):
     async def forget(self, *, reason: str, runs_namespace: str | None = None) -> Sequence[Erasure]:
         """Erases the session and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
-        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
+        `runs_namespace` is the namespace in which the runs are recorded. It defaults to the namespace of the client
+        that was passed to the constructor or, without one, to the namespace that a new client would use.
         """
         return await self._forget(str(self.session_id), [Target.agent(self._agent)], reason, runs_namespace)
 

@@ -44,8 +44,9 @@ locate_session_with(_conversation.get)
 class StatehouseCapability(Recorder, AbstractCapability[Any]):
     """Records each conversation as the session with its `conversation_id`, and applies guards and budgets.
 
-    A run that must wait ends with `DeferredToolRequests`, so include that in the agent's `output_type`. `options` are those
-    of `Recorder`. Guards are checked against the tools of the first step; if tools come and go, name them all in `tools`.
+    A run that must wait ends with `DeferredToolRequests`, so include that in the agent's `output_type`. `options` are
+    those of `Recorder`. Guards are checked against the tools of the first step; if some tools are available only in
+    later steps, name all tools in `tools`.
     """
 
     def __init__(
@@ -66,8 +67,9 @@ class StatehouseCapability(Recorder, AbstractCapability[Any]):
     ) -> AgentRunResult[Any]:
         """Continues a paused or crashed run of a stored conversation. `options` are passed to `agent.run`.
 
-        The application answers its own deferred calls in `deferred_tool_results`. After a crash, the stored conversation
-        lacks the run's prompt, so pass it as `user_prompt`: the recorded responses and results are reused.
+        The application answers its own deferred calls in `deferred_tool_results`. After a crash, the stored
+        conversation lacks the run's prompt, so pass the prompt as `user_prompt`. The recorded responses and results are
+        reused.
         """
         requests, results = conversation.deferred_tool_requests, DeferredToolResults()
         for call in requests.approvals if requests else ():

@@ -44,7 +44,7 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
 
     Args:
         client: Node addresses, or an existing `AsyncClient`.
-        namespace: The namespace that stores the conversations, whichever one the client uses.
+        namespace: The namespace that stores the conversations. Overrides the client's namespace.
         timeline: The timeline to work on. Defaults to the client's.
     """
 
@@ -164,8 +164,9 @@ class StatehouseConversationStore(AsyncAdapter, ConversationStore):
     ) -> Sequence[Erasure]:
         """Erases a conversation and its recorded runs from all history. Needs the operator role, and cannot be undone.
 
-        `runs_namespace` is where the runs are recorded; by default the namespace of the given client, or of a new one.
-        Its forks lose the messages that they share with it.
+        `runs_namespace` is the namespace in which the runs are recorded. It defaults to the namespace of the client
+        that was passed to the constructor or, without one, to the namespace that a new client would use. Forks of the
+        conversation lose the messages that they share with it.
         """
         prefix = _agent(f"{conversation_id}/")
         logs = [agent async for agent in self._db.agents(prefix) if "/" not in agent.removeprefix(prefix)]

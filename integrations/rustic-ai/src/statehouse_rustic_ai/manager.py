@@ -33,7 +33,7 @@ class StatehouseStateManager(StateManager):
     """State manager that a guild names as `statehouse_rustic_ai.StatehouseStateManager`.
 
     Args:
-        namespace: The namespace that stores the state, whichever one the client uses.
+        namespace: The namespace that stores the state. Overrides the client's namespace.
         client: Node addresses, or an existing `Client`.
         timeline: The timeline to work on. Defaults to the client's.
         options: Options for a new `statehouse.Client`, such as `addresses` and `token`.

@@ -1,4 +1,7 @@
-"""Approvals of actions with exact arguments: an agent requests one, a person decides, and one transaction uses it."""
+"""Single-use approvals, each valid for one action with exact arguments.
+
+An agent requests an approval, a person decides, and one transaction uses it.
+"""
 
 import time
 from collections.abc import Awaitable, Callable
@@ -64,7 +67,10 @@ class AsyncApprovals:
                 return result
 
     async def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Approves a pending request, provided that it still matches `shown`. Requires the operator role."""
+        """Approves a pending request. Requires the operator role.
+
+        `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
+        """
         return await self._decide(shown, "approved", by, reason, id)
 
     async def refuse(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:

@@ -92,8 +92,9 @@ class AsyncClient(AsyncHistory):
     ) -> Entry:
         """Returns the entry for a key: the current one, the one as of `at` (a commit or a time), or a given `version`.
 
-        `fresh` sets the read consistency. "linearizable" sees every acknowledged commit, a `commit_ts` sees at least
-        that commit, and "local" reads whatever the node has applied.
+        `fresh` sets the read consistency. With "linearizable", the read sees every acknowledged commit. With a
+        `commit_ts`, it sees at least that commit. With "local", it sees whatever the responding node has applied, which
+        may be stale.
         """
         home = self.options.namespace
         if version is None:
@@ -139,7 +140,8 @@ class AsyncClient(AsyncHistory):
     ) -> Commit:
         """Writes a value, which expires after `ttl` seconds if that is set.
 
-        Raises `Conflict` if `if_version` is set and is not the key's version. 0 requires a key that was never written.
+        Raises `Conflict` if `if_version` is set and is not the key's version. A version of 0 requires that the key was
+        never written.
         """
         return await self.commit(Put(agent, key, value, ttl), require=self._version(agent, key, if_version), id=id)
 
@@ -189,11 +191,17 @@ class AsyncClient(AsyncHistory):
         return await transact(self._calls, work)
 
     async def fate(self, id: str) -> Fate:
-        """Looks up the outcome of a transaction id without changing it: "unknown" may still become "committed"."""
+        """Looks up the outcome of a transaction id without changing it.
+
+        A transaction reported as "unknown" may still commit. Use `resolve` for a final outcome.
+        """
         return _responses.fate(id, await self._calls.send(_wire.GET_TRANSACTION, {"txn_id": id}))
 
     async def resolve(self, id: str) -> Fate:
-        """Returns the final outcome of a commit or a revert. If the id has none yet, aborts it permanently."""
+        """Returns the final outcome of a commit or a revert.
+
+        If the transaction has no outcome yet, it is permanently aborted, so that a delayed request cannot commit it.
+        """
         return _responses.fate(id, await self._calls.send(_wire.RESOLVE_TRANSACTION, {"txn_id": id}, id))
 
     async def scan(
@@ -210,8 +218,8 @@ class AsyncClient(AsyncHistory):
     ) -> AsyncIterator[Entry]:
         """Yields the agent's entries whose keys have the prefix, all from one snapshot; at most `limit` of them.
 
-        `where` selects objects by their fields, such as `[("stars", ">=", 4)]`. `after` starts after that key, which must have
-        the prefix; it requires an order by key.
+        `where` selects objects by their fields, such as `[("stars", ">=", 4)]`. With `after`, the scan starts after
+        that key, which must have the prefix. `after` is allowed only if the scan is ordered by key.
         """
         if limit == 0:
             # The server treats a limit of 0 as unlimited.
@@ -257,7 +265,7 @@ class AsyncClient(AsyncHistory):
         return list((await self._calls.send(_wire.LIST_NAMESPACES, {"options": _requests.read()})).namespaces)
 
     def tools(self, holder: str) -> AsyncTools:
-        """Returns the API for running side effects at most once. Claims are made in the name of `holder`."""
+        """Returns the API for running side effects at most once. `holder` names the worker that runs them."""
         return AsyncTools(self._calls, holder, self.with_options(timeline=MAIN).commit)
 
     def leases(self, holder: str) -> AsyncLeases:

@@ -34,9 +34,10 @@ class AsyncErasures:
     async def erase(self, *targets: Target, reason: str, names: bool = False) -> Erasure:
         """Erases values and labels, and waits until no API returns them. This cannot be undone.
 
-        `reason` stays in the receipt and the audit log, so it must not name the person. `names` also erases the names of
-        the keys and agents; a name that is used again starts at version 1. The members clean their disks later; see
-        `wait_clean`. After `OutcomeUnknown`, calling again is safe.
+        `reason` is kept in the receipt and the audit log, so it must not identify the person whose data is erased.
+        `names` also erases the names of the keys and agents; a key that is reused starts at version 1. The cluster's
+        members remove the bytes from their disks later; see `wait_clean`. After `OutcomeUnknown`, calling again is
+        safe.
         """
         request = {"namespace": self._namespace, "targets": [asdict(one) for one in targets], "reason": reason}
         while True:
@@ -54,8 +55,9 @@ class AsyncErasures:
     ) -> Sequence[Erasure]:
         """Forgets a conversation, and returns one receipt per namespace. Adapters call this with the keys that they use.
 
-        Erases the targets with their names, and the event session of the same id with its tool results and approvals. If
-        the conversation's runs are recorded in another namespace, `runs_namespace` names it.
+        Erases the targets, including their key and agent names. Also erases the event session that has the
+        conversation's id, with its tool results and approvals. If the conversation's runs are recorded in another
+        namespace, `runs_namespace` names it.
         """
         has_session = 0 < len(conversation_id.encode(errors="replace")) <= _SESSION_ID_BYTES_MAX
         session = [Target.session(conversation_id)] if has_session else []
@@ -90,7 +92,10 @@ class AsyncErasures:
         return erasure
 
     async def find(self, text: str) -> AsyncIterator[Match]:
-        """Yields the versions that contain a text: as is, JSON-escaped, or within Base64. The text is never logged."""
+        """Yields the key versions that contain a text, whether literally, JSON-escaped or Base64-encoded.
+
+        The text is never logged.
+        """
         page = await self._send(_wire.FIND_TEXT, text=text)
         while True:
             for one in page.matches:

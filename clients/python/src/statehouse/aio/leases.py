@@ -62,7 +62,7 @@ class AsyncLeases:
                 pass
 
     async def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
-        """Acquires the resources immediately and fences their current holders."""
+        """Acquires the resources even if they are held. Writes under the previous leases then fail with `Fenced`."""
         lease = await self._acquire(resources, ttl, 0.0, True, id)
         if lease is None:
             raise StatehouseError(f"the node did not hand over {', '.join(resources)}")

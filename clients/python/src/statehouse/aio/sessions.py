@@ -40,8 +40,8 @@ class AsyncSessions:
         """Creates a session. `session_id` must never have been used; `id` is the transaction id of this call.
 
         `writers` sets the policy for a second writer: "append" allows it, "reject" refuses it, and "fenced" lets it
-        take over and fence the first. With the last two, a writer calls `open_writer` and passes its lease with each
-        event.
+        take over, after which the first writer's appends are refused. With "reject" and "fenced", a writer calls
+        `open_writer` and passes its lease with each event.
         """
         params: _contract.CreateSession = {"id": session_id, "name": name, "labels": dict(labels), "writers": writers}
         return _session(await self._calls.write(_contract.EVENTS_CREATE_SESSION(params), id))
@@ -84,9 +84,9 @@ class AsyncSessions:
     ) -> SessionEvent:
         """Appends an event. The server assigns its sequence number and time.
 
-        `llm_request` and `llm_response` events count toward tokens and cost; `tool_called` and `error` events are
-        counted. Raises `Conflict` if `expected` is set and is not the sequence number of the last event. `fence` is the
-        writer's lease. The payload limit is 64 MiB.
+        The session's totals sum the tokens and cost of `llm_request` and `llm_response` events, and count `tool_called`
+        and `error` events. Raises `Conflict` if `expected` is set and is not the sequence number of the last event.
+        `fence` is the writer's lease. The payload limit is 64 MiB.
         """
         metadata: Fields = {
             "tokens_in": tokens_in,
@@ -174,7 +174,7 @@ class AsyncSessions:
         since: datetime | None = None,
         until: datetime | None = None,
     ) -> tuple[SessionInfo, ...]:
-        """Returns the sessions that have these labels and were created in a span of time, newest first."""
+        """Returns the sessions that have these labels and were created in the given time range, newest first."""
         params: _contract.ListSessions = {
             "labels": dict(labels),
             "limit": limit,
@@ -197,7 +197,9 @@ class AsyncSessions:
             result = await self._calls.write(_contract.EVENTS_DELETE_SESSION(params))
 
     async def prune(self, older_than: timedelta | float, *, dry_run: bool = False) -> tuple[str, ...]:
-        """Purges the sessions that have had no event for some time (a number is seconds), and returns their ids.
+        """Purges the sessions that have had no event for the given time, and returns their ids.
+
+        A plain number means seconds.
 
         `dry_run` only returns the ids. If the call fails, repeat it.
         """

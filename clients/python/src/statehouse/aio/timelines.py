@@ -93,10 +93,10 @@ class AsyncTimelines:
     ) -> int:
         """Merges a timeline's changes into its parent in one transaction, and returns the number of keys merged.
 
-        As in Git, "ours" is the parent and "theirs" is the timeline. `conflicts` resolves keys that both changed; with
-        "refuse", nothing is merged and `RuleBroken` names the key. `ours`, `theirs` and `values` decide individual
-        keys, whether or not they conflict. `agent` merges only that agent's changes and leaves the rest for later
-        merges.
+        As in Git, "ours" is the parent and "theirs" is the timeline. `conflicts` resolves keys that both sides changed.
+        With "refuse", a conflict raises `RuleBroken`, which names the key, and nothing is merged. `ours`, `theirs` and
+        `values` decide individual keys, whether or not they conflict. `agent` merges only that agent's changes and
+        leaves the rest for later merges.
         """
         request = self._home | {
             "number": (await self._find(name)).number,

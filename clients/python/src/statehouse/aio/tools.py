@@ -48,8 +48,9 @@ class _Claim(NamedTuple):
 class AsyncTools:
     """Runs a side effect at most once per key. One caller runs it, and all others get its recorded outcome.
 
-    If the worker dies before it records the outcome, or the effect raises `EffectUnknown`, nobody knows whether the effect
-    happened. Calls then raise `AmbiguousEffect` until the call is reconciled.
+    If the worker dies before it records the outcome, or the effect raises `EffectUnknown`, nobody knows whether the
+    effect happened. Later calls with that key raise `AmbiguousEffect` until someone records the outcome with
+    `reconcile`.
     """
 
     def __init__(self, calls: AsyncCalls, holder: str, commit: Callable[..., Awaitable[Commit]]) -> None:
@@ -74,19 +75,23 @@ class AsyncTools:
     ) -> Any:
         """Runs an effect once for a tool and its input, or returns the recorded result. The result is always decoded JSON.
 
-        `key` identifies the call instead of tool and input. `wait` is how long to wait for another worker that is running it,
-        and `claim` how long after its last heartbeat a worker counts as dead. An effect that raised may be tried `attempts`
-        times in all, `retry_after` seconds after the first failure and twice as long after each further one. An `approval` is
-        used up by the claim.
+        A worker first claims the call, and runs the effect only if the server grants the claim. If `key` is set, it
+        identifies the call instead of the tool and input. `wait` is how long to wait for another worker that is running
+        the same call. `claim` is how long after its last heartbeat a worker counts as dead.
 
-        An effect that cannot tell whether it happened, as after a timeout, raises `EffectUnknown`. The call becomes ambiguous
-        and is not retried, except once if it is `repeatable`. The same holds if the worker dies or the effect raises
-        `OutcomeUnknown`.
+        An effect that raises may be tried up to `attempts` times in total. The backoff is `retry_after` seconds after
+        the first failure, and doubles with each further failure. If `approval` is set, the claim consumes that
+        approval.
+
+        If your effect cannot tell whether it happened, for example after a timeout, it should raise `EffectUnknown`.
+        The call then becomes ambiguous and is not retried, except that a `repeatable` call is retried once. The same
+        holds if the worker dies or the effect raises `OutcomeUnknown`.
 
         A result that is not JSON raises `UnserializableValue`, in later calls too, until `reconcile` supplies a result.
 
-        `id` must come from the `OutcomeUnknown` that the same call has just raised. A claim repeated under its id is granted
-        again, so an id stored across a crash would run the effect twice.
+        Pass `id` only to retry a call that has just raised `OutcomeUnknown`, and take it from that exception. Never
+        store it across a crash: the server grants a claim again when it is repeated with the same id, so the effect
+        could run twice.
         """
         server_wait = self._calls.options.timeout if wait is None else min(wait, WAIT_MAX)
         params: _contract.ClaimTool = {
@@ -211,7 +216,7 @@ class AsyncTools:
         return dict(result) | {"output": await self._whole(result["output"])}
 
     async def list(self, status: str = "all") -> Sequence[dict[str, Any]]:
-        """Returns the calls of the namespace that have a status, in no particular order and without their outputs.
+        """Returns the namespace's tool calls with the given status, in no particular order and without their outputs.
 
         `status` is running, succeeded, failed, ambiguous (or unknown), or all. Reads every record, page by page.
         """

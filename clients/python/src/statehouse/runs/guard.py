@@ -24,7 +24,10 @@ UNKNOWN: Final = Finding.UNKNOWN
 
 @dataclass(frozen=True, kw_only=True)
 class Guard:
-    """Runs a tool at most once per call. Each function receives the call's validated arguments as a dict of JSON values."""
+    """Runs a tool at most once per call.
+
+    Each function that you pass to a guard receives the call's validated arguments as a dict of JSON values.
+    """
 
     key: Callable[[dict[str, Any]], str | int] | None = None
     """Returns a business key. The tool then runs at most once per key, across sessions: a later call with the same
@@ -81,7 +84,10 @@ class Pause:
 
 
 class RunPaused(StatehouseError):
-    """Ends a run that must wait, in a framework that cannot interrupt at that point. Resume it once it is ready."""
+    """Ends a run that must pause, if the framework cannot interrupt the run at that point.
+
+    Resume the run once the recorder's `ready` lists its session.
+    """
 
     def __init__(self, pause: Pause) -> None:
         super().__init__(pause)

@@ -33,7 +33,7 @@ class ModelReply:
 
 @dataclass(frozen=True)
 class ToolResult:
-    """A tool's result. `content` is what the model sees, and `native` whatever else the framework's object holds."""
+    """A tool's result. `content` is what the model sees. `native` holds the rest of the framework's result object."""
 
     content: Any
     status: str = "ok"

@@ -11,7 +11,7 @@ _log = logging.getLogger("statehouse.runs")
 
 @dataclass(frozen=True)
 class Usage:
-    """The tokens of one model call. `input` includes the cached tokens, and `output` the reasoning tokens."""
+    """The tokens of one model call. `input` includes cached tokens, and `output` includes reasoning tokens."""
 
     input: int = 0
     output: int = 0

@@ -61,8 +61,9 @@ class Recorder:
         db: The client whose namespace holds the sessions, approvals, budgets and tool results.
         agent: The agent's name, which labels its sessions and selects the budget `agent:NAME`.
         guards: The guard for each tool name.
-        reserve: The USD that each model call holds from the budgets. Without it or `reserve_tokens`, budgets do not apply.
-        reserve_tokens: The tokens that each model call holds. A budget that limits tokens requires it.
+        reserve: The amount in USD that each model call reserves from the budgets. If neither this nor `reserve_tokens`
+            is set, budgets do not apply.
+        reserve_tokens: The number of tokens that each model call reserves. Required if a budget limits tokens.
         labels: Labels for new sessions. Each also selects the budget `label:NAME=VALUE`.
         price: Returns the cost in USD for a model and its usage, or None if that is unknown.
         mask: Removes secrets from a JSON value before it is stored.
@@ -110,7 +111,8 @@ class Recorder:
     def ready(self, *, follow: bool = False) -> Iterable[str]:
         """Returns the paused sessions whose approval was decided or has expired, or whose tool call was reconciled.
 
-        With `follow`, polls every second and yields sessions without end. One that stays ready is repeated every minute.
+        With `follow`, polls every second and yields sessions indefinitely. A session that stays ready is yielded again
+        every minute.
         """
         return self._follow() if follow else self._newly_ready({})
 

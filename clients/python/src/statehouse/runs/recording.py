@@ -24,7 +24,7 @@ _FORMAT = "statehouse-recording"
 
 @dataclass(frozen=True)
 class Recording:
-    """The events of a session, and under each event's key the values that its step read."""
+    """The events of a session, and the values that each event's step read, indexed by the event's key."""
 
     session_id: str
     events: list[Json]
@@ -35,7 +35,10 @@ class Recording:
     def fetch(
         cls, db: Client | AsyncClient, session_id: str, *, mask: Callable[[Any], Any] = mask_secrets
     ) -> "Recording":
-        """Reads a session, blocking. `mask` is applied to the values; those that retention has removed are left out."""
+        """Fetches the recording of a session. This call blocks.
+
+        `mask` is applied to the values that the steps read. Values that retention has removed are left out.
+        """
         events: list[Json] = []
         state: dict[str, list[Json]] = {}
         with blocking_client(db) as client:
@@ -69,7 +72,8 @@ class Recording:
         """Returns a context in which agents get their model responses and tool results from this recording.
 
         The tools named in `live` really run, unless they are guarded. Each step reads and writes a temporary timeline,
-        which holds the state as it was, or today's if `state` is "current". A rerun that reads no state needs no server.
+        which holds the state at the time of the recording, or the current state if `state` is "current". A rerun that
+        reads no state needs no server.
         """
         if isinstance(live, str):
             raise TypeError(f"live is {live!r}; it must be a collection of tool names")

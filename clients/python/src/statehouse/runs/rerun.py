@@ -21,7 +21,10 @@ _LINE_MAX = 400
 
 
 class Diverged(AssertionError):
-    """The agent behaved differently than in the recording. `sequence` is the number of the event, or None after the last."""
+    """The agent behaved differently than in the recording.
+
+    `sequence` is the number of the recorded event that differs, or None if the agent continued after the last event.
+    """
 
     def __init__(self, sequence: int | None, what: str, recorded: Any, now: Any) -> None:
         super().__init__(sequence, what, recorded, now)
@@ -41,7 +44,7 @@ class Diverged(AssertionError):
 
 
 class RecordedError(Exception):
-    """Stands for the exception that a model or a tool raised in the recording."""
+    """Raised during a rerun in place of the exception that a model or a tool raised in the recording."""
 
 
 class Rerun:

@@ -58,7 +58,10 @@ class Admin:
         self._change(_wire.CHANGE_MEMBERS, {"remove": {"node_id": id}})
 
     def reset_log_time(self) -> timedelta:
-        """Resets log time, which drives key expiry, to the members' clocks. Returns how far ahead it was."""
+        """Resets log time to the members' clocks, and returns how far ahead of them it was.
+
+        Log time is the cluster's replicated clock, which timestamps commits and expires keys.
+        """
         return timedelta(milliseconds=(self._change(_wire.RESET_LOG_TIME, {})).ahead_ms)
 
     def _change(self, method: Method, request: Fields) -> Any:

@@ -1,5 +1,8 @@
 # Made from aio/approvals.py by tools/make_sync.py; change that one.
-"""Approvals of actions with exact arguments: an agent requests one, a person decides, and one transaction uses it."""
+"""Single-use approvals, each valid for one action with exact arguments.
+
+An agent requests an approval, a person decides, and one transaction uses it.
+"""
 
 import time
 from collections.abc import Callable
@@ -65,7 +68,10 @@ class Approvals:
                 return result
 
     def approve(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:
-        """Approves a pending request, provided that it still matches `shown`. Requires the operator role."""
+        """Approves a pending request. Requires the operator role.
+
+        `shown` is the approval as it was shown to the person who decides. The stored request must still match it.
+        """
         return self._decide(shown, "approved", by, reason, id)
 
     def refuse(self, shown: Approval, by: str, reason: str = "", *, id: str | None = None) -> Approval:

@@ -29,7 +29,10 @@ class Budgets:
         calls: int | None = None,
         id: str | None = None,
     ) -> None:
-        """Replaces the limits of a budget. Omitted units are tracked but unlimited. Requires the operator role."""
+        """Replaces the limits of a budget. Requires the operator role.
+
+        The units are tokens, money and calls. A unit that is omitted is tracked but unlimited.
+        """
         params: _contract.SetBudget = {
             "budget": budget,
             "period": period,
@@ -92,7 +95,10 @@ class Budgets:
         calls: int | None = None,
         id: str | None = None,
     ) -> Settlement:
-        """Charges the actual usage, even if it exceeds the reservation. Omitted units are charged as reserved."""
+        """Charges the actual usage, even if it exceeds the reservation.
+
+        A unit (tokens, money or calls) that is omitted is charged at its reserved amount.
+        """
         spent: _contract.SettleReservation = {"id": reservation.id, "tokens": tokens, "money": money, "calls": calls}
         result = self._calls.write(_contract.BUDGET_SETTLE(spent), id, exact=True)
         return Settlement(spending.amounts(result["spent"]), spending.amounts(result["over"]), result["late"])

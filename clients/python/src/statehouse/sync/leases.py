@@ -61,7 +61,7 @@ class Leases:
                 pass
 
     def take_over(self, *resources: str, ttl: float = 30.0, id: str | None = None) -> Lease:
-        """Acquires the resources immediately and fences their current holders."""
+        """Acquires the resources even if they are held. Writes under the previous leases then fail with `Fenced`."""
         lease = self._acquire(resources, ttl, 0.0, True, id)
         if lease is None:
             raise StatehouseError(f"the node did not hand over {', '.join(resources)}")

@@ -48,7 +48,7 @@ _free = _ports()
 
 
 def free_port() -> int:
-    """Returns a free loopback port: any, or the next one from STATEHOUSE_TEST_PORT on."""
+    """Returns a free loopback port. If STATEHOUSE_TEST_PORT is set, ports are taken in order starting from it."""
     return next(_free)
 
 

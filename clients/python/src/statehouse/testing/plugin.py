@@ -30,7 +30,7 @@ def statehouse_address(statehouse_settings: dict[str, str]) -> Iterator[str]:
 
 @pytest.fixture
 def statehouse_namespace() -> str:
-    """A namespace that no other test uses. Pass it to adapters, which have their own default."""
+    """A namespace that no other test uses. Pass it to adapters, which otherwise use their own default namespace."""
     return new_namespace()
 
 
@@ -52,6 +52,9 @@ def statehouse_session_cluster(statehouse_settings: dict[str, str]) -> Iterator[
 
 @pytest.fixture
 def statehouse_cluster(statehouse_session_cluster: Cluster) -> Cluster:
-    """Three durable nodes that all tests share; see `Cluster.kill_leader`. Nodes that earlier tests killed run again."""
+    """Three durable nodes that all tests share; see `Cluster.kill_leader`.
+
+    Nodes that earlier tests killed are restarted first.
+    """
     statehouse_session_cluster.restart()
     return statehouse_session_cluster

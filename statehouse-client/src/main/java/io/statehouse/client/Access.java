@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's TLS configuration and credentials.
  *
- * <p>A running client picks up renewed files: the token file at the next request, and the TLS files when it cannot
- * connect with the previous ones.
+ * <p>A running client reloads files that have changed. It reloads the token file at the next request, and the TLS files
+ * when it cannot connect with the previous ones.
  *
  * @param tls the TLS configuration, or null for plaintext connections
  * @param token the token sent with every request, or null for none

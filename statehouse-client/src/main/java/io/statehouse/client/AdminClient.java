@@ -79,8 +79,8 @@ public final class AdminClient {
      *
      * @param nodeId the ID of the target member, or empty for any other voter
      * @return the ID of the new leader
-     * @throws StatehouseException.Unavailable if the transfer did not finish before the call timeout or, for an empty
-     *     ID, if its outcome is unknown; check {@link #clusterStatus()}
+     * @throws StatehouseException.Unavailable if the transfer did not finish before the call timeout or, if
+     *     {@code nodeId} is empty, if the transfer's outcome is unknown; check {@link #clusterStatus()}
      */
     public String transferLeadership(String nodeId) {
         return caller.await(transferLeadershipAsync(nodeId));
@@ -132,8 +132,8 @@ public final class AdminClient {
     /**
      * Replaces a voter that lost its disk with an empty node that has the same ID and addresses.
      *
-     * <p>Returns once the new node has caught up and votes. Copying the state can outlast the call timeout. The change
-     * then continues in the background, and calling again waits for it.
+     * <p>Returns once the new node has caught up and votes. Copying the state can outlast the call timeout. The
+     * replacement then continues in the background; call this method again to wait for it.
      *
      * @param nodeId the ID of the voter to replace
      * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if the change is unsafe, no member has the ID, no
@@ -165,8 +165,8 @@ public final class AdminClient {
     }
 
     /**
-     * Removes a voter from the cluster, and its process stops if it is running. A leader transfers leadership first.
-     * Removing a member that was already removed is not an error.
+     * Removes a voter from the cluster. The voter's process stops if it is running. If the voter is the leader, it
+     * transfers leadership first. Removing a member that was already removed is not an error.
      *
      * @param nodeId the ID of the voter to remove
      * @throws StatehouseException.Refused with {@code CHANGE_REFUSED} if the change is unsafe

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * An immutable set of operations and conditions that is sent together and applied atomically. Create one with
  * {@link #builder()} and pass it to {@link StatehouseClient#commit}.
  *
- * <p>By default, the server allows 1,000 operations, 256 MiB of values, 1,000 conditions and 1,000 recorded reads per
- * commit.
+ * <p>A commit can hold 50,000 operations, 50,000 conditions, 50,000 recorded reads and about 400 MiB of values. A large
+ * commit, such as one with more than 1,000 operations, is uploaded in parts first, which needs feature level 10.
  */
 public final class Commit {
     private final @Nullable String id;

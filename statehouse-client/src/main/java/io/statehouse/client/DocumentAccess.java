@@ -76,7 +76,7 @@ public final class DocumentAccess {
     }
 
     /**
-     * {@return the latest version that is not above the given one}
+     * {@return the document at the given version or, if there is no such version, at the latest earlier one}
      *
      * @param version the version
      */

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown by a tool that cannot tell whether its side effect happened, for example after a timeout on a request that was sent.
  *
- * <p>{@link Tools#once} then records the call as ambiguous instead of failed, so remaining attempts do not repeat it.
+ * <p>{@link Tools#once} then records the call as ambiguous instead of failed, so the tool is not retried even if
+ * attempts remain.
  */
 public final class EffectUnknownException extends RuntimeException {
     private static final long serialVersionUID = 1L;

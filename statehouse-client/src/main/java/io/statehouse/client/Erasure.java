@@ -8,17 +8,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The receipt of an erasure. It holds no agent or key names.
  *
- * @param number counts the erasures of the cluster from 1
+ * @param number the erasure's sequence number in the cluster, starting at 1
  * @param namespace the namespace
  * @param reason the requester's reason
- * @param actor the name of the requester's token, or empty without tokens
+ * @param actor the name of the requester's token, or empty if the cluster does not require authentication
  * @param names whether names are erased too
  * @param requested when it was requested
- * @param finishedTs the commit since which no API returns the data, or 0 while the erasure is running
- * @param versions the values erased so far
- * @param commits the commits rewritten so far
- * @param legacyCommits those among them from before feature level 11, whose hashes on disk can still confirm a guess
- * @param sharedParts how often a part of a large value stayed because a value outside the erasure has the same content
+ * @param finishedTs the commit at which the erasure finished, after which no API returns the data, or 0 while the
+ *     erasure is running
+ * @param versions the number of values erased so far
+ * @param commits the number of commits rewritten so far
+ * @param legacyCommits how many of those commits were made before feature level 11; their hashes stay on disk, so
+ *     someone with the disk can confirm a guess of an erased value
+ * @param sharedParts the number of times that a part of a large value was kept because a value that is not erased
+ *     shares it
  * @param members the state of each member's disk
  * @param clean whether the erasure has finished and all members have removed the bytes from their disks
  * @param archive the state of the erasure in the continuous backup, which does not affect {@code clean}
@@ -54,7 +57,7 @@ public record Erasure(
      * @param nodeId the member
      * @param cleanAt when the bytes were removed, or null if they were not
      * @param removed whether the member has left the cluster
-     * @param waitingFor why it is not clean yet; may be empty
+     * @param waitingFor why the bytes are still on the disk; may be empty
      */
     public record Disk(String nodeId, @Nullable Instant cleanAt, boolean removed, String waitingFor) {}
 

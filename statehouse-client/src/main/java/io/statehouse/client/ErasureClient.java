@@ -45,7 +45,7 @@ public final class ErasureClient {
     @FunctionalInterface
     public interface Progress {
         /**
-         * Called after each page but the last.
+         * Reports the progress of a search. Called after each page of the search except the last.
          *
          * @param timelineId the timeline that is being searched; 0 is main
          * @param commitTs the last commit searched on it
@@ -84,13 +84,15 @@ public final class ErasureClient {
     }
 
     /**
-     * Erases values and labels, and waits until no API returns them. This cannot be undone. The members clean their disks later; see
-     * {@link #awaitClean}.
+     * Erases values and labels, and waits until no API returns them. This cannot be undone. The cluster's members
+     * remove the bytes from their disks later; see {@link #awaitClean}.
      *
-     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @param reason the reason, which is kept in the receipt and the audit log and so must not identify the person
+     *     whose data is erased
      * @param targets the data
      * @return the receipt
-     * @throws StatehouseException.Refused with {@code RULE_BROKEN} for the current keys of leases, tool calls, approvals and budgets
+     * @throws StatehouseException.Refused with {@code RULE_BROKEN} if a target names the current keys of leases, tool
+     *     calls, approvals or budgets
      * @throws StatehouseException.OutcomeUnknown if the request was sent and no node reported its outcome; calling again is safe
      */
     public Erasure erase(String reason, ErasureTarget... targets) {
@@ -100,9 +102,9 @@ public final class ErasureClient {
     /**
      * Like {@link #erase(String, ErasureTarget...)}, optionally including names.
      *
-     * @param reason stays in the receipt and the audit log
+     * @param reason the reason, which is kept in the receipt and the audit log
      * @param targets the data
-     * @param names also erase the names of the keys and agents; a name that is used again starts at version 1
+     * @param names also erase the names of the keys and agents; a key that is reused starts at version 1
      * @return the receipt
      */
     public Erasure erase(String reason, List<ErasureTarget> targets, boolean names) {
@@ -131,11 +133,12 @@ public final class ErasureClient {
     }
 
     /**
-     * Forgets a conversation: erases its data with the names, and the event session of the same id with its tool results and approvals.
-     * Adapters call this with the keys that they use.
+     * Forgets a conversation: erases the targets, including their key and agent names. Also erases the event session
+     * that has the conversation's ID, with its tool results and approvals. Adapters call this with the keys that they
+     * use.
      *
      * @param conversationId the id of the conversation
-     * @param reason stays in the receipt and the audit log
+     * @param reason the reason, which is kept in the receipt and the audit log
      * @param targets the keys of the conversation
      * @return the receipt
      */
@@ -175,7 +178,7 @@ public final class ErasureClient {
     }
 
     /**
-     * Asks all members to clean their disks now, and waits for that.
+     * Asks all members to remove the erased bytes from their disks now, and waits until they have.
      *
      * @param number the erasure
      * @param timeout how long to wait
@@ -194,12 +197,12 @@ public final class ErasureClient {
     }
 
     /**
-     * Searches all history of the namespace, on all timelines, for a text: as is, JSON-escaped, and within Base64. The server neither
-     * logs nor stores the text.
+     * Searches all history of the namespace, on all timelines, for a text, whether it is stored literally, JSON-escaped
+     * or Base64-encoded. The server neither logs nor stores the text.
      *
      * @param text the text, at most 8 KiB
-     * @param matches receives each version that has it
-     * @param progress receives the position
+     * @param matches receives each version that contains the text
+     * @param progress receives the position that the search has reached
      */
     public void find(String text, Consumer<TextMatch> matches, Progress progress) {
         var request = FindTextRequest.newBuilder().setNamespace(namespace).setText(text);

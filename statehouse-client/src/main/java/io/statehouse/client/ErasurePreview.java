@@ -5,9 +5,10 @@ import java.util.List;
 /**
  * An estimate of what an erasure would remove.
  *
- * @param versions the values
- * @param commits the commits that wrote them
- * @param legacyCommits those among them from before feature level 11, whose hashes on disk can still confirm a guess
+ * @param versions the number of values that would be erased
+ * @param commits the number of commits that wrote those values
+ * @param legacyCommits how many of those commits were made before feature level 11; their hashes stay on disk, so
+ *     someone with the disk can confirm a guess of an erased value
  * @param timelines the timelines other than main with data to erase, including deleted ones
  * @param readers up to 100 other commits that recorded a read of the data, and so may hold copies
  * @param complete false if counting stopped at its limit, so that the numbers are lower bounds

@@ -89,8 +89,8 @@ public final class ErasureTarget {
     }
 
     /**
-     * {@return the entries that the commits of the other agent and key targets wrote to an index} Each key of the index must belong to
-     * one conversation.
+     * {@return the entries of an index that were written in the same commits as the erasure's agent and key targets}
+     * Each key of the index must belong to only one conversation.
      *
      * @param agentId the agent that holds the index
      */

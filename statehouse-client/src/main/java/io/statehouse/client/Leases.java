@@ -47,7 +47,8 @@ public final class Leases {
     }
 
     /**
-     * Acquires the resources even if they are held. The previous holders are fenced from then on.
+     * Acquires the resources even if they are held. Commits that require the previous holders' leases are then refused
+     * with {@code FENCED}.
      *
      * @param timeToLive how long the lease lasts unless it is renewed
      * @param resources the names of the resources

@@ -109,7 +109,8 @@ public final class NewEvent {
     }
 
     /**
-     * {@return a copy that is refused with {@code CONFLICT} unless the session ends with the given event}
+     * {@return a copy that is refused with {@code CONFLICT} unless the session's last event has the given sequence
+     * number}
      *
      * @param sequenceNumber the number of the last event, or 0 for an empty session
      */
@@ -127,7 +128,8 @@ public final class NewEvent {
     }
 
     /**
-     * {@return a copy with a transaction ID, under which a retry after a crash appends nothing twice}
+     * {@return a copy with the given transaction ID} A retry with the same ID, even after a crash, does not append the
+     * event twice.
      *
      * @param id the transaction ID
      */

@@ -191,8 +191,8 @@ public final class Sessions {
     }
 
     /**
-     * Acquires the lease of a session's only writer. Pass it to {@link NewEvent#fence}, and renew it with
-     * {@link Leases#renew}.
+     * Acquires the lease that makes the caller the session's only writer. Pass it to {@link NewEvent#fence}, and renew
+     * it with {@link Leases#renew}.
      *
      * @param id the ID of a session whose policy is not {@link Writers#APPEND}
      * @param writer the writer's name
@@ -276,8 +276,8 @@ public final class Sessions {
     }
 
     /**
-     * {@return a session's totals and the latest appended payload of each event type} The server does not read the events
-     * for this.
+     * {@return a session's totals and the latest appended payload of each event type} The server computes the result
+     * without reading the events.
      *
      * @param id the session ID
      */
@@ -312,7 +312,8 @@ public final class Sessions {
     }
 
     /**
-     * Hides a session and keeps its events. Its ID cannot be used again.
+     * Deletes a session but keeps its events in the store; {@link #purge} deletes them too. The session ID cannot be
+     * used again.
      *
      * @param id the session ID
      */

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Obtain an instance from {@link AgentClient#tools}.
  *
  * <p>If the worker dies before it records the outcome, or the tool throws {@link EffectUnknownException}, it is unknown
- * whether the side effect happened. Calls then fail with {@link ToolException.Reason#AMBIGUOUS} until the call is
- * {@link #reconcile(String, Json) reconciled}.
+ * whether the side effect happened. Later calls with that key fail with {@link ToolException.Reason#AMBIGUOUS} until
+ * the ambiguous call is {@link #reconcile(String, Json) reconciled}.
  */
 public final class Tools {
     private static final int HEARTBEATS_PER_CLAIM = 3;
@@ -258,7 +258,8 @@ public final class Tools {
     }
 
     /**
-     * {@return the record of a call, as {@code tools.get} does, with its complete output}
+     * {@return the record of a tool call, with its complete output} The format is that of the agent layer's
+     * {@code tools.get} method.
      *
      * @param key the idempotency key
      * @throws StatehouseException.Refused with {@code KEY_NOT_FOUND} if the key was never claimed or its record has
@@ -278,8 +279,8 @@ public final class Tools {
     }
 
     /**
-     * {@return the namespace's calls that have a status, in no particular order and without their outputs} This reads
-     * every record of the namespace, page by page.
+     * {@return the namespace's tool calls with the given status, in no particular order and without their outputs} This
+     * reads every record of the namespace, page by page.
      *
      * @param status {@code running}, {@code succeeded}, {@code failed}, {@code ambiguous} (or {@code unknown}), or
      *     {@code all}

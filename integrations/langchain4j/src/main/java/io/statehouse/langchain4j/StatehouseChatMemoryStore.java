@@ -106,7 +106,8 @@ public final class StatehouseChatMemoryStore implements ChatMemoryStore {
      * Erases a memory from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
      *
      * @param memoryId the ID
-     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @param reason the reason, which is kept in the receipt and the audit log and so must not identify the person
+     *     whose data is erased
      * @return the receipt
      */
     public Erasure forget(Object memoryId, String reason) {

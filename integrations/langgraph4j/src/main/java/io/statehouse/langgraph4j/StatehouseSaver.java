@@ -247,7 +247,8 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
      * Erases a graph thread from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
      *
      * @param threadId the ID
-     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @param reason the reason, which is kept in the receipt and the audit log and so must not identify the person
+     *     whose data is erased
      * @return the receipt
      */
     public Erasure forget(String threadId, String reason) {

@@ -13,8 +13,8 @@ import reactor.core.publisher.Flux;
 /**
  * Gives each request its own {@code String} instance of the conversation ID, which the repository uses to identify the request.
  *
- * <p>Nothing else identifies it: streamed responses arrive on any thread, and an application may reuse one instance for all
- * requests of a user.
+ * <p>Nothing else can identify a request: streamed responses arrive on any thread, and an application may reuse one
+ * instance for all requests of a user.
  */
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class ConversationIdAdvisor implements CallAdvisor, StreamAdvisor {

@@ -15,9 +15,9 @@ import org.springframework.util.Assert;
 /**
  * Stores conversations in Statehouse. Each message is written once, with its media, tool calls and metadata.
  *
- * <p>Concurrent requests in one conversation never interleave: the overtaken one fails with {@link
- * io.statehouse.memory.ConversationTakenOverException}. A request is identified by its {@code String} instance of the conversation
- * ID if that is unique, as {@link ConversationIdAdvisor} ensures, and otherwise by its thread.
+ * <p>Concurrent requests in one conversation never interleave: the earlier request fails with
+ * {@link io.statehouse.memory.ConversationTakenOverException}. A request is identified by its {@code String} instance
+ * of the conversation ID if that is unique, as {@link ConversationIdAdvisor} ensures, and otherwise by its thread.
  */
 @SuppressWarnings("removal") // Spring AI 2.1 deprecates the chat memory API, which 2.0 requires.
 public final class StatehouseChatMemoryRepository implements ChatMemoryRepository {
@@ -82,7 +82,8 @@ public final class StatehouseChatMemoryRepository implements ChatMemoryRepositor
      * Erases a conversation from all history: the whole agent that stores it, and the event session of the same ID. This needs the operator role, and cannot be undone.
      *
      * @param conversationId the ID
-     * @param reason stays in the receipt and the audit log, so it must not name the person
+     * @param reason the reason, which is kept in the receipt and the audit log and so must not identify the person
+     *     whose data is erased
      * @return the receipt
      */
     public Erasure forget(String conversationId, String reason) {

@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Connection settings. Unset ones, and TLS, come from the environment variables of {@link ClientOptions#fromEnvironment}.
+ * Connection settings. The TLS configuration and any settings that are not set come from the environment variables of
+ * {@link ClientOptions#fromEnvironment}.
  *
  * @param addresses comma-separated {@code host:port} addresses of one or more nodes
  * @param namespace the namespace of the application

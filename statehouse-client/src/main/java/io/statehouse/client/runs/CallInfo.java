@@ -13,7 +13,7 @@ import java.util.Optional;
  *     deduplicate requests
  */
 public record CallInfo(String sessionId, String callId, String tool, String idempotencyKey) {
-    /** {@return the call that the tool or reconcile function on this thread serves, or empty elsewhere} */
+    /** {@return the current tool call, or empty if this thread is not running a tool or a reconcile function} */
     public static Optional<CallInfo> current() {
         return RunHooks.current() instanceof RunningTool tool ? Optional.of(tool.info()) : Optional.empty();
     }

@@ -30,7 +30,8 @@ public final class Guard {
 
     /**
      * {@return a guard that runs the tool at most once per business key, across sessions} A later call with the same
-     * arguments gets the stored result, and one with different arguments is rejected. Use it for money.
+     * arguments gets the stored result, and one with different arguments is rejected. Use this guard for tools that
+     * move money.
      *
      * @param key returns the non-empty key of a call
      */
@@ -41,7 +42,7 @@ public final class Guard {
     /**
      * {@return a guard that pauses for a person's approval} The approval is valid for exactly the call's arguments.
      *
-     * @param isNeeded selects the calls that need one
+     * @param isNeeded selects the calls that need an approval
      */
     public Guard approval(Predicate<ToolArguments> isNeeded) {
         return copy(guard -> guard.approval = isNeeded);
@@ -57,8 +58,8 @@ public final class Guard {
     }
 
     /**
-     * {@return a guard for which an exception proves that nothing happened} After any other one, including a timeout,
-     * the outcome is unknown. Call it once per type.
+     * {@return a guard that treats the given exception type as proof that the tool had no side effect} After any other
+     * exception, including a timeout, the outcome is unknown. Call this method once for each such type.
      *
      * @param type the exception's class or a superclass
      */
@@ -68,7 +69,8 @@ public final class Guard {
     }
 
     /**
-     * {@return a guard with another settling time} {@link Finding#NOT_DONE} must hold before and after it.
+     * {@return a guard with the given settling time} If the tool threw and the reconcile function returns
+     * {@link Finding#NOT_DONE}, the guard waits this long and calls the function again before it lets the tool run.
      *
      * @param time how long a request that failed may still take effect; 30 seconds by default
      */
@@ -86,7 +88,8 @@ public final class Guard {
     }
 
     /**
-     * {@return a guard with another retention} After it, the same business key runs the tool again.
+     * {@return a guard that keeps results for the given time} After that time, a call with the same business key runs
+     * the tool again.
      *
      * @param time how long a result is kept; 30 days by default
      */

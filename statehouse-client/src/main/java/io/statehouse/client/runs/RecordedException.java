@@ -1,6 +1,6 @@
 package io.statehouse.client.runs;
 
-/** Stands for the exception that a model or a tool threw in the recording, and has its message. */
+/** Thrown during a rerun in place of a model's or a tool's recorded exception, with the same message. */
 public final class RecordedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

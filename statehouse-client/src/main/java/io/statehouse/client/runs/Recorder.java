@@ -162,7 +162,8 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * For bindings: starts a request that repeats an interrupted one, so that even a finished turn is reused.
+     * For bindings: starts a request that repeats an interrupted one, so that recorded responses and results are reused
+     * even if the turn had finished.
      *
      * @param sessionId the session
      * @return the run
@@ -174,7 +175,7 @@ public final class Recorder implements AutoCloseable {
     /**
      * Stores the events that were buffered during an outage, and ends the calls that wait for another worker. The client stays open.
      *
-     * @throws StatehouseException if they cannot be stored
+     * @throws StatehouseException if the buffered events cannot be stored
      */
     @Override
     public void close() {
@@ -214,7 +215,8 @@ public final class Recorder implements AutoCloseable {
         }
 
         /**
-         * Applies budgets. A call whose cost is unknown is charged the whole reservation.
+         * Makes each model call reserve an amount from the budgets that apply to it. A call whose cost is unknown is
+         * charged the whole reservation.
          *
          * @param usd the amount that each model call holds while it runs, such as {@code "0.05"}
          * @return this builder

@@ -115,7 +115,9 @@ public final class Recording {
         Files.writeString(file, Json.parse(pretty).text() + "\n");
     }
 
-    /** {@return a rerun of this recording in which no tool runs, and state is as it was} */
+    /**
+     * {@return a rerun of this recording in which no tool runs and reads see the state at the time of the recording}
+     */
     public Rerun rerun() {
         return new Rerun(this, Set.of(), false);
     }

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs today's agent against a recording. It calls no model, requests no approval and charges no budget. A rerun that reads
- * no state needs no server.
+ * Runs the agent's current code against a recording. It calls no model, requests no approval and charges no budget. A
+ * rerun that reads no state needs no server.
  */
 public final class Rerun {
     private static final Map<String, Replayer> BY_SESSION = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ public final class Rerun {
     /**
      * The conversation to repeat.
      *
-     * @param sessionId a new ID to use as the conversation's, which identifies the rerun on any thread
+     * @param sessionId a new ID to use as the conversation ID; it identifies the rerun on any thread
      * @param inputs the text of each user message to the outermost agent
      */
     public record Script(String sessionId, List<String> inputs) {}
@@ -37,8 +37,8 @@ public final class Rerun {
     }
 
     /**
-     * {@return a rerun in which some tools really run, and their results are compared} Guarded tools never run. On its
-     * thread, each live tool reads and writes a temporary timeline.
+     * {@return a rerun in which some tools really run, and their results are compared} Guarded tools never run. The
+     * reads and writes that a live tool makes on its own thread go to a temporary timeline.
      *
      * @param tools the names of the tools
      */
@@ -46,7 +46,7 @@ public final class Rerun {
         return new Rerun(recording, Set.copyOf(List.of(tools)), usesCurrentState);
     }
 
-    /** {@return a rerun whose timelines start from today's state} */
+    /** {@return a rerun whose temporary timelines start from the current state instead of the recorded state} */
     public Rerun withCurrentState() {
         return new Rerun(recording, liveTools, true);
     }

@@ -61,8 +61,8 @@ public final class Run {
      * @param callId the ID that the model gave the call; empty if it gave none
      * @param tool the tool's name
      * @param arguments the arguments, as in the model's response
-     * @param validator throws {@link IllegalArgumentException} if the tool would reject the arguments; used for guarded
-     *     tools only, so that such a call claims nothing
+     * @param validator throws {@link IllegalArgumentException} if the tool would reject the arguments; used only for
+     *     guarded tools, so that a call with invalid arguments is rejected before it is claimed
      * @param execute runs the tool and returns the value for the model
      * @return the tool's result, or a substitute
      * @throws RunPausedException if the call waits for an approval or its outcome is unknown

@@ -13,7 +13,7 @@ public record ToolResult(Json content, Status status) {
     public enum Status {
         /** The tool returned it. */
         OK,
-        /** The arguments were invalid, or the tool threw a safe error. */
+        /** The arguments were invalid, or the tool threw an exception that its guard lists as a safe error. */
         ERROR,
         /** An earlier call or a reconciliation supplied it. */
         REUSED,
