@@ -22,8 +22,9 @@ public record ArchivedMember(
         SnapshotDirectory directory,
         InstantSource clock,
         RandomGenerator random) {
+    /** Ratis reports a leader as ready just before its first entry is applied, and a base needs a position. */
     boolean isLeading() {
-        return division.getInfo().isLeaderReady();
+        return division.getInfo().isLeaderReady() && replica.entries().reached() >= 0;
     }
 
     long term() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,6 +40,7 @@ public final class Archiver implements AutoCloseable {
     private final RetryLoop logLoop;
     private final RetryLoop baseLoop;
     private final AppliedWaiters restorable = new AppliedWaiters(-1, Runnable::run);
+    private final ConcurrentLinkedQueue<CompletableFuture<ArchiveStatus>> syncs = new ConcurrentLinkedQueue<>();
 
     /** This field and the next are accessed only by the base thread. */
     private final Schedule surveys = new Schedule(SURVEY_INTERVAL);
@@ -80,10 +82,15 @@ public final class Archiver implements AutoCloseable {
         try {
             shipper.run();
         } finally {
-            restorable.advance(catalog.restorableIndex());
+            if (shipper.isResumed()) {
+                restorable.advance(catalog.restorableIndex());
+            }
         }
         if (!wasResumed && shipper.isResumed()) {
             baseLoop.wake();
+        }
+        if (!member.isLeading()) {
+            syncs.forEach(sync -> sync.completeExceptionally(new LogException.NotLeader(null)));
         }
     }
 
@@ -139,7 +146,7 @@ public final class Archiver implements AutoCloseable {
 
     public ArchiveStatus status() {
         boolean isLeader = member.isLeading();
-        List<ArchiveStatus.Window> windows = isLeader && catalog.isLoaded() ? catalog.windows() : List.of();
+        List<ArchiveStatus.Window> windows = shipper.isResumed() ? catalog.windows() : List.of();
         int gaps = windows.isEmpty() || !catalog.isExtendable(member.logStart()) ? windows.size() : windows.size() - 1;
         String failure = logLoop.failure();
         return new ArchiveStatus(
@@ -157,9 +164,11 @@ public final class Archiver implements AutoCloseable {
                 store.sentBytes());
     }
 
-    /** Completes when a restore reaches the entries that are applied once the read barrier has passed. */
+    /** Completes when a restore reaches the entries that are applied once the read barrier has passed. Fails if leadership is lost. */
     public CompletableFuture<ArchiveStatus> sync(CompletableFuture<Void> barrier) {
         var result = new CompletableFuture<ArchiveStatus>();
+        syncs.add(result);
+        var unusedRemoval = result.whenComplete((status, failure) -> syncs.removeIf(CompletableFuture::isDone));
         var unused = barrier.thenCompose(passed -> {
                     CompletableFuture<Void> uploaded = uploadApplied();
                     var unusedRelease = result.whenComplete((status, failure) -> uploaded.cancel(false));

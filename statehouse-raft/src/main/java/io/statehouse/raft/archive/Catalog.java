@@ -208,10 +208,6 @@ final class Catalog {
         return lastDrillMillis;
     }
 
-    synchronized boolean isLoaded() {
-        return isLoaded;
-    }
-
     /** Called at a leader change: a follower skips the objects before the newest base, so older ranges may have holes. */
     synchronized void forgetSurvey() {
         isSurveyed = false;

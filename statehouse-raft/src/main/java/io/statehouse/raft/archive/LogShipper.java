@@ -54,7 +54,9 @@ final class LogShipper {
 
     /** Returns the time since a restore last reached every applied entry. */
     Duration lag() {
-        return catalog.restorableIndex() >= member.replica().entries().reached()
+        return isResumed()
+                        && catalog.restorableIndex()
+                                >= member.replica().entries().reached()
                 ? Duration.ZERO
                 : Duration.ofNanos(System.nanoTime() - caughtUpNanos);
     }
@@ -81,7 +83,7 @@ final class LogShipper {
     }
 
     private void noteIfCaughtUp(Applied target, long nanos) {
-        if (catalog.restorableIndex() >= target.position().index()) {
+        if (isResumed() && catalog.restorableIndex() >= target.position().index()) {
             caughtUpNanos = nanos;
         }
     }
