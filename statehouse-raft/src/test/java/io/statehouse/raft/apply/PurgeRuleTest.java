@@ -68,6 +68,16 @@ class PurgeRuleTest {
         assertThat(rule.purgeIndex(log, log.lastIndex(), -1, state)).isEqualTo(998_999);
     }
 
+    @Test
+    void aLogThatIsTooLargeDropsTheArchivesEntriesBeforeAFollowers() {
+        var log = log(1_000, 1_000);
+        var heap = new PurgeRule.Room(AMPLE.freeBytes(), GIB, AMPLE.stateBytes());
+
+        assertThat(rule.purgeIndex(log, log.lastIndex(), 5_000, 2_000, AMPLE)).isEqualTo(1_999);
+        assertThat(rule.purgeIndex(log, log.lastIndex(), 5_000, 2_000, heap)).isEqualTo(4_999);
+        assertThat(rule.purgeIndex(log, log.lastIndex(), 500, 0, heap)).isEqualTo(998_999);
+    }
+
     /** Returns a log of full 64 MiB segments. */
     private static LogSegments log(int segments, long entriesEach) {
         return new LogSegments(

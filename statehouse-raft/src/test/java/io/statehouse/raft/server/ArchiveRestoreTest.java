@@ -52,6 +52,7 @@ class ArchiveRestoreTest {
             assertThat(status.failure()).isNull();
             assertThat(status.sentBytes())
                     .isGreaterThan(awaitBase(cluster, base -> true).sentBytes());
+            assertThat(rig.names("/bases/")).hasSameSizeAs(rig.archive().bases());
             put(cluster, "second");
             sync(cluster);
             expected = onLeader(cluster, LocalCluster::fingerprint);

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -63,6 +64,7 @@ final class ArchiveRig implements ObjectStore {
     Duration keep = ArchiveOptions.KEEP;
     Duration cleanupWait = ArchiveOptions.CLEANUP_WAIT;
     volatile Hook hook = (operation, name) -> {};
+    volatile Consumer<String> onList = after -> {};
 
     private final Path root;
     private final AtomicInteger stalledCalls = new AtomicInteger();
@@ -260,6 +262,7 @@ final class ArchiveRig implements ObjectStore {
     @Override
     public List<Listed> list(String prefix, String after, int max) throws IOException {
         hook.before("list", prefix);
+        onList.accept(after);
         return files.list(prefix, after, max);
     }
 

@@ -1,0 +1,122 @@
+package io.statehouse.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.statehouse.raft.ExitCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The offline commands on an archive that the Raft module's tests recorded. */
+class ArchiveCommandsTest {
+    private static final Path RECORDED = Path.of("../statehouse-raft/src/test/resources/archive-1/encrypted.zip");
+
+    @TempDir
+    Path directory;
+
+    private String archive;
+    private String keys;
+
+    private record Result(ExitCode code, String out, String err) {}
+
+    @BeforeEach
+    void unpack() throws IOException {
+        Path root = directory.resolve("archive");
+        try (var zip = FileSystems.newFileSystem(RECORDED);
+                Stream<Path> paths = Files.walk(zip.getPath("/"))) {
+            for (Path path : paths.toList()) {
+                Files.copy(path, root.resolve(path.toString().substring(1)));
+            }
+        }
+        archive = root.toString();
+        keys = Files.writeString(directory.resolve("keys"), "0123456789abcdef".repeat(4))
+                .toString();
+    }
+
+    @Test
+    void listingNeedsNoKeyButARestoreDoes() {
+        assertThat(run("restore", "file://" + archive, "--list").out())
+                .contains("2 bases, encrypted with key ", "no drill", "  commit_ts 0 to ");
+
+        Result refused = run("restore", archive, "--data-dir", data("n1"), "--node-id", "n1");
+
+        assertThat(refused.code()).isEqualTo(ExitCode.BACKUP_REFUSED);
+        assertThat(refused.err()).contains("/bases/", "archive.key.file");
+        assertThat(Path.of(data("n1"))).doesNotExist();
+    }
+
+    @Test
+    void contradictoryFlagsAreRefused() {
+        for (String flags : List.of(
+                "--follow --promote",
+                "--follow --to-commit-ts 1",
+                "--list --erasures x",
+                "--point 1 --to-commit-ts 1")) {
+            Result refused = run(("restore archive " + flags).split(" "));
+            assertThat(refused.code()).as(flags).isEqualTo(ExitCode.BAD_CONFIGURATION);
+            assertThat(refused.err()).contains("not both");
+        }
+        assertThat(run("restore", archive, "--point", "17").err()).contains("is not a point");
+        assertThat(run("restore", archive, "--list", "--cluster", "x").err()).contains("no cluster whose id starts");
+        assertThat(run("restore", data("nothing"), "--list").err()).contains("holds no archive");
+        assertThat(run("restore", archive, "--promote", "--data-dir", data("n1"))
+                        .err())
+                .contains("is not a standby");
+    }
+
+    @Tag("cluster")
+    @Test
+    void printedPointRestoresTheSameStateAndADrillIsListed() {
+        Result first = restore("n1", "--to-commit-ts", "3");
+        assertThat(first.err()).contains("Downloading the base", "Applying 1 later erasures");
+        assertThat(first.out()).contains("Later erasures that found data: 1");
+        String point = first.out().replaceFirst("(?s).*--point ([^,]+),.*", "$1");
+
+        assertThat(restore("n2", "--point", point).out())
+                .isEqualTo(first.out().replace("n1 in", "n2 in").replace(data("n1"), data("n2")));
+
+        assertThat(run("drill", archive, "--scratch", directory.toString(), "--archive-key-file", keys)
+                        .out())
+                .startsWith("Restored and verified up to commit_ts ");
+        assertThat(run("restore", archive, "--list").out()).contains("last drill passed");
+    }
+
+    private Result restore(String node, String flag, String value) {
+        return run(
+                "restore",
+                archive,
+                "--data-dir",
+                data(node),
+                "--node-id",
+                node,
+                "--archive-key-file",
+                keys,
+                flag,
+                value);
+    }
+
+    private String data(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private static Result run(String... arguments) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        ExitCode code = new NodeMain(
+                        new PrintStream(out, true, StandardCharsets.UTF_8),
+                        new PrintStream(err, true, StandardCharsets.UTF_8))
+                .run(arguments, Map.of());
+        return new Result(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+}
