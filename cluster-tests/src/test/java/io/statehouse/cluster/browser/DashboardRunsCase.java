@@ -8,6 +8,7 @@ import io.statehouse.client.Json;
 import io.statehouse.client.Spend;
 import io.statehouse.client.Spender;
 import io.statehouse.cluster.Await;
+import io.statehouse.cluster.PythonScript;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

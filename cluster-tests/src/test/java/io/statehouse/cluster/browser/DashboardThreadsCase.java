@@ -3,6 +3,7 @@ package io.statehouse.cluster.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.cluster.ProjectRoot;
+import io.statehouse.cluster.PythonScript;
 import io.statehouse.cluster.Shell;
 import io.statehouse.node.TestNode;
 import io.statehouse.raft.Member;

@@ -1,22 +1,21 @@
-package io.statehouse.cluster.browser;
+package io.statehouse.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.statehouse.cluster.ProjectRoot;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A script of {@code src/test/python}, running in the environment of the Python adapters' tests. */
-final class PythonScript implements AutoCloseable {
+public final class PythonScript implements AutoCloseable {
     private final Path errors;
     private final Process process;
     private final BufferedReader output;
 
     /** Starts the script against a node, and waits until it prints "ready". */
-    PythonScript(String name, String address, Path directory) throws IOException {
+    public PythonScript(String name, String address, Path directory) throws IOException {
         Path root = ProjectRoot.find();
         errors = directory.resolve(name + ".log");
         String script =
@@ -29,7 +28,7 @@ final class PythonScript implements AutoCloseable {
     }
 
     /** Sends a line and returns the line that the script prints in response. */
-    String send(String line) throws IOException {
+    public String send(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
         return nextLine();
