@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.client.Commit;
 import io.statehouse.client.Erasure;
+import io.statehouse.client.ErasureClient;
 import io.statehouse.client.ErasureTarget;
 import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.StatehouseException;
 import io.statehouse.cluster.Await;
 import io.statehouse.cluster.NodeProcess;
 import io.statehouse.cluster.ProcessCluster;
+import io.statehouse.cluster.PythonScript;
 import io.statehouse.raft.cleanup.MarkerSearch;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Writes random markers in every form of data, erases them, and searches all files of three real nodes before and after. */
 @Tag("cluster")
@@ -32,12 +37,12 @@ class ErasedBytesCase {
     private final Map<String, String> markers = new LinkedHashMap<>();
 
     @Test
-    void noFileOfAnyMemberHoldsAMarkerAfterTheReceipt() {
+    void noFileOfAnyMemberHoldsAMarkerAfterTheReceipt(@TempDir Path directory) throws IOException {
         try (var cluster = ProcessCluster.start("erased-bytes");
                 var connection = cluster.client()) {
             StatehouseClient client = connection.withTimeout(TIMEOUT);
             // The feature level of erasure is in force once one succeeds.
-            awaitClean(client, client.erasures().erase("test", ErasureTarget.agent("nobody")));
+            awaitClean(client.erasures(), client.erasures().erase("test", ErasureTarget.agent("nobody")));
             String kept = MarkerSearch.newMarker();
             client.put("neighbor", "k", Json.of(kept));
 
@@ -45,14 +50,20 @@ class ErasedBytesCase {
             client.timelines().create("branch");
             values.addAll(writeValues(client.onTimeline("branch"), " on a timeline"));
             requireOnAllDisks(cluster, client);
-            awaitClean(client, client.erasures().erase("test", values, false));
-            requireOnNoDisk(cluster, client);
+            assertThat(sessionStates(cluster)).allMatch(state -> state.contains(marker("session event")));
+            awaitClean(client.erasures(), client.erasures().erase("test", values, false));
+            assertThat(sessionStates(cluster)).allMatch(state -> state.contains("not found"));
+            requireOnNoDisk(cluster, client.erasures());
+
+            try (var saver = new PythonScript("forgotten_threads.py", cluster.endpoints(), directory)) {
+                forgetThreads(cluster, client, saver);
+            }
 
             List<ErasureTarget> names = writeNames(client, "");
             names.addAll(writeNames(client.onTimeline("branch"), " on a timeline"));
             requireOnAllDisks(cluster, client);
-            awaitClean(client, eraseWhileAMemberIsDown(cluster, client, names));
-            requireOnNoDisk(cluster, client);
+            awaitClean(client.erasures(), eraseWhileAMemberIsDown(cluster, client, names));
+            requireOnNoDisk(cluster, client.erasures());
 
             assertThat(client.get("neighbor", "k").value()).isEqualTo(Json.of(kept));
             for (NodeProcess node : cluster.nodes()) {
@@ -105,6 +116,55 @@ class ErasedBytesCase {
                 ErasureTarget.toolCall("large-" + id)));
     }
 
+    /** Returns the session's state, or the error, from each node. Every node caches the state that it has returned. */
+    private static List<String> sessionStates(ProcessCluster cluster) {
+        List<String> states = new ArrayList<>();
+        for (NodeProcess node : cluster.nodes()) {
+            try (var local = cluster.clientOf(node)) {
+                states.add(local.withTimeout(TIMEOUT)
+                        .agentLayer()
+                        .query("events.state", Map.of("id", "main"))
+                        .text());
+            } catch (StatehouseException.Refused refused) {
+                states.add(refused.getMessage());
+            }
+        }
+        return states;
+    }
+
+    /** One thread begins on main and continues on a timeline. The other exists only on the timeline. */
+    private void forgetThreads(ProcessCluster cluster, StatehouseClient client, PythonScript saver) throws IOException {
+        String forked = marker("thread id");
+        String branched = marker("thread id on a timeline");
+        assertThat(saver.send("say main neighbor long hello")).isEqualTo("2");
+        say(saver, "main", forked, "message");
+        assertThat(saver.send("fork branch")).isEqualTo("forked");
+        say(saver, "branch", forked, "message after a fork");
+        say(saver, "branch", branched, "message on a timeline");
+        assertThat(saver.send("count branch " + forked)).isEqualTo("16");
+        requireOnAllDisks(cluster, client);
+
+        ErasureClient erasures = client.erasures().in("langgraph");
+        long first = Long.parseLong(saver.send("forget " + forked));
+        long second = Long.parseLong(saver.send("forget " + branched));
+        awaitClean(erasures, erasures.get(first));
+        awaitClean(erasures, erasures.get(second));
+
+        requireOnNoDisk(cluster, erasures);
+        for (String timeline : List.of("main", "branch")) {
+            assertThat(saver.send("count " + timeline + " " + forked)).isEqualTo("0");
+            assertThat(saver.send("count " + timeline + " neighbor")).isEqualTo("2");
+        }
+    }
+
+    private void say(PythonScript saver, String timeline, String thread, String kind) throws IOException {
+        for (String form : List.of("short", "long", "binary", "large")) {
+            String text = marker(form + " LangGraph " + kind);
+            assertThat(saver.send(String.join(" ", "say", timeline, thread, form, text)))
+                    .containsOnlyDigits();
+        }
+    }
+
     private List<ErasureTarget> writeNames(StatehouseClient client, String where) {
         String key = marker("key name" + where);
         String agent = marker("agent name" + where);
@@ -133,8 +193,8 @@ class ErasedBytesCase {
         return open;
     }
 
-    private static void awaitClean(StatehouseClient client, Erasure erasure) {
-        Erasure receipt = client.erasures().awaitClean(erasure.number(), TIMEOUT);
+    private static void awaitClean(ErasureClient erasures, Erasure erasure) {
+        Erasure receipt = erasures.awaitClean(erasure.number(), TIMEOUT);
 
         assertThat(receipt.clean()).as("%s", receipt).isTrue();
         assertThat(receipt.members()).hasSize(ProcessCluster.SIZE).allMatch(disk -> disk.cleanAt() != null);
@@ -153,18 +213,17 @@ class ErasedBytesCase {
         }
     }
 
-    private void requireOnNoDisk(ProcessCluster cluster, StatehouseClient client) {
+    private void requireOnNoDisk(ProcessCluster cluster, ErasureClient erasures) {
         for (NodeProcess node : cluster.nodes()) {
             assertThat(found(node.dataDirectory())).as(node.id()).isEmpty();
             assertThat(found(node.log())).as(node.id()).isEmpty();
         }
-        markers.forEach((kind, marker) -> client.erasures()
-                .find(
-                        marker,
-                        match -> {
-                            throw new AssertionError("the API returns the " + kind + ": " + match);
-                        },
-                        (done, all, found) -> {}));
+        markers.forEach((kind, marker) -> erasures.find(
+                marker,
+                match -> {
+                    throw new AssertionError("the API returns the " + kind + ": " + match);
+                },
+                (done, all, found) -> {}));
         markers.clear();
     }
 
