@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
         description =
                 "Benchmarks on this machine. Everything is started on loopback, on fresh directories of one disk.",
         subcommands = {
+            ArchiveCommand.class,
             BatchCommand.class,
             BuildsCommand.class,
             CleanupCommand.class,
