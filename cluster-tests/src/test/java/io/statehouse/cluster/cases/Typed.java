@@ -1,6 +1,7 @@
 package io.statehouse.cluster.cases;
 
 import io.statehouse.cluster.Distribution;
+import io.statehouse.cluster.Io;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +72,11 @@ final class Typed {
     /** The shell. */
     Process process() {
         return process;
+    }
+
+    /** Returns whether the output so far contains the text. */
+    boolean hasPrinted(String text) {
+        return Io.read(() -> Files.readString(out)).contains(text);
     }
 
     /** Waits for the end of the last one, and returns what each printed, and its exit status unless that is 0. */
