@@ -71,8 +71,11 @@ class DashboardCase extends BrowserCase {
         browser.press("/");
         browser.type("purch");
         browser.await("search all conversations");
-        browser.awaitTrue("document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))"
-                + "?.innerText.startsWith('" + AGENT + "')");
+        // The agent's conversation is suggested before the agent.
+        String chosen = "document.querySelector('#found [aria-selected=true]').innerText";
+        browser.awaitTrue(chosen + ".includes('conversation in default')");
+        browser.press("ArrowDown");
+        browser.awaitTrue(chosen + ".startsWith('" + AGENT + "') && " + chosen + ".endsWith('agent')");
         browser.press("Enter");
         browser.await("What this commit read");
 
@@ -114,7 +117,7 @@ class DashboardCase extends BrowserCase {
                 .contains("first 3 readers")
                 .containsPattern("desk order\\s+v2\\s+.+ later, read price");
 
-        browser.eval("document.querySelector('.why header a').click()");
+        browser.eval("document.querySelector('.why header a:not([href*=influence])').click()");
         browser.awaitTrue("document.querySelectorAll('a.node').length === 4");
         assertThat(browser.text()).doesNotContain("more than");
     }
@@ -197,7 +200,9 @@ class DashboardCase extends BrowserCase {
             client.put("large", "text", Json.of("<b>" + "x".repeat(900_000)));
         }
         open("agents");
-        browser.await(HOSTILE);
+        // A long name is split into two elements, which innerText separates.
+        browser.awaitTrue(
+                "document.body?.textContent.includes(" + Json.of(HOSTILE).text() + ")");
         browser.eval("[...document.querySelectorAll('a')].find(link => link.textContent.startsWith('<img')).click()");
         browser.await("9007199254740993");
         browser.eval("[...document.querySelectorAll('.key')].find(link => link.textContent.includes('<img')).click()");
