@@ -29,7 +29,7 @@ const WAITING_READS_MAX = 10_000;
 
 export const runningTool = new AsyncLocalStorage<RunningTool>();
 export const namedSession = new AsyncLocalStorage<string>();
-/** Inside `resuming`, the keys of the responses that have been returned. */
+/** Set inside `resuming()`: the event keys of the recorded model responses that the resumed run has already reused. */
 export const resumed = new AsyncLocalStorage<Set<string>>();
 
 const locators = new Set<() => string | undefined>();
