@@ -54,6 +54,21 @@ test("a thread is loaded with one request, which transfers no messages that this
   expect(await writer.getTuple(thread)).toEqual(await new StatehouseSaver(opened).getTuple(thread));
 });
 
+test("a node of version 0.1, which follows no references, needs a second request", async () => {
+  const { opened, cost } = metered();
+  const old = async (url: string, init: RequestInit): Promise<Response> => {
+    const response = await opened.fetch(url, init);
+    const { followed: _followed, followedAll: _all, erasureEpoch: _epoch, ...known } = await response.json();
+    return Response.json(known, response);
+  };
+  await chat(new StatehouseSaver(opened)).invoke({ messages: history() }, thread);
+  const saver = new StatehouseSaver({ ...opened, fetch: old });
+  const expected = await messagesOf(new StatehouseSaver(opened));
+  for (const requests of [2, 1]) {
+    expect(await cost(async () => expect(await messagesOf(saver)).toEqual(expected))).toMatchObject({ requests });
+  }
+});
+
 test("a turn makes one commit per checkpoint, and serializes only its new messages", async () => {
   const { opened, cost } = metered();
   const saver = new StatehouseSaver(opened);
