@@ -2,7 +2,7 @@
 
 import { untilAborted } from "./aborts.js";
 import type { CallOptions, Calls } from "./calls.js";
-import { LimitExceeded, Unsupported } from "./errors.js";
+import { InvalidRequest, LimitExceeded, Unsupported } from "./errors.js";
 import { whole } from "./large.js";
 import { type Fresh, type Listing, listing, type Moment, reading } from "./requests.js";
 import * as responses from "./responses.js";
@@ -111,10 +111,11 @@ export async function getBatch<T>(calls: Calls, agent: string, query: BatchQuery
   const request = {
     gets: keys.map((key) => ({ namespace, agentId: agent, key })),
     scans: prefixes.map((prefix) => ({ namespace, agentId: agent, prefix, pageSize: PAGE })),
-    follow,
     options: reading(o.at, o.fresh),
   };
-  const response = await calls.send("StatehouseService/GetStates", request, o);
+  const response = await calls.send("StatehouseService/GetStates", { ...request, follow }, o).catch((error: unknown) => {
+    return isUnknownField(error, "follow") ? calls.send("StatehouseService/GetStates", request, o) : Promise.reject(error);
+  });
   const readTs = Number(response.readTs);
   const convert = async (some: readonly (GetStateResponse | StateEntry)[]): Promise<Entry<T>[]> => {
     const found: Entry<T>[] = [];
@@ -159,31 +160,41 @@ export async function* scan<T>(
     return;
   }
   const { namespace } = calls.options;
-  const { after, order, limit = Number.POSITIVE_INFINITY } = o;
+  const { after, order } = o;
+  let left = o.limit ?? Number.POSITIVE_INFINITY;
+  let last: Entry<T> | undefined;
   const list = after === undefined ? listing(o) : { ...listing(o), after };
-  const isPast = (key: string): boolean => after === undefined || compareKeys(key, after) * (order === "lastKey" ? -1 : 1) > 0;
-  let isFirstPage = true;
-  for await (const page of pages(calls, "StatehouseService/ScanPrefix", { namespace, agentId: agent, prefix, list }, o)) {
-    if (list !== undefined && !page.listApplied) {
-      throw new Unsupported("the node does not support the order and limit of a scan; upgrade the cluster", "UNSUPPORTED");
+  try {
+    for await (const page of pages(calls, "StatehouseService/ScanPrefix", { namespace, agentId: agent, prefix, list }, o)) {
+      if (list !== undefined && !page.listApplied) {
+        throw new Unsupported("the node does not support the order and limit of a scan; upgrade the cluster", "UNSUPPORTED");
+      }
+      for await (const entry of entries<T>(calls, namespace, page, o)) {
+        last = entry;
+        left--;
+        yield entry;
+      }
     }
-    const [first] = page.entries;
-    if (isFirstPage && first !== undefined && !isPast(first.key)) {
-      // Nodes of version 0.1 ignore `after`, so the keys before it are skipped here.
-      let left = limit;
-      for await (const entry of scan<T>(calls, agent, prefix, { ...o, after: undefined, limit: undefined })) {
-        if (isPast(entry.key)) {
-          yield entry;
-          if (--left === 0) {
-            break;
-          }
+  } catch (error) {
+    if (after === undefined || !isUnknownField(error, "after")) {
+      throw error;
+    }
+    // The keys before the position are skipped here instead. In a rolling upgrade, a later page can reach the old node.
+    const snapshot = last === undefined ? {} : { at: last.readTs, fresh: last.readTs };
+    for await (const entry of scan<T>(calls, agent, prefix, { ...o, ...snapshot, after: undefined, limit: undefined })) {
+      if (compareKeys(entry.key, last?.key ?? after) * (order === "lastKey" ? -1 : 1) > 0) {
+        yield entry;
+        if (--left === 0) {
+          break;
         }
       }
-      return;
     }
-    isFirstPage &&= first === undefined;
-    yield* entries<T>(calls, namespace, page, o);
   }
+}
+
+/** Returns whether a node of version 0.1 has refused a request because it does not know a field. */
+function isUnknownField(error: unknown, field: string): boolean {
+  return error instanceof InvalidRequest && new RegExp(`\\b${field}: \\w+ has no such field`).test(error.message);
 }
 
 /** Orders keys by code point, which is the order of their UTF-8 bytes. */

@@ -289,13 +289,17 @@ test("a listing has an order, a limit and conditions", async () => {
   await assert.rejects(keys({ order: "last_key" as never }), /'last_key' is not a valid order; use firstKey, lastKey, newest/);
 });
 
-test("a scan starts after a key, also on a node that ignores the option", async () => {
+test("a scan starts after a key, also on a node of version 0.1, which refuses the option", async () => {
   const db = await client();
   const keys = ["k/a", "k/b", "k/\uffff", "k/\u{1f642}"];
   await db.commit(keys.map((key) => put("ada", key, 1)));
   const old = new Statehouse({
     fetch: async (_, { body }) => {
-      const { order, limit } = JSON.parse(String(body)).list ?? {};
+      const { order, limit, after } = JSON.parse(String(body)).list ?? {};
+      if (after !== undefined) {
+        const message = "list.after: ListOptions has no such field; did you mean order?";
+        return Response.json({ code: "invalid_argument", message }, { status: 400 });
+      }
       const listed = (order === "LIST_ORDER_LAST_KEY" ? keys.toReversed() : keys).slice(0, limit);
       return Response.json({
         readTs: "1",

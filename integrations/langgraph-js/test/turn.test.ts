@@ -54,9 +54,13 @@ test("a thread is loaded with one request, which transfers no messages that this
   expect(await writer.getTuple(thread)).toEqual(await new StatehouseSaver(opened).getTuple(thread));
 });
 
-test("a node of version 0.1, which follows no references, needs a second request", async () => {
+test("a node of version 0.1, which refuses to follow references, needs more requests", async () => {
   const { opened, cost } = metered();
   const old = async (url: string, init: RequestInit): Promise<Response> => {
+    if ("follow" in JSON.parse(String(init.body))) {
+      const message = "follow: GetStatesRequest has no such field; did you mean gets?";
+      return Response.json({ code: "invalid_argument", message }, { status: 400 });
+    }
     const response = await opened.fetch(url, init);
     const { followed: _followed, followedAll: _all, erasureEpoch: _epoch, ...known } = await response.json();
     return Response.json(known, response);
