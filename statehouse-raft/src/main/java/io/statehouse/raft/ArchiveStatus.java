@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param location the archive's URL or path
  * @param isLeader only the leader uploads, and only it reports {@code lag}, {@code windows} and {@code gaps}
- * @param lag the time since a restore last reached every applied entry, or since this member became the leader; zero if it does now
+ * @param lag the time since a restore last reached every applied entry, or since this member started; zero if it does now
  * @param windows the ranges that can be restored, oldest first
  * @param gaps the number of ranges that cannot be restored, between the windows or after the last one
  * @param lastBase null until a base is known

@@ -2,10 +2,11 @@ package io.statehouse.raft.archive;
 
 import io.statehouse.raft.ArchiveStatus;
 import io.statehouse.raft.LogException;
-import io.statehouse.raft.apply.AppliedWaiters;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,13 +40,16 @@ public final class Archiver implements AutoCloseable {
     private final Expiry expiry;
     private final RetryLoop logLoop;
     private final RetryLoop baseLoop;
-    private final AppliedWaiters restorable = new AppliedWaiters(-1, Runnable::run);
-    private final ConcurrentLinkedQueue<CompletableFuture<ArchiveStatus>> syncs = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
 
     /** This field and the next are accessed only by the base thread. */
     private final Schedule surveys = new Schedule(SURVEY_INTERVAL);
 
     private boolean isExpiryDue;
+
+    /** Waits until a restore reaches an index. */
+    private record Waiter(long index, CompletableFuture<Void> archived) {}
 
     public Archiver(ArchiveOptions options, UUID clusterId, ArchivedMember member) {
         this.options = options;
@@ -82,15 +86,22 @@ public final class Archiver implements AutoCloseable {
         try {
             shipper.run();
         } finally {
-            if (shipper.isResumed()) {
-                restorable.advance(catalog.restorableIndex());
-            }
+            completeWaiters();
         }
         if (!wasResumed && shipper.isResumed()) {
             baseLoop.wake();
         }
-        if (!member.isLeading()) {
-            syncs.forEach(sync -> sync.completeExceptionally(new LogException.NotLeader(null)));
+    }
+
+    private void completeWaiters() {
+        for (Waiter waiter : waiters) {
+            if (isClosed) {
+                waiter.archived().completeExceptionally(new LogException.Unavailable("this member is closed", null));
+            } else if (!member.isLeading()) {
+                waiter.archived().completeExceptionally(new LogException.NotLeader(null));
+            } else if (shipper.isResumed() && catalog.restorableIndex() >= waiter.index()) {
+                waiter.archived().complete(null);
+            }
         }
     }
 
@@ -101,12 +112,31 @@ public final class Archiver implements AutoCloseable {
         if (!catalog.isSurveyed()) {
             surveys.expire();
         }
-        surveys.runIfDue(catalog::survey);
-        if (isBaseDue()) {
-            bases.run(logLoop::wake);
+        surveys.runIfDue(() -> {
+            catalog.survey();
             isExpiryDue = true;
-            logLoop.wake();
+        });
+        try {
+            if (isBaseDue()) {
+                bases.run(logLoop::wake);
+                isExpiryDue = true;
+                logLoop.wake();
+            }
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            // The store may be full, and then only expiry makes room.
+            try {
+                expireIfDue();
+            } catch (IOException also) {
+                e.addSuppressed(also);
+            }
+            throw e;
         }
+        expireIfDue();
+    }
+
+    private void expireIfDue() throws IOException {
         if (isExpiryDue) {
             expiry.run();
             isExpiryDue = false;
@@ -167,8 +197,6 @@ public final class Archiver implements AutoCloseable {
     /** Completes when a restore reaches the entries that are applied once the read barrier has passed. Fails if leadership is lost. */
     public CompletableFuture<ArchiveStatus> sync(CompletableFuture<Void> barrier) {
         var result = new CompletableFuture<ArchiveStatus>();
-        syncs.add(result);
-        var unusedRemoval = result.whenComplete((status, failure) -> syncs.removeIf(CompletableFuture::isDone));
         var unused = barrier.thenCompose(passed -> {
                     CompletableFuture<Void> uploaded = uploadApplied();
                     var unusedRelease = result.whenComplete((status, failure) -> uploaded.cancel(false));
@@ -187,8 +215,11 @@ public final class Archiver implements AutoCloseable {
     }
 
     private CompletableFuture<Void> uploadApplied() {
-        CompletableFuture<Void> uploaded =
-                restorable.await(member.replica().entries().reached());
+        var uploaded = new CompletableFuture<Void>();
+        waiters.add(new Waiter(member.replica().entries().reached(), uploaded));
+        var unused = uploaded.whenComplete(
+                (done, failure) -> waiters.removeIf(waiter -> waiter.archived().isDone()));
+        completeWaiters();
         logLoop.wake();
         baseLoop.wake();
         return uploaded;
@@ -216,6 +247,7 @@ public final class Archiver implements AutoCloseable {
         logLoop.stop();
         baseLoop.stop();
         store.close();
-        restorable.failAll(new LogException.Unavailable("this member is closed", null));
+        isClosed = true;
+        completeWaiters();
     }
 }

@@ -8,4 +8,8 @@ public final class BadObjectException extends IOException {
     public BadObjectException(String name, String problem) {
         super("the archive object " + name + " " + problem);
     }
+
+    BadObjectException(BadObjectException cause, String remedy) {
+        super(cause.getMessage() + "; " + remedy, cause);
+    }
 }

@@ -14,6 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -31,7 +32,11 @@ import org.slf4j.LoggerFactory;
 final class BaseUpload {
     private static final Logger LOG = LoggerFactory.getLogger(BaseUpload.class);
     private static final int PIECE_BYTES = 8 << 20;
+    private static final int PIECES_CHECKED = 16;
+
+    /** How long a finished base waits for a log upload that makes no progress. */
     private static final Duration LOG_TIMEOUT = Duration.ofMinutes(2);
+
     private static final Duration LOG_POLL = Duration.ofMillis(50);
 
     private final ArchivedMember member;
@@ -65,6 +70,7 @@ final class BaseUpload {
     void run(Runnable shipLog) throws IOException {
         // Listed first, so that no checkpoint is taken while the store is down.
         Map<String, Long> stored = storedPieces();
+        dropDamaged(stored);
         catalog.beginBase(member.applied().position().index());
         try {
             Uploaded base = uploadCheckpoint(stored);
@@ -73,6 +79,21 @@ final class BaseUpload {
             publish(base.name(), base.manifest());
         } finally {
             catalog.endBase();
+        }
+    }
+
+    /** Reads a random sample of the pieces back. A damaged one would otherwise be reused for as long as its SST file lives. */
+    private void dropDamaged(Map<String, Long> stored) throws IOException {
+        List<String> names = new ArrayList<>(stored.keySet());
+        names.removeIf(name -> !Manifest.Piece.isName(name));
+        Collections.shuffle(names, member.random());
+        for (String name : names.subList(0, Math.min(PIECES_CHECKED, names.size()))) {
+            try {
+                int unused = archive.read(name, contents -> contents.length);
+            } catch (BadObjectException e) {
+                LOG.warn("{}; it is uploaded again if this base needs it", e.getMessage());
+                stored.remove(name);
+            }
         }
     }
 
@@ -115,10 +136,15 @@ final class BaseUpload {
 
     /** The log continues after the newest base, so a base that overtook it would leave a gap. */
     private void awaitLog(long index) throws IOException {
-        long deadline = System.nanoTime() + LOG_TIMEOUT.toNanos();
+        long reached = -1;
+        long progressNanos = System.nanoTime();
         while (catalog.isExtendable(member.logStart())
                 && catalog.restorableIndex() < index
-                && System.nanoTime() - deadline < 0) {
+                && System.nanoTime() - progressNanos < LOG_TIMEOUT.toNanos()) {
+            if (catalog.restorableIndex() > reached) {
+                reached = catalog.restorableIndex();
+                progressNanos = System.nanoTime();
+            }
             if (!ConditionWait.isOver(LOG_POLL)) {
                 throw new InterruptedIOException("the base upload was canceled");
             }

@@ -26,6 +26,7 @@ final class Catalog {
     private Coverage coverage = new Coverage();
     private ErasureObjects.Recorded erasures = ErasureObjects.Recorded.NONE;
     private ArchiveStatus.@Nullable BaseSummary lastBase;
+    private @Nullable LogName lastObject;
     private long lastDrillMillis;
     private CommitTs expiredThrough = CommitTs.ZERO;
 
@@ -46,7 +47,7 @@ final class Catalog {
         this.erasureObjects = new ErasureObjects(archive);
     }
 
-    /** Lists the bases and the markers. */
+    /** Lists the bases and the markers. Throws once, after updating this object, if all bases have disappeared. */
     void refreshBases() throws IOException {
         long changes;
         synchronized (this) {
@@ -57,12 +58,19 @@ final class Catalog {
         long expired = archive.lastMarker(ClusterArchive.EXPIRED);
         ArchiveStatus.BaseSummary summary = listed.isEmpty() ? null : summaryOf(listed.getLast());
         synchronized (this) {
-            if (changes == baseChanges) {
-                bases = new TreeSet<>(listed);
-                lastBase = summary;
-            }
             lastDrillMillis = drill;
             recordExpired(new CommitTs(expired));
+            if (changes != baseChanges) {
+                return;
+            }
+            boolean isEmptied = listed.isEmpty() && !bases.isEmpty();
+            bases = new TreeSet<>(listed);
+            lastBase = summary;
+            if (isEmptied) {
+                erasures = ErasureObjects.Recorded.NONE;
+                throw new IOException("all bases have disappeared from the archive, so a new one is taken; if"
+                        + " archive.url is a directory, check that its volume is mounted");
+            }
         }
     }
 
@@ -115,6 +123,9 @@ final class Catalog {
 
     synchronized void add(LogName object) {
         coverage.add(object);
+        if (lastObject == null || object.last() > lastObject.last()) {
+            lastObject = object;
+        }
     }
 
     synchronized void add(BaseName base, Manifest manifest) {
@@ -186,6 +197,10 @@ final class Catalog {
     synchronized List<ArchiveStatus.Window> windows() {
         List<BaseName> known = isSurveyed || bases.isEmpty() ? List.copyOf(bases) : List.of(bases.last());
         return coverage.spans(known).stream().map(Coverage.Span::window).toList();
+    }
+
+    synchronized @Nullable LogName lastObject() {
+        return lastObject;
     }
 
     synchronized @Nullable BaseName newestBase() {

@@ -110,6 +110,15 @@ public final class ClusterArchive {
     }
 
     public byte[] piece(Manifest.Piece piece) throws IOException {
+        try {
+            return readPiece(piece);
+        } catch (BadObjectException e) {
+            throw new BadObjectException(
+                    e, "if the cluster is running, delete a damaged piece, and its next base will be complete");
+        }
+    }
+
+    private byte[] readPiece(Manifest.Piece piece) throws IOException {
         return read(piece.name(), contents -> {
             if (contents.length != piece.bytes()) {
                 throw new IOException("it has " + contents.length + " bytes instead of " + piece.bytes());

@@ -21,6 +21,7 @@ final class LogShipper {
     private static final int INTERVALS_PER_FOLLOWER_POLL = 5;
     private static final int INTERVALS_PER_BASE_POLL = 30;
     private static final int INTERVALS_PER_ERASURE_CHECK = 1_800;
+    private static final int INTERVALS_UNTIL_STALE = 150;
     private static final long NO_TERM = -1;
 
     private final ArchivedMember member;
@@ -29,19 +30,29 @@ final class LogShipper {
     private final Schedule logPolls;
     private final Schedule basePolls;
     private final Schedule erasureChecks;
+    private final Duration staleAfter;
 
     /** The term in which this member, as the leader, has found where to continue. */
     private volatile long resumedTerm = NO_TERM;
 
-    /** The term in which the archive was found to be ahead of the log. */
+    /** The term in which the archive was found to hold another history. */
     private long divergedTerm = NO_TERM;
 
     private volatile long caughtUpNanos = System.nanoTime();
+
+    /** On a follower, an applied index that the archive has yet to reach, and when it was read. */
+    private long awaitedIndex;
+
+    private long awaitedNanos = caughtUpNanos;
+
+    /** When a follower last saw the archive grow. */
+    private long grownNanos = caughtUpNanos;
 
     LogShipper(ArchivedMember member, ClusterArchive archive, Catalog catalog, Duration interval) {
         this.member = member;
         this.archive = archive;
         this.catalog = catalog;
+        this.staleAfter = interval.multipliedBy(INTERVALS_UNTIL_STALE);
         this.logPolls = new Schedule(interval.multipliedBy(INTERVALS_PER_FOLLOWER_POLL));
         this.basePolls = new Schedule(interval.multipliedBy(INTERVALS_PER_BASE_POLL));
         this.erasureChecks = new Schedule(interval.multipliedBy(INTERVALS_PER_ERASURE_CHECK));
@@ -65,7 +76,6 @@ final class LogShipper {
         long began = System.nanoTime();
         long term = member.term();
         if (!member.isLeading()) {
-            caughtUpNanos = began;
             observe();
             return;
         }
@@ -97,8 +107,28 @@ final class LogShipper {
                 catalog.refreshBases();
                 catalog.refreshErasures(false);
             });
+            long known = catalog.lastIndex();
             catalog.refreshLog();
+            trackLag(catalog.lastIndex() > known);
         });
+    }
+
+    /** Keeps the lag across an election, and notices a member whose archive.url is not the place to which the leader writes. */
+    private void trackLag(boolean hasGrown) throws IOException {
+        long now = System.nanoTime();
+        boolean isReached = catalog.restorableIndex() >= awaitedIndex;
+        if (isReached) {
+            caughtUpNanos = awaitedNanos - caughtUpNanos > 0 ? awaitedNanos : caughtUpNanos;
+            awaitedIndex = member.replica().entries().reached();
+            awaitedNanos = now;
+        }
+        if (isReached || hasGrown) {
+            grownNanos = now;
+        } else if (now - grownNanos > staleAfter.toNanos()) {
+            throw new IOException("this member has seen no new entries in the archive for "
+                    + Duration.ofNanos(now - grownNanos).toSeconds()
+                    + " s; if the leader reports no problem, check that all members share archive.url");
+        }
     }
 
     private void resume(long term) throws IOException {
@@ -108,9 +138,9 @@ final class LogShipper {
             catalog.refreshLog();
             catalog.refreshErasures(false);
         }
-        // A deposed leader may see this briefly. Otherwise two histories share a cluster id and must not be mixed.
-        if (divergedTerm == term
-                || catalog.lastIndex() > member.applied().position().index()) {
+        // A deposed leader may briefly find the archive ahead. Otherwise two histories share a cluster id and must not
+        // be mixed.
+        if (divergedTerm == term || new HistoryCheck(member, archive, catalog).isDiverged()) {
             divergedTerm = term;
             throw new IOException("the archive has log entries that this cluster did not write, so its data directory"
                     + " was rolled back or copied; set archive.url to a new location");

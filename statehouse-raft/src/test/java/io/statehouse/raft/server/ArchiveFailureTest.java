@@ -178,6 +178,61 @@ class ArchiveFailureTest {
     }
 
     @Test
+    void nextBaseReplacesADamagedPiece() throws IOException {
+        rig.baseCommits = 1;
+        try (var cluster = rig.start(1)) {
+            for (String piece : rig.names("/pieces/")) {
+                byte[] bytes = Files.readAllBytes(rig.directory.resolve(piece));
+                bytes[bytes.length - 1] ^= 1;
+                rig.files.put(piece, bytes);
+            }
+            CommitTs at = put(cluster, "one");
+            awaitBase(cluster, base -> base.at().equals(at));
+
+            rig.assertRestoresTheStateOf(cluster);
+        }
+    }
+
+    @Test
+    void fullStoreExpiresAfterTheRetentionIsLowered() throws IOException {
+        rig.baseCommits = 1;
+        try (var cluster = rig.start(1)) {
+            for (int i = 0; i < 2; i++) {
+                CommitTs at = put(cluster, "key" + i);
+                awaitBase(cluster, base -> base.at().equals(at));
+            }
+            rig.hook = (operation, name) -> {
+                if (operation.equals("put") && rig.archive().bases().size() > 2) {
+                    throw new IOException("no space left on device");
+                }
+            };
+            CommitTs last = put(cluster, "last");
+            cluster.stop("n1");
+            rig.keep = Duration.ZERO;
+            cluster.start("n1");
+
+            awaitBase(cluster, base -> base.at().equals(last));
+        }
+    }
+
+    @Test
+    void followerThatSeesNoProgressReportsItAndKeepsTheLagAsTheLeader() {
+        rig.interval = Duration.ofMillis(20);
+        try (var cluster = rig.start(2)) {
+            rig.stall((operation, name) -> operation.equals("put"));
+            put(cluster, "unarchived");
+            String follower = cluster.anyFollower();
+
+            await().atMost(TIMEOUT)
+                    .until(() -> String.valueOf(cluster.log(follower).archiveStatus())
+                            .contains("share archive.url"));
+            cluster.makeLeader(follower);
+
+            assertThat(awaitStatus(cluster, ArchiveStatus::isLeader).lag()).isGreaterThan(Duration.ofSeconds(3));
+        }
+    }
+
+    @Test
     void emptiedStoreGetsANewBase() throws IOException {
         try (var cluster = rig.start(1)) {
             put(cluster, "before");
@@ -185,6 +240,8 @@ class ArchiveFailureTest {
             Files.move(rig.directory, directory.resolve("elsewhere"));
 
             awaitBase(cluster, base -> base.at().value() == 1);
+
+            awaitStatus(cluster, status -> status.failures() > 0);
 
             rig.assertRestoresTheStateOf(cluster);
         }
@@ -214,6 +271,11 @@ class ArchiveFailureTest {
                         .failsWithin(TIMEOUT);
             }
             assertThat(awaitStatus(cluster, status -> true).windows()).isEmpty();
+
+            // The log is now longer than the archive.
+            cluster.stop("n1");
+            cluster.start("n1");
+            awaitStatus(cluster, status -> String.valueOf(status.failure()).contains("rolled back"));
             assertThat(rig.restored(END, LocalCluster::fingerprint)).isEqualTo(original);
         }
     }
