@@ -29,7 +29,7 @@ public record ArchiveStatus(
         Duration lag,
         List<Window> windows,
         int gaps,
-        @Nullable Base lastBase,
+        @Nullable BaseSummary lastBase,
         Duration baseInterval,
         @Nullable Instant lastDrill,
         String failure) {
@@ -56,7 +56,7 @@ public record ArchiveStatus(
      * @param bytes the size of its files
      * @param sentBytes the part of them that had to be uploaded
      */
-    public record Base(long commitTs, Instant takenAt, long bytes, long sentBytes) {}
+    public record BaseSummary(long commitTs, Instant takenAt, long bytes, long sentBytes) {}
 
     /** {@return whether the node has an archive} */
     public boolean enabled() {
@@ -85,7 +85,7 @@ public record ArchiveStatus(
                         .toList(),
                 wire.getGaps(),
                 wire.hasLastBase()
-                        ? new Base(
+                        ? new BaseSummary(
                                 base.getCommitTs(),
                                 Instant.ofEpochMilli(base.getTakenMs()),
                                 base.getBytes(),

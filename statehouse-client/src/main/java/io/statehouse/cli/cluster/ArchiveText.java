@@ -33,7 +33,7 @@ public final class ArchiveText {
             lines.add("Restorable: " + window.from() + " to " + window.to() + ", commit_ts " + window.firstCommitTs()
                     + " to " + window.lastCommitTs());
         }
-        ArchiveStatus.Base base = status.lastBase();
+        ArchiveStatus.BaseSummary base = status.lastBase();
         lines.add("Last base: "
                 + (base == null
                         ? "none"
@@ -73,7 +73,7 @@ public final class ArchiveText {
                         .number("last_commit_ts", window.lastCommitTs())
                         .text("to", window.to().toString()))
                 .toList();
-        ArchiveStatus.Base base = status.lastBase();
+        ArchiveStatus.BaseSummary base = status.lastBase();
         return new JsonLine()
                 .truth("enabled", status.enabled())
                 .text("node_id", status.nodeId())
@@ -88,7 +88,7 @@ public final class ArchiveText {
                 .text("failure", status.failure());
     }
 
-    private static JsonLine json(ArchiveStatus.Base base) {
+    private static JsonLine json(ArchiveStatus.BaseSummary base) {
         return new JsonLine()
                 .number("commit_ts", base.commitTs())
                 .text("taken_at", base.takenAt().toString())

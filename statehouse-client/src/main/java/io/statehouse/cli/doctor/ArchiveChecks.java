@@ -72,7 +72,7 @@ final class ArchiveChecks {
     }
 
     private void schedule() {
-        ArchiveStatus.Base base = status.lastBase();
+        ArchiveStatus.BaseSummary base = status.lastBase();
         if (base == null) {
             return;
         }

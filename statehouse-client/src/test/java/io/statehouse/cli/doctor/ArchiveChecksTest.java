@@ -67,7 +67,9 @@ class ArchiveChecksTest {
                 Duration.ofSeconds(lag),
                 ranges,
                 gaps,
-                baseHours == null ? null : new ArchiveStatus.Base(1, NOW.minus(Duration.ofHours(baseHours)), 9, 9),
+                baseHours == null
+                        ? null
+                        : new ArchiveStatus.BaseSummary(1, NOW.minus(Duration.ofHours(baseHours)), 9, 9),
                 Duration.ofHours(6),
                 drillHours == null ? null : NOW.minus(Duration.ofHours(drillHours)),
                 failure);

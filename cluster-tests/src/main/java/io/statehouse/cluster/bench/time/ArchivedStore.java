@@ -76,8 +76,8 @@ public final class ArchivedStore {
 
     private Instant awaitBase(String name, StatehouseClient client, Instant after) {
         long began = System.nanoTime();
-        ArchiveStatus.Base base = Await.value(name, TIMEOUT, () -> {
-            ArchiveStatus.Base newest = client.admin().archiveStatus().lastBase();
+        ArchiveStatus.BaseSummary base = Await.value(name, TIMEOUT, () -> {
+            ArchiveStatus.BaseSummary newest = client.admin().archiveStatus().lastBase();
             return newest != null && newest.takenAt().isAfter(after) ? newest : null;
         });
         figures.put(name + ": seconds", RestoredNode.secondsSince(began));
