@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -64,19 +65,15 @@ class DisasterCase {
     private void destroyAndRestore(ProcessCluster cluster, SeaweedFs bucket, Duration load, int round)
             throws IOException {
         String clusterId = awaitFirstBase(cluster);
-        NodeProcess leader = cluster.awaitLeader();
         NavigableMap<Long, Long> acknowledgedNanos = new ConcurrentSkipListMap<>();
         long killedNanos;
         try (var client = cluster.client()) {
             write(client, load, acknowledgedNanos);
-            leader = Objects.requireNonNullElse(cluster.leader(), leader);
-            write(client, BETWEEN_COMMITS.multipliedBy(10), acknowledgedNanos);
             cluster.killAll();
             killedNanos = System.nanoTime();
         }
-        // The leader's disk is kept only to compute the expected chain hash. No restore or node can reach it.
         Path witness = Files.createDirectory(directory.resolve("witness"));
-        Salvage.run(leader.dataDirectory(), witness.resolve("backup"));
+        Path original = copyLongestHistory(cluster, witness);
         cluster.nodes().forEach(NodeProcess::wipe);
         assertThat(bucket.list(PREFIX + "/" + clusterId).keySet())
                 .anyMatch(name -> name.startsWith("bases/"))
@@ -86,8 +83,7 @@ class DisasterCase {
         cluster.startAll();
         cluster.awaitReady();
 
-        var expected = Restore.run(
-                witness.resolve("backup"), witness.resolve("data"), "n1", new RestorePoint.AtCommit(point.at()));
+        var expected = Restore.run(original, witness.resolve("data"), "n1", new RestorePoint.AtCommit(point.at()));
         long last = point.at().value();
         assertChainOnEveryNode(
                 cluster, last, HexFormat.of().formatHex(expected.holds().chainHash()));
@@ -99,6 +95,17 @@ class DisasterCase {
         assertThat(acknowledgedNanos.headMap(last, true)).isNotEmpty();
         assertThat(loss).isLessThanOrEqualTo(LOSS_MAX);
         Shell.delete(witness);
+    }
+
+    /** Returns a backup that serves only to compute the expected chain hash. No node or archive restore reads it. */
+    private static Path copyLongestHistory(ProcessCluster cluster, Path witness) {
+        return cluster.nodes().stream()
+                .map(node -> Salvage.run(node.dataDirectory(), witness.resolve(node.id())))
+                .max(Comparator.comparingLong(
+                                (Salvage.Saved saved) -> saved.last().term())
+                        .thenComparingLong(saved -> saved.last().index()))
+                .map(saved -> witness.resolve(saved.nodeId()))
+                .orElseThrow();
     }
 
     /** Asks a follower, which must forward both calls. Returns the cluster's id. */

@@ -124,6 +124,7 @@ public final class S3Store implements ObjectStore {
         throw new IllegalStateException(name + " is larger than " + OBJECT_BYTES_MAX + " bytes");
     }
 
+    /** SeaweedFS skips a whole directory if {@code after} is its name without a slash, so callers must not pass one. */
     @Override
     public List<Listed> list(String prefix, String after, int max) throws IOException {
         ListObjectsV2Request.Builder request =
