@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * exceptions that {@link Refusals} can translate.
  */
 public final class StateService {
+    private static final int INLINE_OPERATIONS_MAX = 256;
+
     private final ReplicatedLog log;
     private final AccessPolicy policy;
     private final CommitAccess access;
@@ -102,10 +104,18 @@ public final class StateService {
 
     /**
      * Commits for a caller whose continuation only sends the response. It may run on the apply thread (see {@link
-     * ReplicatedLog#proposeInline}), or on the thread of the connection to the leader.
+     * ReplicatedLog#proposeInline}), or on the thread of the connection to the leader, unless the response may be large.
      */
     public CompletableFuture<Reply.Committed> commitInline(CallContext caller, CommitTransaction transaction) {
-        return commit(caller, transaction, access.sourceOf(caller), log::proposeInline, caller.inline());
+        return hasSmallResponse(transaction)
+                ? commit(caller, transaction, access.sourceOf(caller), log::proposeInline, caller.inline())
+                : commit(caller, transaction);
+    }
+
+    /** A response has a version for each operation, and lists every key that a prefix delete removed. */
+    private static boolean hasSmallResponse(CommitTransaction transaction) {
+        return transaction.operations().size() <= INLINE_OPERATIONS_MAX
+                && transaction.operations().stream().noneMatch(KeyOperation.DeletePrefix.class::isInstance);
     }
 
     /** Puts a checked transaction into the log. */

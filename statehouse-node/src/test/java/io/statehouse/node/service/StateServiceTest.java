@@ -21,11 +21,15 @@ import io.statehouse.statemachine.CommitTs;
 import io.statehouse.statemachine.Limits;
 import io.statehouse.statemachine.TxnId;
 import io.statehouse.statemachine.apply.StateMachine;
+import io.statehouse.statemachine.command.CommitOrigin;
 import io.statehouse.statemachine.command.CommitTransaction;
+import io.statehouse.statemachine.command.KeyOperation;
 import io.statehouse.statemachine.command.Reply;
 import io.statehouse.statemachine.storage.TreeStore;
 import io.statehouse.statemachine.view.StateView;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -33,6 +37,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +110,38 @@ class StateServiceTest {
                 .isInstanceOfSatisfying(
                         ServiceException.class,
                         error -> assertThat(error.kind()).isEqualTo(ErrorKind.OVERLOADED));
+    }
+
+    @Test
+    void onlySmallResponsesAreSentFromTheApplyThread() {
+        Agent agent = new Agent(Agent.DEFAULT_NAMESPACE, "ada");
+        List<KeyOperation> deletes = IntStream.range(0, 257)
+                .<KeyOperation>mapToObj(number -> new KeyOperation.Delete(agent.key("k" + number)))
+                .toList();
+
+        assertThat(proposalOf(deletes.subList(0, 256))).isEqualTo("proposeInline");
+        assertThat(proposalOf(deletes)).isEqualTo("propose");
+        assertThat(proposalOf(List.of(new KeyOperation.DeletePrefix(agent, "k"))))
+                .isEqualTo("propose");
+    }
+
+    /** Returns the method of the log that commitInline proposes the operations with. */
+    private String proposalOf(List<KeyOperation> operations) {
+        List<String> called = new ArrayList<>();
+        var observed = (ReplicatedLog) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicatedLog.class}, (proxy, method, arguments) -> {
+                    called.add(method.getName());
+                    return method.invoke(log, arguments);
+                });
+        var node = new StateService.Node(
+                observed, AccessPolicy.OPEN, new LimitGuard(Limits.DEFAULT), DiskGauge.of(null, 0));
+        var transaction = new CommitTransaction(
+                new TxnId("t" + operations.size()), operations, List.of(), List.of(), CommitOrigin.NONE);
+        var unused = new StateService(node, new NoPeers(), metrics, deadlines).commitInline(caller, transaction);
+        return called.stream()
+                .filter(name -> name.startsWith("propose"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private CompletableFuture<CommitTs> read() {
