@@ -153,7 +153,7 @@ public final class StatehouseSaver implements BaseCheckpointSaver {
             // This was the run's last checkpoint.
             runs.end(threadId, run);
         } else {
-            runs.update(threadId, run, written);
+            runs.goOn(threadId, run, written);
         }
     }
 

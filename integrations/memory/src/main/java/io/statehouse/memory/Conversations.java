@@ -177,7 +177,7 @@ public final class Conversations {
             if (isOwn && question.moment() == before.changed() && begin < order.size()) {
                 // A String may name another request, whose messages must not be rolled back with this question.
                 Stream<Long> own = run.isShared() ? Stream.of() : added(before, order, begin);
-                questions.update(id, run, question.with(moment, own));
+                questions.goOn(id, run, question.with(moment, own));
             }
         }
     }
@@ -191,7 +191,7 @@ public final class Conversations {
         if (run == null) {
             questions.begin(id, request, question);
         } else {
-            questions.update(id, run, question);
+            questions.goOn(id, run, question);
         }
     }
 
@@ -233,7 +233,7 @@ public final class Conversations {
         } catch (StatehouseException.OutcomeUnknown e) {
             if (run != null) {
                 // The answer may have been stored, so the question must no longer be rolled back.
-                questions.update(id, run, new Question(run.known().moment(), Map.of()));
+                questions.goOn(id, run, new Question(run.known().moment(), Map.of()));
             }
             throw e;
         }

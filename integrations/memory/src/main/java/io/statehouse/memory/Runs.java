@@ -168,7 +168,7 @@ public final class Runs<T> {
      * @param run the run
      * @param known the new state
      */
-    public synchronized void update(String id, Run<T> run, T known) {
+    public synchronized void goOn(String id, Run<T> run, T known) {
         end(id, run);
         add(id, new Run<>(run.number(), run.name(), run.thread(), clock.getAsLong(), known, false));
     }
