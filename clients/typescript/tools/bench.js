@@ -1,9 +1,12 @@
 // Measures the client's CPU time per call against the node at STATEHOUSE_HTTP_URL.
-// Usage: node tools/bench.js [CALLS]
+// Usage: node tools/bench.js [--fetch] [CALLS]
+// With --fetch, Node uses `fetch` instead of its `http` module.
 import { Statehouse } from "../dist/esm/index.js";
 
-const calls = Number(process.argv[2] ?? 4000);
-const db = new Statehouse({ namespace: `bench-${Date.now()}`, timeoutMs: 60_000 });
+const given = process.argv.slice(2);
+const calls = Number(given.find((one) => one !== "--fetch") ?? 4000);
+const transport = given.includes("--fetch") ? { fetch } : {};
+const db = new Statehouse({ namespace: `bench-${Date.now()}`, timeoutMs: 60_000, ...transport });
 const value = { goal: "book a flight", budget: 400 };
 
 async function measure(name, callers, call) {
