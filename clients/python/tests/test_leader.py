@@ -27,6 +27,7 @@ class Members:
     def _call(self, address, method, request, timeout):
         self.dialed.append(address)
         if address not in self.routes:
+            self.now += timeout
             raise grpc.aio.AioRpcError(grpc.StatusCode.DEADLINE_EXCEEDED, grpc.aio.Metadata(), grpc.aio.Metadata())
         if method is _wire.COMMIT:
             self.committed = address
@@ -62,6 +63,13 @@ def test_unreachable_leader_gets_only_probes_with_backoff(monkeypatch):
     assert cluster.dialed.count("n3:1") == 6
 
 
+def test_search_ends_within_the_timeout_of_the_call(monkeypatch):
+    cluster = Members(monkeypatch, MAPPED, timeout=0.8)
+    del cluster.routes["host:2"], cluster.routes["host:3"]
+    assert cluster.put() == "host:1"
+    assert 0 < cluster.now <= 0.4
+
+
 def test_new_leader_is_found_after_a_failure(monkeypatch):
     cluster = Members(monkeypatch, ADVERTISED)
     cluster.put()
@@ -74,6 +82,7 @@ def test_setting_turns_off_the_search_and_the_streams(monkeypatch):
     monkeypatch.setenv("STATEHOUSE_FOLLOW_LEADER", "false")
     monkeypatch.setattr("statehouse._streams.Multiplexer", lambda *_: pytest.fail("a stream was opened"))
     cluster = Members(monkeypatch, ADVERTISED)
+    cluster.db._calls.connections.streams.verified.add("n1:1")
     for _ in range(8):
         assert cluster.put() == "n1:1"
         assert not cluster.db._calls.connections.streams.exchange("n1:1", _wire.GET_STATE, _wire.GET_STATE.request(), 1)

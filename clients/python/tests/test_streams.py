@@ -4,6 +4,7 @@ import asyncio
 import gc
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -117,6 +118,32 @@ def test_canceled_commit_names_its_id(address, namespace):
         asyncio.run(main(relay))
 
 
+def test_blocked_event_loop_does_not_time_out_a_queued_commit(address, namespace, monkeypatch):
+    async def main():
+        async with AsyncClient(address, namespace=namespace, timeout=60, retry=PATIENT) as db:
+            stream, loop = open_stream(db), asyncio.get_running_loop()
+            # The loop's clock jumps as if a task had blocked it for longer than the timeout.
+            loop.call_soon(monkeypatch.setattr, loop, "time", lambda: time.monotonic() + 100)
+            with lingering(1):
+                assert not (await db.put("ada", "plan", 1)).replayed
+            assert stream.is_ready
+
+    asyncio.run(main())
+
+
+def test_call_that_interrupts_the_holder_of_the_lock_is_unary(db, streamed):
+    with open_stream(db)._lock:
+        assert db.put("ada", "plan", 1).versions == (1,)
+    assert streamed == []
+
+
+def test_no_stream_is_opened_before_a_unary_call_has_succeeded(db, monkeypatch):
+    monkeypatch.setattr("statehouse._streams.Multiplexer", lambda *_: pytest.fail("a stream was opened"))
+    streams = db._calls.connections.streams
+    for _ in range(8):
+        assert streams.exchange(db.options.addresses[0], _wire.GET_STATE, _wire.GET_STATE.request(), 1) is None
+
+
 def test_commit_whose_response_is_lost_is_applied_once(db, monkeypatch):
     open_stream(db)
     # The stream fails on receiving the response.
@@ -135,6 +162,7 @@ def test_http_proxy_is_not_bypassed(monkeypatch):
     monkeypatch.setenv("https_proxy", "http://127.0.0.1:1")
     monkeypatch.setattr("statehouse._streams.Multiplexer", lambda *_: pytest.fail("a stream was opened"))
     streams = Client("node.invalid")._calls.connections.streams
+    streams.verified.add("node.invalid:50051")
     for _ in range(8):
         assert streams.exchange("node.invalid:50051", _wire.GET_STATE, _wire.GET_STATE.request(), 1) is None
 

@@ -21,6 +21,7 @@ def record_streamed(monkeypatch):
 def open_stream(db, kind=_wire.COMMIT_STREAM, address=None):
     """Opens a stream of a blocking or asyncio client, and returns it once it is ready."""
     streams, address = db._calls.connections.streams, address or db.options.addresses[0]
+    streams.verified.add(address)
     method = _wire.COMMIT if kind is _wire.COMMIT_STREAM else _wire.GET_STATE
     request = method.request(transaction={}) if method is _wire.COMMIT else method.request()
     return wait_for(lambda: streams.exchange(address, method, request, 1)).stream

@@ -92,8 +92,10 @@ def ssl_context(tls: Tls) -> ssl.SSLContext:
     return context
 
 
-def may_use_proxy(address: str) -> bool:
-    """Returns whether gRPC may reach the address through an HTTP proxy that the environment names."""
+def needs_grpcio(address: str) -> bool:
+    """Returns whether the environment has a proxy or TLS setting for this address that a plain socket would bypass."""
+    if any(map(os.environ.get, ("GRPC_ADDRESS_HTTP_PROXY", "GRPC_SSL_CIPHER_SUITES"))):
+        return True
     return any(map(os.environ.get, ("grpc_proxy", "https_proxy", "http_proxy"))) and not _addresses.is_loopback(address)
 
 

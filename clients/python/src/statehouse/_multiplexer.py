@@ -23,7 +23,9 @@ Deliver = Callable[[Any | None], None]
 
 _CONNECT_SECONDS = 10.0
 _IDLE_SECONDS = 30.0
-_TICK_SECONDS = 1.0
+_TICK_SECONDS = 0.1
+_ENQUEUE_SECONDS = 0.25
+_FLUSH_SECONDS = 1.0
 _BATCH_MAX = 32
 _RECEIVE_BYTES = 1 << 16
 _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
@@ -33,12 +35,13 @@ _Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 class Multiplexer:
-    """Matches responses to requests by number. It connects in the background, and is never reopened. Thread-safe."""
+    """Matches responses to requests by number. It connects in the background, and is never reopened. Thread-safe.
+
+    Callers never wait for the lock without a bound: a signal handler or a finalizer may call the client while it is held.
+    """
 
     def __init__(self, address: str, method: Method, tls: Tls | None, metadata: Metadata) -> None:
         self.metadata: Metadata = metadata
-        self.is_ready: bool = False
-        """Whether it accepts requests. It does so after the node has answered a ping, which a buffering proxy prevents."""
         self.has_been_ready: bool = False
         self.is_closed: bool = False
         self.has_extensions: bool = False
@@ -53,65 +56,69 @@ class Multiplexer:
         self._number = 0
         self._is_retired = False
         self._last_used = time.monotonic()
-        threading.Thread(target=self._run, args=(address, tls), name="statehouse-responses", daemon=True).start()
+        self._reader = threading.Thread(target=self._run, args=(address, tls), name="statehouse-responses", daemon=True)
+        self._reader.start()
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether it accepts requests. It does so after the node has answered a ping, which a buffering proxy prevents."""
+        return self.has_been_ready and not self._is_retired
 
     def enqueue(self, request: Any, deliver: Deliver) -> bool:
-        """Numbers a request and queues it for `flush`. Returns False if the stream no longer accepts requests."""
-        with self._lock:
+        """Numbers a request and queues it for `flush`. Returns False if the stream cannot take it."""
+        if threading.get_ident() == self._reader.ident or not self._lock.acquire(timeout=_ENQUEUE_SECONDS):
+            return False
+        try:
             if not self.is_ready:
                 return False
             request.number = self._number = self._number + 1
             self._waiting[request.number] = deliver
             self._queued[request.number] = request
             return True
+        finally:
+            self._lock.release()
 
     def flush(self, due: Any) -> None:
         """If `due` is still queued, sends all queued requests with one write. Never blocks on the network."""
-        if due.number not in self._queued:
+        if due.number not in self._queued or not self._lock.acquire(timeout=_FLUSH_SECONDS):
             return
-        with self._lock:
+        try:
             queued, self._queued = list(self._queued.values()), {}
             if len(queued) > 1 and self._can_batch and self.has_extensions:
                 starts = range(0, len(queued), _BATCH_MAX)
                 queued = [self._method.request(batch=queued[start : start + _BATCH_MAX]) for start in starts]
-            try:
-                for request in queued:
-                    self._call.send(request.SerializeToString())
-                self._write()
-            except BaseException as error:
-                # After an interruption, too, it is unknown which bytes were written.
-                self._shut_down()
-                if not isinstance(error, OSError):
-                    raise
+            for request in queued:
+                self._call.send(request.SerializeToString())
+            self._write()
+        except BaseException as error:
+            # After an interruption, too, it is unknown which bytes were written.
+            self.close()
+            if not isinstance(error, OSError):
+                raise
+        finally:
+            self._lock.release()
 
     def abandon(self, request: Any) -> None:
-        """Stops waiting for a response. A request that is still queued is not sent."""
-        with self._lock:
-            self._waiting.pop(request.number, None)
-            self._queued.pop(request.number, None)
+        """Stops waiting for a response. The request may have been sent."""
+        self._waiting.pop(request.number, None)
+        self._queued.pop(request.number, None)
 
     def retire(self) -> None:
         """Accepts no more requests, and closes once none is in flight."""
-        with self._lock:
-            self.is_ready, self._is_retired = False, True
-            if not self._waiting:
-                self._shut_down()
+        self._is_retired = True
 
     def close(self) -> None:
-        """Ends the stream, which fails the requests in flight. Takes no lock, because the garbage collector calls it."""
-        self._shut_down()
+        """Ends the stream, which fails the requests in flight."""
+        self._is_retired = True
+        if self._socket is not None:
+            # This wakes the reader. SSLSocket.shutdown would also turn off encryption for a concurrent write.
+            with suppress(OSError):
+                socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
 
     def release_after_fork(self) -> None:
         """Closes the child's copy of the socket, which leaves the parent's connection open."""
         if self._socket is not None:
             self._socket.close()
-
-    def _shut_down(self) -> None:
-        self.is_ready, self._is_retired = False, True
-        if self._socket is not None:
-            # This wakes the reader. SSLSocket.shutdown would also turn off encryption for a concurrent write.
-            with suppress(OSError):
-                socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
 
     def _write(self) -> None:
         """Writes what the socket accepts. The reader writes the rest when it next wakes."""
@@ -133,11 +140,11 @@ class Multiplexer:
                 self._read(self._socket)
         finally:
             with self._lock:
-                self.is_ready, self.is_closed = False, True
-                waiting, self._waiting, self._queued = self._waiting, {}, {}
+                self._is_retired = self.is_closed = True
+                waiting, self._waiting, self._queued = list(self._waiting.values()), {}, {}
                 if self._socket is not None:
                     self._socket.close()
-            for deliver in waiting.values():
+            for deliver in waiting:
                 deliver(None)
 
     def _read(self, connection: socket.socket) -> None:
@@ -163,7 +170,7 @@ class Multiplexer:
             limit = _IDLE_SECONDS if self.has_been_ready else _CONNECT_SECONDS
             is_unneeded = not self._waiting and (self._is_retired or time.monotonic() - self._last_used > limit)
             if is_unneeded or self._call.is_over:
-                self.is_ready = False
+                self.retire()
                 return True
             return False
 
@@ -183,8 +190,8 @@ class Multiplexer:
                     self.has_been_ready = True
                 elif deliver := self._waiting.pop(response.number, None):
                     answered.append((deliver, response))
-        self._is_retired |= self._call.is_draining or self._call.is_over
-        self.is_ready = self.has_been_ready and not self._is_retired
+        if self._call.is_draining or self._call.is_over:
+            self.retire()
         # The next read fails too, and the responses so far are still valid.
         with suppress(OSError):
             self._write()

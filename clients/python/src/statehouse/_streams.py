@@ -105,6 +105,8 @@ class Streams:
     def __init__(self, options: Options, bearer: Bearer) -> None:
         self.has_met_follower: bool = False
         """Set when a node refuses a commit because it is not the leader."""
+        self.verified: set[str] = set()
+        """The addresses at which a unary call has succeeded. No stream goes to a node that `grpcio` would not trust."""
         self._is_enabled = options.follow_leader
         self._tls = options.tls
         self._bearer = bearer
@@ -123,7 +125,12 @@ class Streams:
         slot = self._slots.get((address, kind.path)) or self._slots.setdefault((address, kind.path), _Slot())
         stream = slot.stream
         if stream is None or not stream.is_ready or stream.metadata != self._bearer.metadata():
-            self._prepare(address, kind, slot)
+            # Never waits, because a signal handler may have interrupted the holder.
+            if self._lock.acquire(blocking=False):
+                try:
+                    self._prepare(address, kind, slot)
+                finally:
+                    self._lock.release()
             return None
         if method is _wire.GET_STATES and not stream.has_extensions:
             return None
@@ -134,31 +141,31 @@ class Streams:
     def _prepare(self, address: str, kind: Method, slot: _Slot) -> None:
         """Drops a stream that is no longer usable, and opens one when it is due."""
         now, metadata = time.monotonic(), self._bearer.metadata()
-        with self._lock:
-            if stream := slot.stream:
-                if stream.metadata == metadata and (stream.is_ready or not (stream.has_been_ready or stream.is_closed)):
-                    return
-                if stream.is_closed and not stream.has_been_ready:
-                    slot.paused_until = now + _PAUSE_SECONDS
-                stream.retire()
-                slot.stream, slot.unary_calls = None, 0
-            slot.unary_calls += 1
-            is_due = slot.unary_calls >= _CALLS_BEFORE_OPENING and now >= slot.paused_until
-            if not (is_due and self._is_enabled) or _channels.may_use_proxy(address):
+        if stream := slot.stream:
+            if stream.metadata == metadata and (stream.is_ready or not (stream.has_been_ready or stream.is_closed)):
                 return
-            try:
-                slot.stream = Multiplexer(address, kind, self._tls, metadata)
-            except RuntimeError:
-                # No thread can be started, for example while the interpreter exits.
+            if stream.is_closed and not stream.has_been_ready:
                 slot.paused_until = now + _PAUSE_SECONDS
-            else:
-                self._opened[:] = [*(one for one in self._opened if not one.is_closed), slot.stream]
+            stream.retire()
+            slot.stream, slot.unary_calls = None, 0
+        slot.unary_calls += 1
+        is_due = slot.unary_calls >= _CALLS_BEFORE_OPENING and now >= slot.paused_until
+        if not is_due or address not in self.verified or _channels.needs_grpcio(address):
+            return
+        try:
+            slot.stream = Multiplexer(address, kind, self._tls, metadata)
+        except RuntimeError:
+            # No thread can be started, for example while the interpreter exits.
+            slot.paused_until = now + _PAUSE_SECONDS
+            return
+        self._opened[:] = [*(one for one in self._opened if not one.is_closed), slot.stream]
+        if not self._is_enabled:
+            slot.stream.close()
 
     def close(self) -> None:
         """Ends all streams and the requests in flight on them."""
-        with self._lock:
-            self._is_enabled = False
-            _close(self._opened)
+        self._is_enabled = False
+        _close(self._opened)
 
     def reset_after_fork(self) -> None:
         """Forgets the parent's streams, whose reader threads the child does not have."""

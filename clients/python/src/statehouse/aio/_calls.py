@@ -1,5 +1,6 @@
 """Sends requests, with retries and failover, within each call's timeout."""
 
+import math
 import time
 from collections.abc import Awaitable, Callable, Iterable
 from copy import copy
@@ -186,7 +187,7 @@ class AsyncCalls:
                     await self._recover(attempts, recover, verdict.refusal())
             else:
                 attempts.on_response(address)
-                await self.on_response(address)
+                await self.on_response(address, attempts.left(time.monotonic()))
                 return response
 
     async def _recover(self, attempts: Attempts, recover: Recover, refusal: Refused) -> None:
@@ -200,10 +201,10 @@ class AsyncCalls:
             attempts.renew(time.monotonic())
             raise attempts.give_up("the missing parts could not be sent") from failure
 
-    async def on_response(self, address: str) -> None:
+    async def on_response(self, address: str, seconds: float = math.inf) -> None:
         """Refreshes the member list and the leader, if that is due, from a node that has just responded."""
         await self._members.learn(address)
-        await self._leader.refresh(address)
+        await self._leader.refresh(address, seconds)
 
     async def read(self, request: Request[Result], exact: bool = False) -> Result:
         """Calls a read-only method of the typed contract. With `exact`, fractions are `Decimal`."""

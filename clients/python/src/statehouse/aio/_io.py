@@ -77,7 +77,7 @@ class Connections:
             )
             calls[address, method.path] = call
         try:
-            return await call(request, timeout=timeout, metadata=self._bearer.metadata())
+            response = await call(request, timeout=timeout, metadata=self._bearer.metadata())
         except grpc.RpcError as error:
             await self._renew_channel(address, error)
             raise
@@ -85,6 +85,8 @@ class Connections:
             if _is_task_cancelled():
                 raise
             raise _cancelled_call() from None
+        self.streams.verified.add(address)
+        return response
 
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
         """Starts a server-streaming call on one node."""
@@ -160,18 +162,22 @@ async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
             # The loop was closed while the request was in flight.
             pass
 
+    def send() -> None:
+        nonlocal timer
+        exchange.flush()
+        # The timeout starts only now, because the application may have blocked the loop since the request was queued.
+        timer = loop.call_later(timeout - exchange.linger, wake)
+
     if not exchange.stream.enqueue(exchange.request, deliver):
         return None
     # The requests of all tasks that run in this iteration of the loop are sent together.
-    sending = loop.call_later(exchange.linger, exchange.flush) if exchange.linger else loop.call_soon(exchange.flush)
-    timer = loop.call_later(timeout, wake)
+    timer = loop.call_later(exchange.linger, send) if exchange.linger else loop.call_soon(send)
     try:
         await woken
     except asyncio.CancelledError:
         exchange.stream.abandon(exchange.request)
         raise
     finally:
-        sending.cancel()
         timer.cancel()
     if not responses:
         raise exchange.timed_out()

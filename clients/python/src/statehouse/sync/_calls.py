@@ -1,6 +1,7 @@
 # Made from aio/_calls.py by tools/make_sync.py; change that one.
 """Sends requests, with retries and failover, within each call's timeout."""
 
+import math
 import time
 from collections.abc import Callable, Iterable
 from copy import copy
@@ -187,7 +188,7 @@ class Calls:
                     self._recover(attempts, recover, verdict.refusal())
             else:
                 attempts.on_response(address)
-                self.on_response(address)
+                self.on_response(address, attempts.left(time.monotonic()))
                 return response
 
     def _recover(self, attempts: Attempts, recover: Recover, refusal: Refused) -> None:
@@ -201,10 +202,10 @@ class Calls:
             attempts.renew(time.monotonic())
             raise attempts.give_up("the missing parts could not be sent") from failure
 
-    def on_response(self, address: str) -> None:
+    def on_response(self, address: str, seconds: float = math.inf) -> None:
         """Refreshes the member list and the leader, if that is due, from a node that has just responded."""
         self._members.learn(address)
-        self._leader.refresh(address)
+        self._leader.refresh(address, seconds)
 
     def read(self, request: Request[Result], exact: bool = False) -> Result:
         """Calls a read-only method of the typed contract. With `exact`, fractions are `Decimal`."""

@@ -69,10 +69,12 @@ class Connections:
             )
             calls[key] = call
         try:
-            return call(request, timeout=timeout, metadata=self._bearer.metadata())
+            response = call(request, timeout=timeout, metadata=self._bearer.metadata())
         except grpc.RpcError as error:
             self._renew_channel(address, error)
             raise
+        self.streams.verified.add(address)
+        return response
 
     def stream(self, address: str, method: Method, request: Any) -> "Stream":
         """Starts a server-streaming call on one node."""

@@ -28,8 +28,11 @@ class LeaderSearch:
         self._latest = 0.0
         self._backoff = _RETRY_FIRST_SECONDS
 
-    def refresh(self, address: str) -> None:
-        """Searches once a minute, and with exponential backoff while the leader is unknown. `address` has just responded."""
+    def refresh(self, address: str, seconds: float) -> None:
+        """Searches once a minute, and with exponential backoff while the leader is unknown.
+
+        `address` has just responded to a call that has `seconds` left. The search uses at most half of them.
+        """
         nodes, streams, now = self._nodes, self._connections.streams, time.monotonic()
         if not self._is_enabled or len(nodes.addresses) == 1 or address not in nodes.addresses:
             return
@@ -38,16 +41,18 @@ class LeaderSearch:
         # Set first, so that concurrent calls do not search too.
         self._earliest = self._latest = now + _REFRESH_SECONDS
         streams.has_met_follower = False
-        if leader := self._find(address):
-            nodes.follow(leader)
-            self._backoff = _RETRY_FIRST_SECONDS
-        else:
-            nodes.leader = None
-        self._earliest = time.monotonic() + self._backoff
-        self._backoff = min(2 * self._backoff, _REFRESH_SECONDS)
+        try:
+            if leader := self._find(address, now + seconds / 2):
+                nodes.follow(leader)
+                self._backoff = _RETRY_FIRST_SECONDS
+            else:
+                nodes.leader = None
+        finally:
+            self._earliest = time.monotonic() + self._backoff
+            self._backoff = min(2 * self._backoff, _REFRESH_SECONDS)
 
-    def _find(self, address: str) -> str | None:
-        status = self._status(address)
+    def _find(self, address: str, deadline: float) -> str | None:
+        status = self._status(address, deadline)
         if status is None or not status.leader_id:
             return None
         if status.node_id == status.leader_id:
@@ -56,14 +61,16 @@ class LeaderSearch:
         # An address that no member advertises, such as a mapped port, may lead to any of them.
         candidates = [one for one in self._nodes.addresses if advertised.get(one) == status.leader_id]
         for candidate in candidates or [one for one in self._nodes.addresses if one not in (address, *advertised)]:
-            found = self._status(candidate)
+            found = self._status(candidate, deadline)
             if found is not None and (found.cluster_id, found.node_id) == (status.cluster_id, status.leader_id):
                 return candidate
         return None
 
-    def _status(self, address: str) -> Any | None:
+    def _status(self, address: str, deadline: float) -> Any | None:
+        if (seconds := min(deadline - time.monotonic(), _RESPONSE_SECONDS)) <= 0:
+            return None
         request = _wire.CLUSTER_STATUS.request()
         try:
-            return self._connections.call(address, _wire.CLUSTER_STATUS, request, _RESPONSE_SECONDS)
+            return self._connections.call(address, _wire.CLUSTER_STATUS, request, seconds)
         except RpcError:
             return None
