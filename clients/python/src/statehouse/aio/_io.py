@@ -149,6 +149,7 @@ async def _streamed(exchange: Exchange, timeout: float) -> Any | None:
     loop = asyncio.get_running_loop()
     woken = loop.create_future()
     responses: list[Any] = []
+    timer: asyncio.Handle
 
     def wake() -> None:
         if not woken.done():
