@@ -11,6 +11,8 @@ import venv
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pins
+
 ROOT = Path(__file__).resolve().parents[3]
 CLIENT = Path("clients/python")
 PACKAGES = [CLIENT, *sorted(made.parent.relative_to(ROOT) for made in ROOT.glob("integrations/*/pyproject.toml"))]
@@ -22,23 +24,25 @@ NO_TESTS_CHOSEN = 5
 """What pytest ends with then."""
 
 
-def fits(one: Path) -> bool:
-    """Whether it runs on this Python; some frameworks do not."""
+def fits(one: Path, python: tuple[int, int] = sys.version_info[:2]) -> bool:
+    """Whether a package runs on a version of Python; some frameworks do not."""
     asked = re.search(r'^requires-python = "(.*)"', (ROOT / one / "pyproject.toml").read_text(), re.MULTILINE)
     assert asked is not None, one
     return all(
-        (sys.version_info[:2] >= (int(major), int(minor))) == (sign == ">=")
+        (python >= (int(major), int(minor))) == (sign == ">=")
         for sign, major, minor in re.findall(r"(>=|<)(\d+)\.(\d+)", asked[1])
     )
 
 
-def enter(home: Path, *wanted: list[str]) -> None:
-    """Goes on in an environment with these packages, which is made anew when they or the Python have changed."""
+def enter(home: Path, *wanted: list[str], is_pinned: bool = False) -> None:
+    """Continues in an environment with these packages, which is recreated when they or the Python have changed."""
     if Path(sys.prefix) == home:
         return
     made_for = hashlib.sha256(repr((sys.version, sys.executable, wanted)).encode())
     for package in PACKAGES:
         made_for.update((ROOT / package / "pyproject.toml").read_bytes())
+    if is_pinned:
+        made_for.update(pins.FILE.read_bytes())
     stamp = home / "made-for"
     if not stamp.exists() or stamp.read_text() != made_for.hexdigest():
         print("Installing what the checks of Python need ...", file=sys.stderr)
@@ -48,7 +52,13 @@ def enter(home: Path, *wanted: list[str]) -> None:
             sys.exit(f"{sys.executable} cannot make environments; on Debian install python3-venv")
         # uv takes a fraction of the time of pip.
         uv = [f"{home}/bin/uv", "pip", "install", "--quiet", f"--python={home}/bin/python"]
-        for command in ([f"{home}/bin/pip", "install", "--quiet", "uv"], *([*uv, *some] for some in wanted)):
+        pip = [f"{home}/bin/pip", "install", "--quiet", "uv"]
+        if is_pinned:
+            # Relative, because uv splits this argument at spaces.
+            constraints = pins.FILE.relative_to(ROOT)
+            pip += [f"--constraint={constraints}"]
+            uv += [f"--constraints={constraints}", f"--build-constraints={constraints}"]
+        for command in (pip, *([*uv, *some] for some in wanted)):
             # As pip does: a company's proxy may be known to the system only.
             if subprocess.run(command, cwd=ROOT, env={**os.environ, "UV_SYSTEM_CERTS": "1"}).returncode != 0:
                 sys.exit("the packages for the checks could not be installed; is a package index reachable?")
@@ -138,7 +148,7 @@ def main() -> None:
     own = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     parser = argparse.ArgumentParser(prog="check-python", add_help=False, allow_abbrev=False)
     only = parser.add_mutually_exclusive_group()
-    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak", "--run"):
+    for name in ("--static", "--tests", "--oldest", "--newest", "--bench", "--soak", "--run", "--pin"):
         only.add_argument(name, action="store_true")
     parser.add_argument("packages", nargs="*", type=str if "--bench" in sys.argv else package)
     chosen, for_pytest = parser.parse_args(sys.argv[1:own]), sys.argv[own + 1 :]
@@ -147,13 +157,17 @@ def main() -> None:
     checks = Checks()
     if chosen.oldest and sys.version_info >= (3, 13):
         sys.exit("the oldest grpcio has no wheel for this Python; name one up to 3.12 in PYTHON")
-    if chosen.oldest or chosen.newest:
+    if chosen.pin:
+        enter(home.with_name(f"{home.name}-pin"))
+        pins.update(ROOT, {python: [one for one in PACKAGES if fits(one, python)] for python in pins.PYTHONS})
+    elif chosen.oldest or chosen.newest:
         end, resolution = ("oldest", "lowest-direct") if chosen.oldest else ("newest", "highest")
         enter(home.with_name(f"{home.name}-{end}"), ["pytest"], [f"--resolution={resolution}", f"--editable={CLIENT}"])
         checks.tests([CLIENT], ["--ignore=tests/test_made.py", *for_pytest])
     else:
         fitting = [one for one in PACKAGES if fits(one)]
-        enter(home, [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")])
+        wanted = [word for one in fitting for word in (f"--editable={one}", f"--group={one}/pyproject.toml:dev")]
+        enter(home, wanted, is_pinned=sys.version_info[:2] in pins.PYTHONS)
         if chosen.soak:
             os.execv(sys.executable, ["python", str(ROOT / SOAK / "soak.py"), *for_pytest])
         if chosen.run:
