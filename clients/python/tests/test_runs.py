@@ -131,6 +131,37 @@ def test_storage_is_linear_even_if_sessions_are_evicted(db, monkeypatch):
     assert max(sizes[1:]) < 300 < sizes[0]
 
 
+def test_cached_logs_are_bounded_by_bytes_and_eviction_replays_no_response(db, monkeypatch):
+    monkeypatch.setattr(_journal, "CACHED_BYTES_MAX", 250_000)
+    house, question = recorder(db), [said("user", "x" * 100_000)]
+    plan = {"role": "assistant", "parts": [call_part("c", "refund", {})]}
+    for session_id in "sabcd":
+        model(house, question, plan, session_id)
+    journals = house._settings.journals
+    journals.get("d")
+    assert [one.id for one in journals._cached.values() if one.log.events] == ["c", "d"]
+
+    # This process has returned the plan already, so the same request is a middleware that rejects it.
+    refusal = said("assistant", "no refund")
+    assert [model(house, question, refusal, session_id) for session_id in "ds"] == [refusal, refusal]
+    assert types(db) == [event.type for event in db.sessions.events("d")]
+
+
+def test_an_outage_loses_no_event_of_a_call_whose_log_was_evicted(db, outage, monkeypatch):
+    monkeypatch.setattr(_journal, "CACHED_BYTES_MAX", 0)
+    house = recorder(db)
+
+    def evict_and_record():
+        house.model_call("other", ModelRequest("m", []))
+        outage.set()
+        return tool(house, lambda: "inner", call_id="inner")
+
+    tool(house, evict_and_record)
+    outage.clear()
+    house.flush()
+    assert sorted(types(db)) == ["tool_called", "tool_called", "tool_result", "tool_result"]
+
+
 @pytest.mark.long
 def test_all_kinds_of_reads_are_captured_beyond_the_limit_of_a_read_set(db, address):
     db.commit(*(Put("many", f"{number:04}", number) for number in range(1100)), *(Put("few", key, 1) for key in "abcd"))

@@ -4,9 +4,12 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { callsOf } from "../src/client.js";
 import { OutcomeUnknown, QuotaExceeded, type Statehouse } from "../src/index.js";
 import { delta, expand, userInput } from "../src/runs/delta.js";
 import { canonical, digest } from "../src/runs/digest.js";
+import { newEvent } from "../src/runs/events.js";
+import { Journals } from "../src/runs/journals.js";
 import { type Guard, GuardError, maskSecrets, NOT_DONE, type Pause, Recorder, resuming, textPart } from "../src/runs.js";
 import { all, client } from "./common.js";
 import { ROOT } from "./nodes.js";
@@ -177,6 +180,25 @@ test("runs: large messages, results and read sets are recorded whole", async () 
   await pay("s");
   assert.deepEqual(await pay("t"), { substitute: { content: large, status: "reused" } });
   assert.equal((await house.explain("s", "c1")).length, keys.length);
+});
+
+test("runs: cached logs are bounded by bytes, except those with buffered writes", async () => {
+  const journals = new Journals(callsOf(await client()), "support", {}, false);
+  const text = "x".repeat(50 << 20);
+  const [buffered, oldest, newest] = ["buffered", "oldest", "newest"].map((id) => {
+    const journal = journals.get(id);
+    journal.log.add(newEvent("state_read", "key", { agent: "support" }, { error: text }));
+    journal.returned.set("response", false);
+    if (id === "buffered") {
+      journals.defer(journal, 0);
+    }
+    return journal;
+  });
+
+  assert.equal(journals.get("newest"), newest);
+  assert.equal(journals.get("buffered"), buffered);
+  assert.equal(journals.get("oldest").log.events.size, 0);
+  assert.equal(journals.get("oldest").returned, oldest?.returned);
 });
 
 test("runs: a misspelled guard or option is refused", async () => {

@@ -52,8 +52,6 @@ const isUnreachable = (error: unknown): boolean => error instanceof Unavailable 
 export class Journal {
   log = new Log();
   isLoaded = false;
-  /** The responses that this process has returned to the agent, and whether they came from the log. */
-  readonly returned = new Map<string, boolean>();
   private outbox: Write[] = [];
   private count = 0;
   private dropped = 0;
@@ -62,6 +60,8 @@ export class Journal {
   constructor(
     private readonly owner: JournalOwner,
     readonly id: string,
+    /** The responses that this process has returned to the agent, and whether they came from the log. */
+    readonly returned = new Map<string, boolean>(),
   ) {}
 
   get isEmpty(): boolean {

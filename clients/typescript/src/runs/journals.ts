@@ -6,6 +6,7 @@ import { Journal, type JournalOwner, refusal } from "./journal.js";
 import { warn } from "./warn.js";
 
 const CACHED_SESSIONS_MAX = 256;
+const CACHED_BYTES_MAX = 128 << 20;
 const BUFFER_BYTES_MAX = 32 << 20;
 const RETRY_MS = 5000;
 
@@ -13,7 +14,8 @@ const RETRY_MS = 5000;
 export class Journals implements JournalOwner {
   isDown = false;
   private readonly cached = new Map<string, Journal>();
-  private readonly behind = new Map<string, Journal>();
+  /** The journals with buffered writes. A session can have two: a running call keeps an evicted one. */
+  private readonly behind = new Set<Journal>();
   private buffered = 0;
   private isRetryScheduled = false;
 
@@ -25,8 +27,10 @@ export class Journals implements JournalOwner {
   ) {}
 
   get(sessionId: string): Journal {
-    const journal = this.cached.get(sessionId) ?? this.behind.get(sessionId) ?? new Journal(this, sessionId);
+    const journal =
+      this.cached.get(sessionId) ?? [...this.behind].findLast(({ id }) => id === sessionId) ?? new Journal(this, sessionId);
     this.cached.delete(sessionId);
+    this.evictLogs(CACHED_BYTES_MAX - journal.log.size);
     dropOldest(this.cached.set(sessionId, journal), CACHED_SESSIONS_MAX);
     return journal;
   }
@@ -35,7 +39,7 @@ export class Journals implements JournalOwner {
     if (!this.isDown) {
       warn(`Statehouse is unreachable; buffering the events of ${this.agent}`);
     }
-    this.behind.set(journal.id, journal);
+    this.behind.add(journal);
     this.buffered += size;
     this.isDown = true;
     this.scheduleRetry();
@@ -48,17 +52,29 @@ export class Journals implements JournalOwner {
 
   /** Writes all buffered events, or throws the error that prevents it. */
   async flush(): Promise<void> {
-    for (const journal of this.behind.values()) {
+    for (const journal of this.behind) {
       if (!journal.isEmpty) {
         // A run must not wait for the journal's lock while this call times out.
         await this.calls.send("StatehouseService/Health", {}).catch(refusal);
       }
       await journal.locked(async () => {
         await journal.flush();
-        this.behind.delete(journal.id);
+        this.behind.delete(journal);
       });
     }
     this.isDown = false;
+  }
+
+  /** Drops the least recently used logs, which can be read again. `returned` cannot, so it stays. */
+  private evictLogs(bytesMax: number): void {
+    const journals = [...this.cached.values()];
+    let excess = journals.reduce((sum, { log }) => sum + log.size, 0) - bytesMax;
+    for (const journal of journals) {
+      if (excess > 0 && journal.log.size > 0 && !this.behind.has(journal)) {
+        excess -= journal.log.size;
+        this.cached.set(journal.id, new Journal(this, journal.id, journal.returned));
+      }
+    }
   }
 
   private scheduleRetry(): void {

@@ -7,9 +7,19 @@ import { callDigests, laneName, type RunEvent, type Setup, stepOf } from "./even
 import type { Message } from "./messages.js";
 
 const EXPANDED_MAX = 16;
+const BYTES_PER_VALUE = 64;
+
+function sizeOf(value: unknown): number {
+  if (typeof value === "object" && value !== null) {
+    return Object.entries(value).reduce((sum, [name, member]) => sum + name.length + sizeOf(member), BYTES_PER_VALUE);
+  }
+  return BYTES_PER_VALUE + (typeof value === "string" ? value.length : 0);
+}
 
 /** Folds events in order. Lanes are named by `laneName`. */
 export class Log {
+  /** The approximate bytes that the events take in memory. */
+  size = 0;
   readonly events = new Map<string, RunEvent>();
   /** The key of the latest event that holds each message, by the message's digest. */
   readonly carriers = new Map<string, string>();
@@ -38,6 +48,7 @@ export class Log {
       return;
     }
     this.events.set(key, event);
+    this.size += sizeOf(payload);
     for (const message of payload.message ? [payload.message] : (payload.new ?? [])) {
       const name = digest(message);
       this.messages.set(name, message);

@@ -24,6 +24,7 @@ _log = logging.getLogger("statehouse.runs")
 UNREACHABLE = (Unavailable, OutcomeUnknown)
 
 CACHED_SESSIONS_MAX = 256
+CACHED_BYTES_MAX = 128 << 20
 BUFFER_BYTES_MAX = 32 << 20
 RETRY_SECONDS = 5.0
 _READS_PER_COMMIT = 900
@@ -55,7 +56,8 @@ class Journals:
         self.is_strict: bool = is_strict
         self.labels: dict[str, str] = {**labels, "agent": agent}
         self._cached: OrderedDict[str, Journal] = OrderedDict()
-        self._behind: dict[str, Journal] = {}
+        self._behind: dict[Journal, None] = {}
+        """The journals with buffered writes, in order. A session can have two: a running call keeps an evicted one."""
         self._buffered = 0
         self._retrying: threading.Thread | None = None
         self.is_down: bool = False
@@ -64,16 +66,32 @@ class Journals:
 
     def get(self, session_id: str) -> "Journal":
         with self._lock:
-            journal = self._cached.pop(session_id, None) or self._behind.get(session_id) or Journal(self, session_id)
+            journal = (
+                self._cached.pop(session_id, None)
+                or next((one for one in reversed(self._behind) if one.id == session_id), None)
+                or Journal(self, session_id)
+            )
+            self._evict_logs(CACHED_BYTES_MAX - journal.log.size)
             self._cached[session_id] = journal
             if len(self._cached) > CACHED_SESSIONS_MAX:
                 self._cached.popitem(last=False)
             return journal
 
+    def _evict_logs(self, bytes_max: int) -> None:
+        """Drops the least recently used logs, which can be read again. `returned` cannot, so it stays."""
+        excess = sum(journal.log.size for journal in self._cached.values()) - bytes_max
+        for journal in list(self._cached.values()):
+            if excess <= 0:
+                return
+            if journal.log.size and journal not in self._behind:
+                excess -= journal.log.size
+                self._cached[journal.id] = unloaded = Journal(self, journal.id)
+                unloaded.returned = journal.returned
+
     def defer(self, journal: "Journal", size: int) -> bool:
         """Schedules a retry for a journal whose buffer grew by `size` bytes. Returns False if the buffers are full."""
         with self._lock:
-            self._behind[journal.id] = journal
+            self._behind[journal] = None
             self._buffered += size
             self.is_down = True
             if not (self._retrying and self._retrying.is_alive()):
@@ -90,7 +108,7 @@ class Journals:
         """Writes all buffered events, or raises the error that prevents it."""
         while True:
             with self._lock:
-                journal = next(iter(self._behind.values()), None)
+                journal = next(iter(self._behind), None)
                 if journal is None:
                     self._retrying, self.is_down = None, False
                     return
@@ -101,7 +119,7 @@ class Journals:
             with journal.lock:
                 journal.flush()
                 with self._lock:
-                    self._behind.pop(journal.id, None)
+                    self._behind.pop(journal, None)
 
     def _retry(self) -> None:
         while self._retrying is threading.current_thread() and not self.db._calls.connections.is_closed:

@@ -9,6 +9,7 @@ from ._digest import digest
 from .messages import Json, ToolResult
 
 _EXPANDED_MAX = 16
+_BYTES_PER_VALUE = 64
 
 Lane = tuple[str, str | None]
 """An agent, and the tool call inside which it runs. The requests of a lane form one conversation."""
@@ -56,6 +57,8 @@ class Log:
 
     def __init__(self) -> None:
         self.events: dict[str, Event] = {}
+        self.size: int = 0
+        """The approximate bytes that the events take in memory."""
         self.carriers: dict[str, str] = {}
         """The key of the latest event that holds each message, by the message's digest."""
         self.setups: dict[str, Json] = {}
@@ -80,6 +83,7 @@ class Log:
             known.sequence = event.sequence or known.sequence
             return
         self.events[key] = event
+        self.size += _size_of(payload)
         for message in [payload["message"]] if "message" in payload else payload.get("new", ()):
             name = digest(message)
             self._messages[name], self.carriers[name] = message, key
@@ -157,6 +161,14 @@ class Log:
         """Returns a whole request: its setup and its messages."""
         setup = self.setups[self.events[key].payload["setup"]]
         return setup | {"messages": [self._messages[name] for name in self.digests(key)]}
+
+
+def _size_of(value: object) -> int:
+    if isinstance(value, dict):
+        return _BYTES_PER_VALUE + sum(map(_size_of, value)) + sum(map(_size_of, value.values()))
+    if isinstance(value, list | tuple):
+        return _BYTES_PER_VALUE + sum(map(_size_of, value))
+    return _BYTES_PER_VALUE + (len(value) if isinstance(value, str) else 0)
 
 
 def step_of(key: str) -> str:
