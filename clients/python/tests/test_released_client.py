@@ -7,6 +7,9 @@ import sys
 import pytest
 from nodes import ROOT
 
+from statehouse import Client, Put
+from statehouse.erasure import Target
+
 PROGRAM = """
 import sys
 import statehouse
@@ -48,10 +51,39 @@ with Client(address, namespace=namespace, timeout=60) as db:
     assert db.get("ada", "idea").value == "walk"
 """
 
+ERASED_HISTORY = """
+import sys
+import statehouse
+
+address, namespace, sources = sys.argv[1:]
+assert statehouse.__file__.startswith(sources), statehouse.__file__
+with statehouse.Client(address, namespace=namespace, timeout=60) as db:
+    changes = [(one.key, one.value, one.erased) for event in db.replay("ada") for one in event.operations]
+    assert changes == [("key", None, True), ("neighbor", 1, False), ("key", "rotated", False)], changes
+    assert not db.get("ada", "key", version=1).exists
+    assert [one.version for one in db.versions("ada", "key")] == [2, 1]
+    assert list(db.agents()) == ["ada"]
+    assert "secret" not in repr([*db.replay(), *db.states("ada"), db.explain(agent="ada", key="neighbor", version=1)])
+"""
+
 
 @pytest.mark.long
 def test_released_client_works(address: str, namespace: str) -> None:
+    run_released(PROGRAM, address, namespace)
+
+
+@pytest.mark.long
+def test_released_client_reads_erased_history(db: Client, address: str, namespace: str) -> None:
+    db.commit(Put("ada", "key", "secret"), Put("secret-name", "key", 1), Put("ada", "neighbor", 1))
+    db.put("ada", "key", "rotated")
+    db.erasures.erase(Target.past("ada", "key"), reason="leak")
+    db.erasures.erase(Target.agent("secret-name"), reason="request", names=True)
+
+    run_released(ERASED_HISTORY, address, namespace)
+
+
+def run_released(program: str, address: str, namespace: str) -> None:
     release = subprocess.check_output([ROOT / "scripts" / "build-release"], text=True).strip()
     sources = f"{release}/clients/python/src"
     environment = {**os.environ, "PYTHONPATH": sources}
-    subprocess.run([sys.executable, "-c", PROGRAM, address, namespace, sources], env=environment, check=True)
+    subprocess.run([sys.executable, "-c", program, address, namespace, sources], env=environment, check=True)
