@@ -96,21 +96,35 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.self="override" />
-        </configuration>
         <executions>
+          <!-- The generated code is compiled first and without checks; it is sixty times as large as the rest. -->
           <execution>
             <id>default-compile</id>
             <configuration>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.directory}/generated-sources/protobuf</compileSourceRoot>
+              </compileSourceRoots>
+              <annotationProcessorPaths combine.self="override" />
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>
               </compilerArgs>
             </configuration>
           </execution>
           <execution>
+            <id>own-compile</id>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+          <execution>
             <id>default-testCompile</id>
             <configuration>
+              <annotationProcessorPaths combine.self="override" />
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>
               </compilerArgs>
@@ -120,4 +134,34 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Extends the parent's profile of the same name to this module's hand-written main sources. -->
+      <id>checks</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>own-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.main}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

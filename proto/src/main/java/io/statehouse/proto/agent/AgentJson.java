@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the contract's records and JSON, for clients. The node has its own codec, which validates requests. */
@@ -66,10 +67,13 @@ public final class AgentJson {
 
     /** Returns the exact text of each item of a result that is a list, or a page whose first member is one. */
     public static List<String> itemTexts(AgentMethod<?, ?> method, String json) {
-        JsonCursor in = new JsonCursor(
-                method.result() instanceof RecordShape page
-                        ? members(json).get(page.names().get(0)).text()
-                        : json);
+        String list = json;
+        if (method.result() instanceof RecordShape page) {
+            String name = page.names().get(0);
+            RawJson member = members(json).get(name);
+            list = Objects.requireNonNull(member, name).text();
+        }
+        JsonCursor in = new JsonCursor(list);
         List<String> items = new ArrayList<>();
         in.forEachItem(() -> items.add(in.value()));
         return items;

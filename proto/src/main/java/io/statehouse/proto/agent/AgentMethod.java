@@ -9,6 +9,7 @@ import java.util.function.Supplier;
  * @param <P> the record of its parameters
  * @param <R> its result
  */
+@SuppressWarnings("UnusedTypeParameter") // R gives callers the type of the result
 public final class AgentMethod<P extends Record, R> {
     /** The role that a caller needs in the namespace. Methods for readers never write. */
     public enum Access implements Word {

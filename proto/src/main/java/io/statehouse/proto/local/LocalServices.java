@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a node offers directly, without a transport, to clients in the same JVM. Only unary calls with
@@ -45,13 +46,13 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /** Returns the services of the node at an address, or null if there are none. */
-    public static LocalServices at(String address) {
+    public static @Nullable LocalServices at(String address) {
         return OFFERED.get(address);
     }
 
     /** Returns the handler of a method, or null if the method must be called through a transport. */
     @SuppressWarnings("unchecked") // the full name determines the request and response types
-    public <Q, R> ServerMethodDefinition<Q, R> find(MethodDescriptor<Q, R> method) {
+    public <Q, R> @Nullable ServerMethodDefinition<Q, R> find(MethodDescriptor<Q, R> method) {
         if (method.getType() == MethodDescriptor.MethodType.UNARY) {
             for (ServerServiceDefinition service : services) {
                 ServerMethodDefinition<?, ?> found = service.getMethod(method.getFullMethodName());

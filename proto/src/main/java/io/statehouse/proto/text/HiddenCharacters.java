@@ -81,7 +81,7 @@ final class HiddenCharacters {
     }
 
     private static boolean isJoinerInPlace(int c, int before, int after) {
-        if (c != ZWJ && c != ZWNJ || before < 0 || after < 0) {
+        if ((c != ZWJ && c != ZWNJ) || before < 0 || after < 0) {
             return false;
         }
         boolean isInWord = isWritten(before) && isWritten(after);

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads text in the forms that editors, Windows and other programs produce: UTF-8 or UTF-16 with or without a
@@ -103,7 +104,7 @@ public final class TextInput {
     }
 
     /** Returns the next non-blank line, or null at the end of the input. */
-    public String nextLine(int bytesMax) throws IOException {
+    public @Nullable String nextLine(int bytesMax) throws IOException {
         String line = anyLine(bytesMax);
         while (line != null && line.isBlank()) {
             line = anyLine(bytesMax);
@@ -116,7 +117,7 @@ public final class TextInput {
         return number;
     }
 
-    private String anyLine(int bytesMax) throws IOException {
+    private @Nullable String anyLine(int bytesMax) throws IOException {
         int code = take();
         if (isAfterCarriageReturn && code == '\n') {
             code = take();

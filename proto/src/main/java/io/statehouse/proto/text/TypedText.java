@@ -57,15 +57,16 @@ public final class TypedText {
     }
 
     static Map<String, String> environment(Path file, Map<String, String> decoded) {
-        List<String> names = decoded.keySet().stream()
-                .filter(name -> name.startsWith("STATEHOUSE_") && !isAscii(decoded.get(name)))
+        List<Map.Entry<String, String>> unclear = decoded.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith("STATEHOUSE_") && !isAscii(entry.getValue()))
                 .toList();
-        if (names.isEmpty()) {
+        if (unclear.isEmpty()) {
             return decoded;
         }
         Map<String, String> texts = new HashMap<>(decoded);
         List<byte[]> given = parts(file);
-        for (String name : names) {
+        for (Map.Entry<String, String> entry : unclear) {
+            String name = entry.getKey();
             byte[] start = (name + "=").getBytes(StandardCharsets.UTF_8);
             texts.put(
                     name,
@@ -73,7 +74,7 @@ public final class TypedText {
                             .filter(variable -> Arrays.mismatch(variable, start) == start.length)
                             .map(variable -> text(variable, name).substring(start.length))
                             .findFirst()
-                            .orElseGet(() -> intact(decoded.get(name), name)));
+                            .orElseGet(() -> intact(entry.getValue(), name)));
         }
         return texts;
     }

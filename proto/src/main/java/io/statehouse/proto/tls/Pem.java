@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads certificates and unencrypted PKCS #8, PKCS #1 or SEC 1 keys from PEM files, in any order and text encoding. */
 public final class Pem {
@@ -153,7 +154,7 @@ public final class Pem {
     }
 
     /** Decodes a private key. Returns null if it does not match the public key. */
-    private static PrivateKey keyOf(PublicKey of, byte[] encoded) {
+    private static @Nullable PrivateKey keyOf(PublicKey of, byte[] encoded) {
         try {
             PrivateKey key =
                     KeyFactory.getInstance(of.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
