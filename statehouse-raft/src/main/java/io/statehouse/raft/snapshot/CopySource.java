@@ -19,11 +19,17 @@ final class CopySource {
     /** A resumed checkpoint may be outdated. If the fresh one after it is outdated too, the source itself lags. */
     private static final int OUTDATED_COPIES_MAX = 2;
 
+    /** A source with an unreadable file keeps sending frames for the files before it. */
+    private static final int FRUITLESS_ATTEMPTS_MAX = 3;
+
     private final LongSupplier nanos;
     private @Nullable Member source;
     private long sendingNanos;
     private long lastProgressNanos;
     private int outdatedCopies;
+    private boolean hasReceived;
+    private long heldBytesMax;
+    private int fruitlessAttempts;
 
     CopySource(LongSupplier nanos) {
         this.nanos = nanos;
@@ -31,10 +37,13 @@ final class CopySource {
 
     /** Returns the member for the next attempt: the previous one while it makes progress, or else the leader. */
     Member choose(Member leader) {
+        hasReceived = false;
         if (source == null || (!source.id().equals(leader.id()) && isExhausted())) {
             sendingNanos = 0;
             lastProgressNanos = nanos.getAsLong();
             outdatedCopies = 0;
+            heldBytesMax = 0;
+            fruitlessAttempts = 0;
             source = leader;
         } else if (source.id().equals(leader.id())) {
             // The leader's address may have changed.
@@ -56,12 +65,21 @@ final class CopySource {
             @Override
             public byte[] next() {
                 byte[] frame = frames.next();
+                hasReceived = true;
                 lastProgressNanos = nanos.getAsLong();
                 sendingNanos += lastProgressNanos - previousNanos;
                 previousNanos = lastProgressNanos;
                 return frame;
             }
         };
+    }
+
+    /** Records a failed transfer, after which the unfinished copy has {@code heldBytes}. */
+    void interrupted(long heldBytes) {
+        if (hasReceived) {
+            fruitlessAttempts = heldBytes > heldBytesMax ? 0 : fruitlessAttempts + 1;
+            heldBytesMax = Math.max(heldBytesMax, heldBytes);
+        }
     }
 
     /**
@@ -71,6 +89,8 @@ final class CopySource {
      */
     void completed(boolean isOutdated) {
         lastProgressNanos = nanos.getAsLong();
+        heldBytesMax = 0;
+        fruitlessAttempts = 0;
         outdatedCopies = isOutdated ? outdatedCopies + 1 : 0;
     }
 
@@ -81,6 +101,8 @@ final class CopySource {
 
     private boolean isExhausted() {
         long silentNanos = nanos.getAsLong() - lastProgressNanos;
-        return outdatedCopies >= OUTDATED_COPIES_MAX || silentNanos >= Math.min(sendingNanos, SILENCE_MAX.toNanos());
+        return fruitlessAttempts >= FRUITLESS_ATTEMPTS_MAX
+                || outdatedCopies >= OUTDATED_COPIES_MAX
+                || silentNanos >= Math.min(sendingNanos, SILENCE_MAX.toNanos());
     }
 }

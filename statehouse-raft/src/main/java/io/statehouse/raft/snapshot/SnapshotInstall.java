@@ -130,6 +130,15 @@ public final class SnapshotInstall implements AutoCloseable {
         } catch (SnapshotFetch.NoRoomException e) {
             directory.removeIncoming();
             throw e;
+        } catch (IOException | RuntimeException e) {
+            sender.interrupted(bytesIn(incoming));
+            throw e;
+        }
+    }
+
+    private static long bytesIn(Path incoming) throws IOException {
+        try (var files = Files.list(incoming)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
         }
     }
 

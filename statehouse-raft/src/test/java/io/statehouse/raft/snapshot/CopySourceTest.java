@@ -61,6 +61,20 @@ class CopySourceTest {
     }
 
     @Test
+    void sourceThatAlwaysFailsAtTheSamePlaceIsReplaced() {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            receiveFromFirst(10);
+            source.interrupted(1_000);
+        }
+        assertThat(source.choose(NEXT)).isEqualTo(FIRST);
+
+        receiveFromFirst(10);
+        source.interrupted(1_000);
+
+        assertThat(source.choose(NEXT)).isEqualTo(NEXT);
+    }
+
+    @Test
     void forgottenSourceIsReplaced() {
         receiveFromFirst(10);
         source.forget();
