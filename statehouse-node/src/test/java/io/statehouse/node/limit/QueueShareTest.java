@@ -40,7 +40,7 @@ class QueueShareTest {
         return (ReplicatedLog) Proxy.newProxyInstance(
                 QueueShareTest.class.getClassLoader(),
                 new Class<?>[] {ReplicatedLog.class},
-                (proxy, method, arguments) -> method.getName().equals("propose") && arguments.length == 2
+                (proxy, method, arguments) -> method.getName().startsWith("propose") && arguments.length == 2
                         ? CompletableFuture.failedFuture(
                                 new LogException.QueueFull(1_000, 800, (String) arguments[0], 700))
                         : method.invoke(log, arguments));
