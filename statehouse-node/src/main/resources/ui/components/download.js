@@ -7,7 +7,8 @@ import { CodeBlock } from "./copy.js";
 import { saveJson } from "./value.js";
 
 /** @param {string} file */
-const testOf = file => `from statehouse.runs import Recording
+const testOf = file => `from langgraph.checkpoint.memory import InMemorySaver
+from statehouse.runs import Recording
 
 def test_rerun():
     agent = build_agent(checkpointer=InMemorySaver())
