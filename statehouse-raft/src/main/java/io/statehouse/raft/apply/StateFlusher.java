@@ -174,6 +174,13 @@ public final class StateFlusher implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
+            if (e instanceof IllegalStateException && !raft.division.getInfo().isAlive()) {
+                // Ratis closes the log of a removed member. RemovalDetector then ends the process with the right code.
+                LOG.debug(
+                        "nothing to purge, the log is closed member={}",
+                        options.self().id());
+                return;
+            }
             halt.now(ExitCode.STORAGE_FAILED, "cannot flush the state to disk", e);
             throw e;
         }

@@ -11,6 +11,7 @@ import io.statehouse.raft.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,25 @@ class RemovalDetectorTest {
             cluster.kill(joining);
             cluster.startJoining(joining);
             assertThat(cluster.log(joining).isMember()).isFalse();
+        }
+    }
+
+    @Test
+    void aPeriodicFlushAfterRatisHasClosedTheLogIsNotAStorageFailure() throws Exception {
+        try (var cluster = LocalCluster.start(directory, 1, LocalCluster::eager)) {
+            RatisLog log = cluster.log(cluster.awaitLeader());
+            cluster.commit(LogCommands.put("t1", "task", "1"));
+            // With nothing left to flush, the next rounds touch only the log.
+            log.takeSnapshot().join();
+
+            log.running().division().close();
+
+            await().atMost(LocalCluster.SOON)
+                    .during(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(cluster.halts())
+                            .singleElement()
+                            .asString()
+                            .contains("ZOMBIE"));
         }
     }
 
