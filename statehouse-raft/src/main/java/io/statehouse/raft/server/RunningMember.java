@@ -32,13 +32,10 @@ import io.statehouse.raft.propose.GroupCommit;
 import io.statehouse.raft.propose.LeaderStamp;
 import io.statehouse.raft.propose.PendingCommand;
 import io.statehouse.raft.read.AppenderRegistry;
-import io.statehouse.raft.read.BarrierRpcType;
 import io.statehouse.raft.read.ReadBarrier;
 import io.statehouse.raft.read.ReadRoute;
 import io.statehouse.raft.settings.RaftEnvironment;
 import io.statehouse.raft.settings.RaftOptions;
-import io.statehouse.raft.settings.RaftSettings;
-import io.statehouse.raft.settings.SettingsCheck;
 import io.statehouse.raft.snapshot.SnapshotInstall;
 import io.statehouse.raft.snapshot.SnapshotSender;
 import io.statehouse.statemachine.StoreFailedException;
@@ -47,31 +44,21 @@ import io.statehouse.statemachine.command.Command;
 import io.statehouse.statemachine.command.Reply;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -145,7 +132,8 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.sender = new SnapshotSender(
                 id, replica, directory, () -> division().getRaftLog().getStartIndex());
         this.install = new SnapshotInstall(id, link::fetchSnapshot, replica, directory, guard);
-        this.server = buildServer(new RatisStateMachine(this, replica, directory, halt), environment.change());
+        this.server = new RatisServerFactory(options, clusterId, guard, registry)
+                .build(new RatisStateMachine(this, replica, directory, halt), peerHandlers(), environment.change());
         this.division = server.getDivision(RaftGroupId.valueOf(clusterId));
         this.view =
                 new ClusterViewReader(clusterId, options.self(), division, link.addresses(), replica, registry, sender);
@@ -173,50 +161,21 @@ public final class RunningMember implements GroupCommit.Leadership, TimedCommand
         this.watchdog = new Watchdog(division, replica, proposals, removal, halt);
     }
 
-    private RaftServer buildServer(RatisStateMachine stateMachine, Consumer<RaftProperties> change) throws IOException {
-        RaftProperties properties = RaftSettings.of(options, guard.raftDirectory());
-        properties.set(RaftConfigKeys.Rpc.TYPE_KEY, BarrierRpcType.class.getName());
-        change.accept(properties);
-        SettingsCheck.check(properties, guard.raftDirectory());
-        // A peer that is not a founder learns the membership from the leader.
-        List<RaftPeer> peers = guard.identity().isFounder()
-                ? options.members().stream().map(Members::peer).toList()
-                : List.of();
-        return RaftServer.newBuilder()
-                .setServerId(RaftPeerId.valueOf(guard.identity().peerId()))
-                .setGroup(RaftGroup.valueOf(RaftGroupId.valueOf(clusterId), peers))
-                .setStateMachine(stateMachine)
-                .setProperties(properties)
-                .setParameters(parameters())
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setThreadGroup(new RatisThreads(options.self().id(), stateMachine::onThreadFailed))
-                .build();
-    }
-
-    /** Returns the parameters for Ratis's connections to other members. */
-    private Parameters parameters() {
-        var parameters = new Parameters();
-        parameters.put(BarrierRpcType.REGISTRY, registry, AppenderRegistry.class);
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                new PeerService(
-                        new PeerService.Self(clusterId, guard.identity().peerId(), options.tls()),
-                        new PeerService.Handlers(
-                                barrier::confirmToAll,
-                                sender::send,
-                                time.clock()::ownMillis,
-                                time.clock()::agreedMillis,
-                                peer -> Members.isMember(division(), peer),
-                                announcement -> connections.isKnown(announcement),
-                                () -> division().getRaftLog().getFlushIndex(),
-                                () -> replica.entries().reached(),
-                                () -> division().getInfo().getCurrentTerm(),
-                                request -> scrubber.respond(request),
-                                options.featureLevelMax(),
-                                forwardingKey),
-                        List.of(guard.identityService())));
-        options.tls().report(parameters);
-        return parameters;
+    /** Returns the handlers for other members' requests. Lambdas defer access to fields that are not yet assigned. */
+    private PeerService.Handlers peerHandlers() {
+        return new PeerService.Handlers(
+                barrier::confirmToAll,
+                sender::send,
+                time.clock()::ownMillis,
+                time.clock()::agreedMillis,
+                peer -> Members.isMember(division(), peer),
+                announcement -> connections.isKnown(announcement),
+                () -> division().getRaftLog().getFlushIndex(),
+                () -> replica.entries().reached(),
+                () -> division().getInfo().getCurrentTerm(),
+                request -> scrubber.respond(request),
+                options.featureLevelMax(),
+                forwardingKey);
     }
 
     void start() throws IOException {
