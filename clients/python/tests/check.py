@@ -63,6 +63,9 @@ def enter(home: Path, *wanted: list[str], is_pinned: bool = False) -> None:
             if subprocess.run(command, cwd=ROOT, env={**os.environ, "UV_SYSTEM_CERTS": "1"}).returncode != 0:
                 sys.exit("the packages for the checks could not be installed; is a package index reachable?")
         stamp.write_text(made_for.hexdigest())
+    # uv installs no bytecode. Without a cache, every test process would compile pytest and its framework again.
+    if os.environ.pop("PYTHONDONTWRITEBYTECODE", None):
+        os.environ.setdefault("PYTHONPYCACHEPREFIX", str(home / "bytecode"))
     os.environ["PATH"] = f"{home / 'bin'}{os.pathsep}{os.environ['PATH']}"
     os.execv(home / "bin" / "python", ["python", *sys.argv])
 
@@ -130,7 +133,8 @@ class Checks:
                 reported = ("--junit-xml", str(report), "--junit-prefix", str(package))
                 # Calls may take long on a busy machine; a test that is about their time names it.
                 around = {**addresses, "STATEHOUSE_TIMEOUT": "60"}
-                pytest = ("pytest", *reported, *arguments)
+                # LangGraph installs LangSmith's plugin, which no test uses and which is slow to import.
+                pytest = ("pytest", "-p", "no:langsmith_plugin", *reported, *arguments)
                 self.run(f"tests of {package}", *pytest, folder=package, is_alone=at_once == 1, **around)
 
             list(pool.map(test, packages))
