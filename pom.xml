@@ -75,7 +75,8 @@
     <!-- A locale and a zone that betray code which depends on either. Set later than the start of a JVM, they change little. -->
     <strange.place>-Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kathmandu</strange.place>
     <!-- Most tests end before the optimizing compiler and parallel collection pay: with them they take twice the CPU. -->
-    <argLine>${jvm.flags} ${strange.place} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- Loading classes is much of the rest, so these JVMs skip bytecode verification. Nodes in separate processes do not. -->
+    <argLine>${jvm.flags} ${strange.place} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
 
     <!-- Which tests run, as an expression over JUnit tags (docs/testing.md). By default those that check every change. -->
     <tests.layer>!cluster &amp; !release</tests.layer>
@@ -499,10 +500,10 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
               </includes>
+              <!-- It also removes unused imports. -->
               <palantirJavaFormat>
                 <version>2.103.0</version>
               </palantirJavaFormat>
-              <removeUnusedImports />
             </java>
           </configuration>
         </plugin>

@@ -14,6 +14,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The tests take less time than starting more JVMs. -->
+    <tests.forks>1</tests.forks>
   </properties>
 
   <dependencies>

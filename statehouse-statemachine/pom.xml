@@ -12,6 +12,11 @@
   <name>Statehouse state machine</name>
   <description>The pure core: decide, project, store. No clock, no chance, no network.</description>
 
+  <properties>
+    <!-- These tests are CPU-bound. -->
+    <tests.forks>2</tests.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.statehouse</groupId>

@@ -13,6 +13,11 @@
   <name>Statehouse for JUnit</name>
   <description>Real nodes in the JVM of a test, and a client of them.</description>
 
+  <properties>
+    <!-- Each further test JVM would spend more time starting its own node than it saves. -->
+    <tests.forks>1</tests.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.statehouse</groupId>

@@ -16,6 +16,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <langchain4j.version>1.24.0</langchain4j.version>
+    <!-- Each further test JVM would spend more time starting its own node than it saves. -->
+    <tests.forks>1</tests.forks>
   </properties>
 
   <dependencies>

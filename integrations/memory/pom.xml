@@ -15,6 +15,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Each further test JVM would spend more time starting its own node than it saves. -->
+    <tests.forks>1</tests.forks>
   </properties>
 
   <dependencies>
