@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.contract.V1Client;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class EmbeddedStatehouseTest {
         }
     }
 
+    @Tag("cluster")
     @Test
     void whatWasCommittedIsThereAgain(@TempDir Path directory) {
         Path data = directory.resolve("data");

@@ -36,6 +36,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ class RevertTest extends NativeSession {
     }
 
     /** Members of earlier releases stop at a transaction that is marked as larger than others. */
+    @Tag("cluster")
     @Test
     void aRevertIsNoLargerThanAnotherTransactionUntilAllMembersKnowSuch(@TempDir Path data) {
         var settings = Map.of(

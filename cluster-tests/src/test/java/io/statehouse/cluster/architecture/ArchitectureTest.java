@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class ArchitectureTest {
         law.rule().as(law.claim()).allowEmptyShould(true).check(shipped);
     }
 
+    @Tag("cluster")
     @ParameterizedTest
     @MethodSource("laws")
     void theLawBites(Law law, @TempDir Path scratch) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A vote that a member has given away must still be known after the power was cut; Ratis's own stream forgets it. */
 @Tag("alone")
+@Tag("cluster")
 class VoteAfterPowerCutTest {
     private static final int MEGABYTES = 64;
     private static final int CUTS = 5;
@@ -34,7 +35,6 @@ class VoteAfterPowerCutTest {
         assertThat(votesForgotten(System.getProperty("java.class.path"))).isZero();
     }
 
-    @Tag("cluster")
     @Test
     void ratissOwnStreamForgetsVotesInPowerCuts() throws Exception {
         assumeTrue(LoopDisk.obstacle().isEmpty(), LoopDisk.obstacle());

@@ -6,12 +6,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SimulationTest {
     private static final int TIMES = Integer.getInteger("statehouse.times", 1);
-    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 250 * TIMES);
+    private static final int SEEDS_IN_MEMORY = Integer.getInteger("statehouse.simulation.seeds", 80 * TIMES);
     private static final int SEEDS_ON_DISK = Integer.getInteger("statehouse.simulation.seeds.on.disk", 3 * TIMES);
 
     private final long firstSeed = Long.getLong("statehouse.seed", System.nanoTime() & 0xFFFF_FFFFL);
@@ -45,6 +46,15 @@ class SimulationTest {
         assertThat(events.values()).allSatisfy(times -> assertThat(times).isGreaterThanOrEqualTo(SEEDS_IN_MEMORY / 4));
     }
 
+    @Tag("cluster")
+    @Test
+    void replicasAgreeWithTheModelOnMoreSeeds() {
+        for (long seed = firstSeed + SEEDS_IN_MEMORY; seed < firstSeed + 3L * SEEDS_IN_MEMORY; seed++) {
+            Simulation.runInMemory(seed);
+        }
+    }
+
+    @Tag("cluster")
     @Test
     void replicasOnRealDisksAgreeToo(@TempDir Path directory) {
         var directories = new AtomicInteger();

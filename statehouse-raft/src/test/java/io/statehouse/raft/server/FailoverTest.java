@@ -84,6 +84,7 @@ class FailoverTest {
         }
     }
 
+    @Tag("cluster")
     @Test
     void aLeaderThatClosesHandsLeadershipOverFirst() {
         try (var cluster = LocalCluster.start(directory, 3)) {
