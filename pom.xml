@@ -85,8 +85,8 @@
     <tests.forks>3</tests.forks>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <errorprone.main />
-    <!-- Warning-level checks take most of the compile time. Test code gets them in the longer layers of scripts/test. -->
-    <errorprone.tests>-XepDisableAllWarnings</errorprone.tests>
+    <!-- Error Prone and NullAway take most of the compile time. Test code gets them in the longer layers of scripts/test. -->
+    <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
 
     <!-- Most classes that take long come last in the alphabet: begun first, they leave no processor idle at the end of a module. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
