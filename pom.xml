@@ -70,25 +70,25 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- Clean on 17 to 25: RocksDB and Netty load native code, Ratis's shaded protobuf uses Unsafe. -->
+    <!-- Avoids warnings on Java 17 to 25: RocksDB and Netty load native code, and Ratis's shaded protobuf uses Unsafe. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- A locale and a zone that betray code which depends on either. Set later than the start of a JVM, they change little. -->
+    <!-- An unusual locale and time zone expose code that depends on the defaults. They must be set when the JVM starts. -->
     <strange.place>-Duser.language=tr -Duser.country=TR -Duser.timezone=Asia/Kathmandu</strange.place>
-    <!-- Most tests end before the optimizing compiler and parallel collection pay: with them they take twice the CPU. -->
-    <!-- Loading classes is much of the rest, so these JVMs skip bytecode verification. Nodes in separate processes do not. -->
+    <!-- Most tests finish before the optimizing compiler and a parallel collector pay off; with those they use twice the CPU. -->
+    <!-- Class loading is a large part of their time, so they skip bytecode verification. Nodes in separate processes do not. -->
     <argLine>${jvm.flags} ${strange.place} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
 
-    <!-- Which tests run, as an expression over JUnit tags (docs/testing.md). By default those that check every change. -->
+    <!-- A JUnit tag expression that selects the test layer (docs/testing.md). -->
     <tests.layer>!cluster &amp; !release</tests.layer>
 
-    <!-- Most tests of Raft, nodes and clients wait more than they work. Those that start clusters do not. -->
+    <!-- More JVMs than cores, because most Raft, node and client tests spend much of their time waiting. -->
     <tests.forks>3</tests.forks>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
     <errorprone.main />
     <!-- Error Prone and NullAway take most of the compile time. Test code gets them in the longer layers of scripts/test. -->
     <errorprone.tests>-XepDisableAllChecks</errorprone.tests>
 
-    <!-- Most classes that take long come last in the alphabet: begun first, they leave no processor idle at the end of a module. -->
+    <!-- Most slow classes come last alphabetically. Starting them first keeps the cores busy until a module's tests end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
@@ -434,7 +434,7 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
           <executions>
-            <!-- What scripts/build collects. Only the modules that are programs name this plugin. -->
+            <!-- The class path that scripts/build collects. Only executable modules declare this plugin. -->
             <execution>
               <id>runtime-classpath</id>
               <goals>
@@ -460,11 +460,11 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <!-- In the JVM of Maven (.mvn/jvm.config), where the compiler is warm after the first module. A toolchain starts its own. -->
+            <!-- Compiles in Maven's JVM (.mvn/jvm.config), which is warm after the first module. A toolchain forks regardless. -->
             <fork>false</fork>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- A warning is an error for the checks alone: a newer JDK has new ones, and an install must not fail on them. -->
+              <!-- Only the checks profile makes warnings errors: a newer JDK adds warnings, which must not break an install. -->
               <arg>-Xlint:all,-processing,-classfile,-serial,-options</arg>
             </compilerArgs>
           </configuration>
@@ -477,7 +477,7 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${tests.layer}</groups>
             <forkCount>${tests.forks}</forkCount>
-            <!-- An order of classes (surefire.runOrder) would order the methods and the nested classes in them, too. -->
+            <!-- Without this, surefire.runOrder would also reorder methods and nested classes. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.testmethod.order.default=
@@ -557,7 +557,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <executions>
-          <!-- Editors show the documentation from them. The scripts build for no editor and set maven.source.skip. -->
+          <!-- IDEs read documentation from the source jars. The scripts skip them with maven.source.skip. -->
           <execution>
             <id>sources</id>
             <goals>
@@ -571,7 +571,7 @@
 
   <profiles>
     <profile>
-      <!-- Everything that judges the code. Skipped by -Dquick for the inner loop, never by CI. -->
+      <!-- Formatting and static analysis. -Dquick skips them during development; CI never does. -->
       <id>checks</id>
       <activation>
         <property>

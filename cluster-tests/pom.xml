@@ -10,7 +10,7 @@
 
   <artifactId>statehouse-cluster-tests</artifactId>
   <name>Statehouse cluster tests</name>
-  <description>The harness, the checkers and the cases; sees all, seen by nobody.</description>
+  <description>The cluster test harness, history checkers, chaos cases and benchmarks.</description>
 
   <properties>
     <!-- The harness is test code too. -->
@@ -119,14 +119,14 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- A case runs them. -->
+    <!-- Cluster tests run the examples. -->
     <dependency>
       <groupId>io.statehouse</groupId>
       <artifactId>statehouse-examples</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The client of the published contract, and the contract's tests, run here against followers and leaders. -->
+    <!-- The client and tests of the published contract, which run here against followers and leaders. -->
     <dependency>
       <groupId>io.statehouse</groupId>
       <artifactId>statehouse-proto</artifactId>
@@ -141,7 +141,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Random logs, and the model of what they must come to. -->
+    <!-- Random log generators and the reference model. -->
     <dependency>
       <groupId>io.statehouse</groupId>
       <artifactId>statehouse-statemachine</artifactId>
@@ -149,7 +149,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Tests of these modules must fail when the product is broken on purpose; package mutant runs them so. -->
+    <!-- The mutant package runs these modules' tests against injected bugs. -->
     <dependency>
       <groupId>io.statehouse</groupId>
       <artifactId>statehouse-raft</artifactId>
@@ -175,7 +175,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Writes the loops around the benchmarks of the core; beside what judges the code, where that is on. -->
+              <!-- Generates the JMH benchmarks. Appended, so that Error Prone stays on the path in the checks profile. -->
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
@@ -191,7 +191,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A case runs real processes. -->
+          <!-- Classes named *Case start real processes. -->
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Case.java</include>
@@ -204,7 +204,7 @@
               <groups>(${tests.layer}) &amp; !alone</groups>
             </configuration>
           </execution>
-          <!-- What saturates the processors, or changes mounts and networks, has the machine for itself. -->
+          <!-- Tests that saturate the CPUs, or change mounts or networks, run one at a time. -->
           <execution>
             <id>alone</id>
             <goals>

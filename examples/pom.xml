@@ -10,7 +10,7 @@
 
   <artifactId>statehouse-examples</artifactId>
   <name>Statehouse examples</name>
-  <description>Small agents that survive their own death and that of the leader.</description>
+  <description>Example agents that resume after their own crash or a leader failure.</description>
 
   <properties>
     <!-- The examples have no tests of their own; cluster-tests runs them. -->

@@ -27,7 +27,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Only the service stubs need gRPC; whoever uses them declares it. The storage messages need protobuf alone. -->
+    <!-- Only the service stubs need gRPC, so modules that use them declare it. The storage messages need only protobuf. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -57,7 +57,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- Generated code refuses an older runtime, and Spring Boot and Quarkus choose the runtime of an application. -->
+          <!-- Generated code rejects an older runtime, and Spring Boot and Quarkus dictate an application's runtime version. -->
           <protocVersion>4.32.1</protocVersion>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
@@ -74,7 +74,7 @@
               <goal>generate</goal>
             </goals>
           </execution>
-          <!-- The client of the published contract. Its file has the name of ours, so it must not see ours. -->
+          <!-- The client of the published contract. Its .proto file has the same name as ours, so it is generated separately. -->
           <execution>
             <id>published</id>
             <goals>

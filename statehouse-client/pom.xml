@@ -10,7 +10,7 @@
 
   <artifactId>statehouse-client</artifactId>
   <name>Statehouse client</name>
-  <description>Everything a caller needs, and statehousectl.</description>
+  <description>The Java client and the statehousectl command-line tool.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -105,7 +105,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the mutants: these tests must fail when the product is broken on purpose. -->
+            <!-- For the mutants, which these tests must catch. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

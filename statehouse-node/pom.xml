@@ -10,10 +10,10 @@
 
   <artifactId>statehouse-node</artifactId>
   <name>Statehouse node</name>
-  <description>The daemon: gRPC, HTTP, configuration, main.</description>
+  <description>The Statehouse server: gRPC and HTTP APIs, configuration and entry point.</description>
 
   <properties>
-    <!-- A clone's build says -Dgit.sha=$(git rev-parse HEAD); a tarball has nothing to say. -->
+    <!-- Builds from a clone pass -Dgit.sha=$(git rev-parse HEAD); a source archive has no commit id. -->
     <git.sha>unknown</git.sha>
   </properties>
 
@@ -46,7 +46,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
-    <!-- Linux's own way to wait for sockets; elsewhere the API waits by Java's. -->
+    <!-- Uses epoll on Linux. Other systems fall back to NIO. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
@@ -91,7 +91,7 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
-    <!-- Loaded by nodes that export spans, and by no others. -->
+    <!-- Loaded only by nodes that export spans. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
@@ -112,7 +112,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>
-        <!-- Java's own client does, without a second language's library. -->
+        <!-- The JDK's HTTP client is sufficient, and OkHttp would add the Kotlin runtime. -->
         <exclusion>
           <groupId>io.opentelemetry</groupId>
           <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
@@ -222,7 +222,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The contract's tests, for whoever has another address to run them against. -->
+            <!-- The contract tests, so that other modules can run them against their own nodes. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

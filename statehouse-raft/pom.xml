@@ -10,10 +10,10 @@
 
   <artifactId>statehouse-raft</artifactId>
   <name>Statehouse Raft</name>
-  <description>Apache Ratis, and only here.</description>
+  <description>Raft replication. The only module that depends on Apache Ratis.</description>
 
   <properties>
-    <!-- The classes that take long are not in the packages below, and so first in the alphabet. -->
+    <!-- In this module the slow classes come first alphabetically. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <ratis.jars>${project.build.directory}/ratis-${ratis.version}</ratis.jars>
     <ratis.patched>${project.build.directory}/generated-sources/ratis</ratis.patched>
@@ -262,7 +262,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the mutants: these tests must fail when the product is broken on purpose. -->
+            <!-- For the mutants, which these tests must catch. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

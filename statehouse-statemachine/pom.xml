@@ -10,7 +10,7 @@
 
   <artifactId>statehouse-statemachine</artifactId>
   <name>Statehouse state machine</name>
-  <description>The pure core: decide, project, store. No clock, no chance, no network.</description>
+  <description>The deterministic state machine and its storage. It uses no clock, randomness or network.</description>
 
   <properties>
     <!-- These tests are CPU-bound. -->
@@ -54,7 +54,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For the simulation of replicas, which are judged by the model of these tests. -->
+            <!-- For the replica simulation, which checks against the reference model in these tests. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

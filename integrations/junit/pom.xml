@@ -11,7 +11,7 @@
 
   <artifactId>statehouse-junit</artifactId>
   <name>Statehouse for JUnit</name>
-  <description>Real nodes in the JVM of a test, and a client of them.</description>
+  <description>A JUnit extension that runs real nodes in the test JVM and provides a client.</description>
 
   <properties>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
@@ -31,7 +31,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Whoever has tests brings the JUnit of them, 5 or 6. -->
+    <!-- The application provides its own JUnit, 5 or 6. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

@@ -11,7 +11,7 @@
 
   <artifactId>statehouse-langchain4j</artifactId>
   <name>Statehouse for LangChain4j</name>
-  <description>Keeps the messages of LangChain4j's chat memories.</description>
+  <description>A chat memory store for LangChain4j.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -34,7 +34,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Whoever has chats brings the LangChain4j of them. -->
+    <!-- The application provides its own LangChain4j. -->
     <dependency>
       <groupId>dev.langchain4j</groupId>
       <artifactId>langchain4j-core</artifactId>
@@ -48,7 +48,7 @@
       <version>${langchain4j.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- It splits texts into sentences, and its jar names others that are not there. -->
+        <!-- Only needed for sentence splitting, and its manifest lists jars that do not exist. -->
         <exclusion>
           <groupId>org.apache.opennlp</groupId>
           <artifactId>opennlp-tools</artifactId>

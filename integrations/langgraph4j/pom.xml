@@ -11,7 +11,7 @@
 
   <artifactId>statehouse-langgraph4j</artifactId>
   <name>Statehouse for LangGraph4j</name>
-  <description>Keeps the checkpoints of LangGraph4j.</description>
+  <description>A checkpoint saver for LangGraph4j.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -34,7 +34,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Whoever has graphs brings the LangGraph4j of them. -->
+    <!-- The application provides its own LangGraph4j. -->
     <dependency>
       <groupId>org.bsc.langgraph4j</groupId>
       <artifactId>langgraph4j-core</artifactId>

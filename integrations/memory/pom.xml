@@ -11,7 +11,7 @@
 
   <artifactId>statehouse-memory</artifactId>
   <name>Statehouse memory</name>
-  <description>What the adapters for Java's agent frameworks share.</description>
+  <description>Shared code of the adapters for Java agent frameworks.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
