@@ -35,7 +35,7 @@ interface Diagnostics {
 
 /** The idle timeout is shorter than a node's, so that no request is sent on a connection that the node is closing. */
 export const POOLING = { keepAlive: true, timeout: 4000 };
-/** The same as in Node's `fetch`. */
+/** Matches the connect timeout of Node's `fetch`. */
 const CONNECT_TIMEOUT_MS = 10_000;
 const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 

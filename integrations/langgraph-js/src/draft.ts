@@ -24,7 +24,7 @@ export interface Draft {
   readonly segments: SegmentItems;
 }
 
-/** What is known of the parent checkpoint's lists. */
+/** The segments and items of the parent checkpoint's long lists, where they are known. */
 interface Parent {
   readonly lists: Lists | undefined;
   readonly segments: SegmentItems | undefined;

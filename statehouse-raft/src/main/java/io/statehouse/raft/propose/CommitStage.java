@@ -21,7 +21,7 @@ import jdk.jfr.Timespan;
 @Name("io.statehouse.CommitStage")
 @Label("Commit Stage")
 @Category("Statehouse")
-@Description("A stage of a batch of commits on its way through this member")
+@Description("One processing stage of a batch of commits on this member")
 @StackTrace(false)
 @Registered(false)
 public final class CommitStage extends Event {
@@ -46,11 +46,11 @@ public final class CommitStage extends Event {
     final String stage;
 
     @Label("Batch")
-    @Description("The number the leader gave the batch; 0 on other stages than its own")
+    @Description("Batch number assigned by the leader; 0 for the apply and flush stages")
     final long batch;
 
     @Label("Log Index")
-    @Description("Where the entry is in the log; 0 before it is known")
+    @Description("Raft log index of the entry; 0 if not yet known")
     final long index;
 
     @Label("Commands")
@@ -61,7 +61,7 @@ public final class CommitStage extends Event {
     public int bytes;
 
     @Label("Queued")
-    @Description("How long the first command had waited before its batch was made")
+    @Description("Time that the first command was queued before its batch was formed")
     @Timespan
     long queued;
 
