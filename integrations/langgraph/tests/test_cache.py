@@ -15,7 +15,9 @@ from wire import open_stream
 from langgraph_checkpoint_statehouse import StatehouseSaver, _reads
 from langgraph_checkpoint_statehouse._codec import READABLE, Codec
 from langgraph_checkpoint_statehouse._names import Place
+from langgraph_checkpoint_statehouse._writer import _LINGER_SECONDS, _QUEUED_SECONDS_MAX
 from statehouse import _http2, _wire
+from statehouse.adapter import lingering
 from statehouse.erasure import Target
 
 CHAT = thread("chat")
@@ -238,6 +240,43 @@ def test_writes_of_a_task_share_a_message_with_a_checkpoint(saver, monkeypatch, 
     )
     assert any(len(_wire.COMMIT_STREAM.request.FromString(one).batch) == 2 for one in sent if b"c//" in one)
     assert all(one.pending_writes for one in list(saver.list(CHAT))[1:])
+
+
+@pytest.fixture
+def lingers(monkeypatch):
+    """Receives the seconds that each call of `put_writes` may wait."""
+    found = []
+    monkeypatch.setattr(
+        "langgraph_checkpoint_statehouse.saver.lingering", lambda seconds: found.append(seconds) or lingering(seconds)
+    )
+    return found
+
+
+def test_writes_wait_longer_only_while_their_checkpoint_is_queued(saver, lingers):
+    turn(saver)
+    assert saver._memory.store_seconds > 0
+    stored = saver.get_tuple(CHAT).config["configurable"] | {"__pregel_runtime": None}
+    queued = stored | {"checkpoint_id": "queued"}
+    lingers.clear()
+    for named, seconds in ((stored, 0.01), (queued, 0.01), (queued, 60)):
+        saver._memory.store_seconds = seconds
+        saver.put_writes({"configurable": named}, [("count", 1)], "task")
+    assert [one - _LINGER_SECONDS for one in lingers] == pytest.approx([0, 0.02, _QUEUED_SECONDS_MAX])
+
+
+def test_writes_do_not_wait_for_a_checkpoint_that_needs_their_worker(saver, lingers):
+    talker(saver, 2).invoke({"count": 0}, CHAT | {"max_concurrency": 1})
+    assert set(lingers) == {0}
+
+
+def test_only_the_first_of_parallel_tasks_waits(saver, lingers):
+    config = {"configurable": {"thread_id": "chat", "checkpoint_id": "step", "__pregel_runtime": None}}
+
+    async def main():
+        await asyncio.gather(*(saver.aput_writes(config, [("count", 1)], task) for task in "abc"))
+
+    asyncio.run(main())
+    assert lingers == [_LINGER_SECONDS, 0, 0]
 
 
 @pytest.mark.long

@@ -24,6 +24,8 @@ Key = tuple[str, str]
 
 @dataclass(eq=False)
 class _Write:
+    origin: object
+    """The id of the checkpoint that the pending writes belong to, or of the new checkpoint's parent."""
     created: str
     """The `ts` of the checkpoint; empty for pending writes."""
     loop: asyncio.AbstractEventLoop | None
@@ -66,15 +68,17 @@ if hasattr(os, "register_at_fork"):
 
 
 @contextmanager
-def writing(key: Key, created: str = "", *, is_async: bool) -> Iterator[None]:
-    """Marks a write as in flight."""
-    write, registry = _Write(str(created), _running_loop() if is_async else None), _registry
+def writing(key: Key, origin: object, created: str = "", *, is_async: bool) -> Iterator[bool]:
+    """Marks a write as in flight, and yields whether it is the only one with that origin."""
+    write, registry = _Write(origin, str(created), _running_loop() if is_async else None), _registry
     with registry.lock:
-        registry.writes.setdefault(key, []).append(write)
+        writes = registry.writes.setdefault(key, [])
+        is_alone = origin not in [other.origin for other in writes]
+        writes.append(write)
         for overlapping in registry.readers.get(key, {}).values():
             overlapping.append(write)
     try:
-        yield
+        yield is_alone
     finally:
         with registry.lock:
             registry.writes[key].remove(write)

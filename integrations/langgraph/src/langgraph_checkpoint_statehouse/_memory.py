@@ -73,6 +73,8 @@ class Memory:
     def __init__(self) -> None:
         self.is_index_checked: bool = False
         self.has_delta_channels: bool = False
+        self.store_seconds: float = 0.0
+        """A moving average of the time that storing a checkpoint takes."""
         self._lock = Lock()
         self._tickets: OrderedDict[int, Ticket] = OrderedDict()
         self._starts: OrderedDict[Place, Ticket] = OrderedDict()

@@ -1,5 +1,6 @@
 """Stores checkpoints and pending writes, and enforces one writer per thread."""
 
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
@@ -38,7 +39,12 @@ from ._values import Division
 from .errors import VALUE_LIMITS, ThreadDeleted, ThreadTakenOver, ValueTooLarge
 
 _LINGER_SECONDS = 0.003
-"""A little more than a commit takes, because a step's checkpoint is queued behind that of the previous step."""
+"""Enough for LangGraph to finish a step and pass its checkpoint to the saver."""
+
+_QUEUED_SECONDS_MAX = 0.05
+"""Bounds the additional wait for a checkpoint that is queued behind others."""
+
+_SMOOTHING = 0.25
 
 _OPERATIONS_MAX = 800
 _CHARACTERS_MAX = 750_000
@@ -111,12 +117,14 @@ class Writer:
             record = fields | {"values": _divide(division, checkpoint, new_versions, parent.record)}
             # As in other savers, importing an old checkpoint does not make it the latest.
             is_latest = is_run or origin.id == head.newest or place.id > head.newest
+            began = time.monotonic()
             try:
                 newest = place.id if is_latest else head.newest
                 head, stored = yield from self._store(place, newest, head, parent, division, record, transcripts)
             except Conflict:
                 pass
             else:
+                self.memory.store_seconds += _SMOOTHING * (time.monotonic() - began - self.memory.store_seconds)
                 self.memory.wrote(origin, place, head, stored, epoch)
                 if is_latest:
                     self.cache.put(place, Latest(head, epoch, stored, division.items))
@@ -191,13 +199,22 @@ class Writer:
         head = Head(done.versions[-1], newest, division.last, head.since, done.commit_ts)
         return head, Parent(done.versions[-2], record, division.marks)
 
-    def linger(self, config: RunnableConfig, writes: Sequence[tuple[str, Any]]) -> float:
-        """Returns how long a task's writes may wait to be sent with the checkpoint of their step.
+    def linger(self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], is_alone: bool) -> float:
+        """Returns how long a task's writes may wait to be sent with the run's next checkpoint, which ends the wait.
 
-        No checkpoint follows an interrupt or an error, and with delta channels the checkpoint itself waits for the writes.
+        `is_alone` is false if the step's checkpoint or another task's writes are already in flight. Waiting would then
+        be too late, or would tie up the workers that LangGraph needs for the other tasks.
         """
-        is_special = any(channel in WRITES_IDX_MAP for channel, _ in writes)
-        return 0.0 if is_special or self.memory.has_delta_channels or not comes_from_run(config) else _LINGER_SECONDS
+        # No checkpoint follows an interrupt or an error.
+        if not is_alone or not comes_from_run(config) or any(channel in WRITES_IDX_MAP for channel, _ in writes):
+            return 0.0
+        # In these cases, the checkpoint itself waits for the writes.
+        if self.memory.has_delta_channels or config.get("max_concurrency") == 1:
+            return 0.0
+        if self.memory.ticket(Place.of(config)):
+            return _LINGER_SECONDS
+        # The run is ahead of its checkpoints, so the next one is sent when the one in flight is durable.
+        return _LINGER_SECONDS + min(2 * self.memory.store_seconds, _QUEUED_SECONDS_MAX)
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str

@@ -1,6 +1,7 @@
 """The checkpoint saver."""
 
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
 from typing import Any, Self, TypeVar
 
 from langchain_core.runnables import RunnableConfig
@@ -139,7 +140,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         Raises `ThreadTakenOver` or `ThreadDeleted` if the thread changed after the calling run read it, and `ValueTooLarge` or
         `UnserializableValue` for a value that cannot be stored.
         """
-        with _inflight.writing(self._key(config), checkpoint.get("ts", ""), is_async=False):
+        with self._writing(config, checkpoint.get("ts", ""), is_async=False):
             return run(self._db, self._writer.put(config, checkpoint, metadata, new_versions))
 
     async def aput(
@@ -150,7 +151,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
         """Async version of `put`."""
-        with _inflight.writing(self._key(config), checkpoint.get("ts", ""), is_async=True):
+        with self._writing(config, checkpoint.get("ts", ""), is_async=True):
             return await arun(self._adb, self._writer.put(config, checkpoint, metadata, new_versions))
 
     def put_writes(
@@ -158,7 +159,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     ) -> None:
         """Atomically stores the pending writes of one task."""
         writer = self._writer
-        with _inflight.writing(self._key(config), is_async=False), lingering(writer.linger(config, writes)):
+        with self._writing(config, is_async=False) as is_alone, lingering(writer.linger(config, writes, is_alone)):
             run(self._db, writer.put_writes(config, writes, task_id, task_path))
 
     async def aput_writes(
@@ -166,7 +167,7 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
     ) -> None:
         """Async version of `put_writes`."""
         writer = self._writer
-        with _inflight.writing(self._key(config), is_async=True), lingering(writer.linger(config, writes)):
+        with self._writing(config, is_async=True) as is_alone, lingering(writer.linger(config, writes, is_alone)):
             await arun(self._adb, writer.put_writes(config, writes, task_id, task_path))
 
     def get_delta_channel_history(
@@ -307,6 +308,10 @@ class StatehouseSaver(BaseCheckpointSaver[int]):
 
     def _key(self, config: RunnableConfig) -> _inflight.Key:
         return self._db.options.namespace, str(config.get("configurable", {}).get("thread_id"))
+
+    def _writing(self, config: RunnableConfig, created: str = "", *, is_async: bool) -> AbstractContextManager[bool]:
+        origin = config.get("configurable", {}).get("checkpoint_id")
+        return _inflight.writing(self._key(config), origin, created, is_async=is_async)
 
     def _settled(self, config: RunnableConfig, read: Callable[[], Flow[T]], *, is_async: bool) -> Flow[T]:
         return _inflight.settled(self._key(config), read, is_async=is_async)
