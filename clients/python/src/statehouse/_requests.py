@@ -145,6 +145,8 @@ def _labels(labels: Mapping[str, str]) -> list[Fields]:
 
 
 _OPERATIONS = (Put, PutIfAbsent, Touch, Delete, DeletePrefix, Append, Add, MergePatch, JsonPatch)
+_EXPIRING = (Put, PutIfAbsent, Append, Touch)
+_CONDITIONS = (VersionIs, Exists, Unchanged)
 
 
 def operation(namespace: str, one: Operation) -> Fields:
@@ -158,7 +160,7 @@ def operation(namespace: str, one: Operation) -> Fields:
     key = one.prefix if isinstance(one, DeletePrefix) else one.key
     fields: Fields = {"namespace": one.namespace or namespace, "agent_id": one.agent, "key": key}
     name = f"the value of {key!r}"
-    if isinstance(one, Put | PutIfAbsent | Append | Touch) and one.ttl is not None:
+    if isinstance(one, _EXPIRING) and one.ttl is not None:
         fields["ttl_ms"] = ttl(one.ttl)
     match one:
         case Put():
@@ -192,7 +194,7 @@ def ttl(seconds: float) -> int:
 
 
 def _condition(namespace: str, one: Condition) -> Fields:
-    if not isinstance(one, VersionIs | Exists | Unchanged):
+    if not isinstance(one, _CONDITIONS):
         raise TypeError(f"{one!r} is not a condition; use VersionIs, Exists or Unchanged")
     fields: Fields = {"namespace": one.namespace or namespace, "agent_id": one.agent, "key": one.key}
     match one:

@@ -103,7 +103,8 @@ class Codec:
             if type(key) is not str or key[:1] == "@":
                 return None
         for key, part in encoded.items():
-            if type(part) not in _SCALARS:
+            kind = type(part)
+            if kind not in _SCALARS and not (kind is str and part.isascii()):
                 encoded[key] = self._encode(part, depth + 1)
         return encoded
 

@@ -44,7 +44,8 @@ def terms(metadata: Mapping[str, Any]) -> list[str]:
 
 def filter_terms(filter: Mapping[str, Any]) -> list[str]:
     """Returns the terms that every checkpoint matching the filter has."""
-    return sorted({_digest(path, value) for path, value in _scalars(filter, "") if path.split(".")[0] not in _PER_STEP})
+    fields = {name: value for name, value in filter.items() if str(name).partition(".")[0] not in _PER_STEP}
+    return sorted({_digest(path, value) for path, value in _scalars(fields, "")})
 
 
 def _scalars(fields: Mapping[str, Any], prefix: str) -> Iterator[tuple[str, Any]]:

@@ -113,7 +113,7 @@ class Memory:
             self._spend(Place(thread_id, ""))
 
     def _spend(self, place: Place) -> None:
-        if start := self._starts.get(place):
+        if (start := self._starts.get(place)) and start.is_read:
             self._starts[place] = replace(start, is_read=False)
 
     def ticket(self, place: Place) -> Ticket | None:

@@ -86,8 +86,8 @@ class Place:
         """The agent that stores the thread."""
         return agent(self.thread_id)
 
-    def _key(self, kind: str, *parts: str) -> str:
-        return "/".join((kind, escape(self.namespace), *parts))
+    def _key(self, kind: str, rest: str) -> str:
+        return f"{kind}/{self.namespace and escape(self.namespace)}/{rest}"
 
     @property
     def head(self) -> str:
@@ -107,7 +107,7 @@ class Place:
     @property
     def writes(self) -> str:
         """The prefix of this checkpoint's pending writes."""
-        return self._key("w", self.id, "")
+        return self._key("w", f"{self.id}/")
 
     @property
     def all_writes(self) -> str:

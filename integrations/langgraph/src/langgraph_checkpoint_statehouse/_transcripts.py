@@ -16,7 +16,7 @@ from . import _reads
 from ._codec import Codec
 from ._flows import Flow
 from ._names import Place
-from ._values import Division, items, ranges, transcript_ref
+from ._values import TRANSCRIPT_TYPES, Division, items, ranges, transcript_ref
 
 CHANNEL = "@transcript"
 
@@ -57,7 +57,7 @@ def append(
         if isinstance(value, _TranscriptRef)
         else value
         for channel, value in values.items()
-        if isinstance(value, _TranscriptWrite | _TranscriptRef)
+        if isinstance(value, TRANSCRIPT_TYPES)
     }
     if not writes:
         return []

@@ -19,6 +19,8 @@ ELEMENT_LEAST = 64
 
 _ITEM, _ITEMS, _DELTA, _TRANSCRIPT = "@item", "@items", "@delta", "@transcript"
 
+TRANSCRIPT_TYPES = (_TranscriptWrite, _TranscriptRef)
+
 Marks = dict[bytes, int]
 """Item numbers by the hash of their value."""
 
@@ -55,7 +57,7 @@ class Division:
 
     def divide(self, channel: str, value: Any) -> Any:
         """Returns the record's representation of a value."""
-        if isinstance(value, _TranscriptWrite | _TranscriptRef):
+        if isinstance(value, TRANSCRIPT_TYPES):
             return {_TRANSCRIPT: [value.transcript_id, value.head]}
         if isinstance(value, _DeltaSnapshot):
             return {_DELTA: self.divide(channel, value.value)}

@@ -176,9 +176,9 @@ class Writer:
         transcripts: Sequence[Put],
     ) -> Flow[tuple[Head, Parent]]:
         version = head.version
-        *staged, rest = batches(Put(place.agent, place.item(*item), value) for item, value in division.new.items()) or [
-            []
-        ]
+        items = [Put(place.agent, place.item(*item), value) for item, value in division.new.items()]
+        # Measuring an item means encoding it once more, and most steps add only one.
+        *staged, rest = batches(items) if len(items) > 1 else [items]
         for batch in staged:
             # No record refers to these items yet. The head reserves their numbers and keeps its checkpoint.
             reserve = Put(place.agent, place.head, {"id": head.newest, "last": division.last})
