@@ -21,12 +21,14 @@ from nodes import ROOT
 
 import bench_steps
 from bench_servers import nodes, postgresql
-from bench_turns import MEMORY, TURNS, Turn, agent
+from bench_turns import MEMORY, TURNS, AsyncAgent, SyncAgent, Turn, agent
 
 T = TypeVar("T")
 
 PARTS = ("start", "cluster", "single", "concurrent", "js", "storage")
 CONVERSATIONS = 32
+SHORT_CONVERSATIONS = 3
+SHORT_MESSAGES_MAX = 100
 STORAGE_STEPS = 100
 EARLY_SECONDS = 5
 WARM_SECONDS = 10
@@ -71,6 +73,12 @@ def typical(turns: Sequence[Turn]) -> Turn:
     return Turn(median(one.elapsed for one in turns), median(one.cpu for one in turns))
 
 
+def sample(one: SyncAgent | AsyncAgent, length: int) -> Turn:
+    """Returns the median turn of one round. A single short conversation would last only about 100 ms."""
+    conversations = SHORT_CONVERSATIONS if length <= SHORT_MESSAGES_MAX else 1
+    return typical([turn for _ in range(conversations) for turn in one.converse(length)])
+
+
 def ratio(dividends: Sequence[Turn], divisors: Sequence[Turn]) -> str:
     """Formats the median and the range of the rounds' ratios."""
     ratios = [one.elapsed / other.elapsed for one, other in zip(dividends, divisors, strict=True)]
@@ -88,15 +96,23 @@ def load(address: str, seconds: float) -> list[tuple[float, Turn]]:
 
 
 def compare_turns(title: str, addresses: str, url: str, options: argparse.Namespace) -> None:
-    """Prints a row for each mode and thread length."""
+    """Prints a row for each mode and thread length.
+
+    Every round measures all lengths. The nodes are still getting faster, which would otherwise count against the first row.
+    """
     print(f"\n{title}\n{'':22}{'ms per turn':^22}{'':20}{'client CPU, ms per turn':^33}")
     savers = f"{'Statehouse':>11}{'PostgreSQL':>11}"
     print(f"{'messages':>22}{savers}{'ratio':>20}{savers}{'in memory':>11}")
     for mode in options.modes:
         with ExitStack() as stack:
             agents = [stack.enter_context(agent(address, mode)) for address in (addresses, url, MEMORY)]
+            for one in agents:
+                # Opens the connections and prepares PostgreSQL's statements.
+                one.converse(0)
+            cases = [(one, length) for length in options.messages for one in agents]
+            results = iter(alternate(options.rounds, cases, lambda case: sample(*case)))
             for length in options.messages:
-                rounds = alternate(options.rounds, agents, lambda one, length=length: typical(one.converse(length)))
+                rounds = [next(results) for _ in agents]
                 ours, theirs, memory = map(typical, rounds)
                 times = f"{ours.elapsed:11.1f}{theirs.elapsed:11.1f}{ratio(*rounds[:2]):>20}"
                 print(f"{mode:12}{length:10}{times}{ours.cpu:11.1f}{theirs.cpu:11.1f}{memory.cpu:11.1f}", flush=True)
