@@ -5,6 +5,7 @@ import sys
 
 import bench_comparison
 import bench_listing
+import bench_profile
 import bench_runs
 import bench_servers
 import bench_steps
@@ -15,6 +16,8 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["listing"]:
             bench_listing.main()
+        case ["profile", *arguments]:
+            bench_profile.main(arguments)
         case ["runs", *turns]:
             bench_runs.main([int(count) for count in turns])
         case ["serve", *names]:
