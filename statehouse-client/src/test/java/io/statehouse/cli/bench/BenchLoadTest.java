@@ -34,17 +34,22 @@ class BenchLoadTest {
     @Test
     void itMeasuresReadsAndWritesInTheRatioThatIsAsked() {
         try (var server = quick().start()) {
-            var figures = bench(server, "--read-ratio", "0.75", "--concurrency", "16", "--value-size", "100");
+            double reads = 0;
+            double writes = 0;
+            Figures figures;
+            // On a busy machine, one run has too few requests to estimate a ratio.
+            do {
+                figures = bench(server, "--read-ratio", "0.75", "--concurrency", "16", "--value-size", "100");
+                reads += figures.number("reads", "succeeded");
+                writes += figures.number("writes", "succeeded");
+                assertThat(figures.number("writes", "errors")).isZero();
+            } while (reads + writes < 200);
 
-            double reads = figures.number("reads", "succeeded");
-            double writes = figures.number("writes", "succeeded");
-            assertThat(reads).isPositive();
             assertThat(reads / (reads + writes)).isBetween(0.6, 0.9);
             assertThat(figures.number("reads_of_nothing"))
                     .as("no key has a value")
                     .isPositive();
             assertThat(figures.number("writes", "p50_us")).isPositive();
-            assertThat(figures.number("writes", "errors")).isZero();
         }
     }
 
